@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation;
 
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.world.Randomness;
@@ -221,6 +222,17 @@ public abstract class ClusterRun {
     return results.getFirst();
   }
 
+  /** Starts all nodes, and waits until they take part. */
+  protected void startNodes() {
+    nodes.ids().forEach(nodes::start);
+    await(
+        "all nodes take part",
+        () ->
+            nodes.running().equals(nodes.ids())
+                && nodes.newest().brokers().values().stream().filter(BrokerImage::isActive).count()
+                    == nodes.ids().size());
+  }
+
   /** Runs it to its end, and throws what was wrong. */
   public final void carryOut() {
     RunEnd end =
@@ -287,6 +299,9 @@ public abstract class ClusterRun {
 
   /** Adds a sentence to the story of a run that has one. */
   public void tell(String sentence) {}
+
+  /** Adds to a sum that long runs print. */
+  public void count(String what, long more) {}
 
   /** Runs something that gets its random numbers from a stream of its own. */
   static void drawFrom(Randomness stream, Runnable body) {

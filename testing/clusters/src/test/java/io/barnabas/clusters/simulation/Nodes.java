@@ -213,6 +213,10 @@ public final class Nodes {
     return faults.hitAny(fault);
   }
 
+  public InjectedFaults faults() {
+    return faults;
+  }
+
   public EventChecker events() {
     return events;
   }

@@ -12,6 +12,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The files of one replica, in whichever data directory of its node they are. */
 public record ReplicaFiles(SimulatedDisk disk, Path folder, TopicPartition partition) {
+  public static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
+
   public static ReplicaFiles of(Nodes nodes, int node, TopicPartition partition) {
     SimulatedDisk disk = nodes.on(node).disk();
     Path other = Path.of(Nodes.MORE_DATA, partition.toString());

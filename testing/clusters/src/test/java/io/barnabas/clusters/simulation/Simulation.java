@@ -2,7 +2,6 @@ package io.barnabas.clusters.simulation;
 
 import io.barnabas.clusters.simulation.AimedFaults.Moment;
 import io.barnabas.clusters.simulation.History.Part;
-import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulationException;
@@ -114,15 +113,7 @@ public final class Simulation extends ClusterRun {
 
   @Override
   protected void runAll() {
-    nodes().ids().forEach(nodes()::start);
-    await(
-        "all nodes take part",
-        () ->
-            nodes().running().size() == nodes().ids().size()
-                && nodes().newest().brokers().values().stream()
-                        .filter(BrokerImage::isActive)
-                        .count()
-                    == nodes().ids().size());
+    startNodes();
     await("there are topics", this::restoreTopics);
     each("prepares", SimulatedFeature::prepare);
     each("starts", SimulatedFeature::start);
@@ -327,7 +318,7 @@ public final class Simulation extends ClusterRun {
     return Collections.unmodifiableMap(logs);
   }
 
-  /** Adds to a sum that long runs print. */
+  @Override
   public void count(String what, long more) {
     counts.merge(what, more, Long::sum);
   }

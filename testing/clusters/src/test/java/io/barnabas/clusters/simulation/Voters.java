@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation;
 
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,6 +64,7 @@ public final class Voters {
 
   private boolean remove(Operator operator, int node) {
     withoutVote.add(node);
+    run.nodes().injected(Fault.VOTE_REMOVAL, node);
     var request =
         new RemoveRaftVoterRequestData()
             .setClusterId(null)

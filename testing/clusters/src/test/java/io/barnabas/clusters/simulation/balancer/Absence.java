@@ -5,8 +5,10 @@ import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -46,7 +48,7 @@ final class Absence {
 
   /**
    * Waits until the node's replicas are replaced. Then the operator unregisters it, or it returns.
-   * It also returns if the manual lets the balancer hold still.
+   * It also returns if the manual names an obstacle for each replica that is left.
    */
   void end(BooleanSupplier isVoteReplaced) {
     if (node().isEmpty()) {
@@ -56,7 +58,7 @@ final class Absence {
     simulation.await(
         "the balancer replaces a lost node",
         () -> {
-          if (!isHindered(nodes.newest())) {
+          if (!isHindered(nodes.newest(), isVoteReplaced.getAsBoolean())) {
             unhinderedNanos[0] = simulation.now();
           }
           return (isReplaced() && isVoteReplaced.getAsBoolean())
@@ -90,17 +92,26 @@ final class Absence {
         .filter(partition -> partition.replicas().contains(node));
   }
 
-  private boolean isHindered(ClusterImage image) {
+  private boolean isHindered(ClusterImage image, boolean isVoteReplaced) {
     return image.balancer().has(Mark.Kind.MAINTENANCE, node)
         || nodes.quorum().leader().isEmpty()
-        || nodes.running().size() < nodes.ids().size()
-        || partitionsOn(image, node)
-            .anyMatch(
-                partition ->
-                    partition.leader() == PartitionImage.NO_LEADER
-                        || partition.replicas().containsAll(nodes.ids())
-                        || (partition.isReassigning()
-                            && nodes.hasInjected(Fault.REASSIGNMENT)
-                            && image.balancer().running().isEmpty()));
+        || (isVoteReplaced
+            && image.topics().values().stream().allMatch(it -> staysRightly(image, it)));
+  }
+
+  /** Whether each replica on the node lacks a leader or a target, or is reassigned by hand. */
+  private boolean staysRightly(ClusterImage image, TopicImage topic) {
+    return topic.partitions().entrySet().stream()
+        .filter(it -> it.getValue().replicas().contains(node))
+        .allMatch(
+            it ->
+                it.getValue().leader() == PartitionImage.NO_LEADER
+                    || it.getValue().replicas().containsAll(nodes.ids())
+                    || (it.getValue().isReassigning()
+                        && nodes.hasInjected(Fault.REASSIGNMENT)
+                        && !image
+                            .balancer()
+                            .running()
+                            .containsKey(new PartitionId(topic.id(), it.getKey()))));
   }
 }

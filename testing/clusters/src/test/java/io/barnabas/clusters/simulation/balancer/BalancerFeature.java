@@ -78,6 +78,7 @@ public final class BalancerFeature implements SimulatedFeature {
     }
     nodes.injected(Fault.BALANCER, InjectedFaults.OPERATOR);
     nodes.onEntry(moves);
+    nodes.quorum().onVoters((before, after) -> moves.seeVoters(nodes, before, after));
   }
 
   private static String rack(int id) {
@@ -135,6 +136,7 @@ public final class BalancerFeature implements SimulatedFeature {
     }
     OptionalInt controller = nodes.quorum().leader();
     controller.ifPresent(id -> nodes.crash(id, Faults.anyMode(simulation)));
+    simulation.count("controller crashes during moves", controller.isPresent() ? 1 : 0);
     return controller.isPresent();
   }
 

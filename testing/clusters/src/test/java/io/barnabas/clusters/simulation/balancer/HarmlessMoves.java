@@ -1,6 +1,8 @@
 package io.barnabas.clusters.simulation.balancer;
 
+import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.causes.EventChecker;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
@@ -23,9 +25,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Judges each move that the balancer makes by itself. None lowers the number of failures that a
- * partition survives, acts on racks that are half introduced, or undoes an operator's placement.
- * The placements are those that the operator asked for, not the balancer's pins.
+ * Judges each step that the balancer takes by itself. None lowers the number of failures that a
+ * partition or the quorum survives, acts on racks that are half introduced, or undoes an operator's
+ * placement. The placements are those that the operator asked for, not the balancer's pins.
  */
 final class HarmlessMoves implements EventChecker.Listener {
   private final Map<PartitionId, List<Integer>> placed = new TreeMap<>();
@@ -39,6 +41,9 @@ final class HarmlessMoves implements EventChecker.Listener {
   private final Set<String> movedTopics = new TreeSet<>();
   private final Map<Cause.Type, Long> moves = new EnumMap<>(Cause.Type.class);
   private final List<String> harms = new ArrayList<>();
+
+  /** The last voters of each number. */
+  private final Map<Integer, List<Integer>> voters = new TreeMap<>();
 
   void joins(int broker) {
     onTrial.add(broker);
@@ -98,6 +103,24 @@ final class HarmlessMoves implements EventChecker.Listener {
         checkStart(before, event, was.replicas(), Reassignment.wanted(now));
       }
       default -> {}
+    }
+  }
+
+  /** Only the operator may take the vote of a node that has had no fault, if that costs safety. */
+  void seeVoters(Nodes nodes, List<Integer> before, List<Integer> after) {
+    voters.put(before.size(), before);
+    if (before.stream()
+        .filter(id -> !after.contains(id))
+        .anyMatch(
+            id -> !nodes.faults().isDisturbed(id) && !nodes.hasInjected(id, Fault.VOTE_REMOVAL))) {
+      String what = "%s to %s, with the racks %s".formatted(before, after, racks(nodes.newest()));
+      forbid(
+          (after.size() - 1) / 2 < (before.size() - 1) / 2, "a step leaves too few voters", what);
+      forbid(
+          mostInOneRack(nodes.newest(), after)
+              > mostInOneRack(nodes.newest(), voters.getOrDefault(after.size(), after)),
+          "a step puts more voters into one rack",
+          what);
     }
   }
 

@@ -5,9 +5,7 @@ import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.CONFIG
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.CRASH;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.DISK_ERROR;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.FULL_DISK;
-import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.LATE_METADATA;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.NETWORK;
-import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.OVERLOAD;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.PAUSE;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.POWER_LOSS;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.PREFERRED_ELECTION;
@@ -110,8 +108,10 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       // Only proof that a process has ended shortens its session.
       case CONNECTION_REFUSED, CONNECTION_LOST ->
           faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);
-      case SESSION_TIMEOUT -> isDisturbed(node) || isDisturbed(before.activeController().id());
-      case FOLLOWER_SILENT, FOLLOWER_SLOW -> isDisturbed(node) || isDisturbed(leader(event));
+      case SESSION_TIMEOUT ->
+          faults.isDisturbed(node) || faults.isDisturbed(before.activeController().id());
+      case FOLLOWER_SILENT, FOLLOWER_SLOW ->
+          faults.isDisturbed(node) || faults.isDisturbed(leader(event));
       case FOLLOWER_STUCK -> faults.hit(node, FULL_DISK, DISK_ERROR);
       case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
@@ -126,7 +126,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
                   .anyMatch(each -> each.kind() == Kind.BROKER_FENCED && each.node() == node);
       case REASSIGNMENT_STARTED -> faults.hit(OPERATOR, REASSIGNMENT);
       case REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT, Fault.BALANCER);
-      case BROKER_LOST, VOTER_LOST, TARGET_LOST -> isDisturbed(node);
+      case BROKER_LOST, VOTER_LOST, TARGET_LOST -> faults.isDisturbed(node);
       case DISK_LOST, DISK_USAGE -> faults.hit(node, DISK_ERROR, FULL_DISK, Fault.DAMAGE);
       case TOO_FEW_REPLICAS,
           RACK_SPREAD,
@@ -158,20 +158,6 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       // No run does what leads to the others, such as a restore of the metadata.
       default -> false;
     };
-  }
-
-  private boolean isDisturbed(int node) {
-    return faults.hit(
-        node,
-        CRASH,
-        STOP,
-        PAUSE,
-        OVERLOAD,
-        NETWORK,
-        LATE_METADATA,
-        SLOW_DISK,
-        FULL_DISK,
-        DISK_ERROR);
   }
 
   private static int leader(ClusterEvent event) {

@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation.causes;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,7 @@ public final class InjectedFaults {
     PREFERRED_ELECTION,
     UNCLEAN_ELECTION,
     REMOVAL,
+    VOTE_REMOVAL,
     /** It is switched on. */
     BALANCER,
     CONFIG_CHANGE
@@ -49,6 +51,12 @@ public final class InjectedFaults {
 
   public boolean hit(int node, Fault... anyOf) {
     return Arrays.stream(anyOf).anyMatch(byNode.getOrDefault(node, Set.of())::contains);
+  }
+
+  /** Whether a fault may have kept a node from responding in time. */
+  public boolean isDisturbed(int node) {
+    return !Collections.disjoint(
+        byNode.getOrDefault(node, Set.of()), EnumSet.range(Fault.CRASH, Fault.DISK_ERROR));
   }
 
   public boolean hitAny(Fault... anyOf) {

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.disks;
 
+import static io.barnabas.clusters.simulation.ReplicaFiles.HIGH_WATERMARKS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.api.simulated.DirectoryCopy;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.record.internal.Records;
 public final class Damage implements SimulatedFeature {
   public static final String NAME = "damage";
 
-  private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
   /**

@@ -94,6 +94,10 @@ final class CutOver {
     write(moved);
   }
 
+  boolean wasForced() {
+    return !previews.isEmpty();
+  }
+
   private void awaitCopied() {
     target.await(
         "each copy catches up or stops",

@@ -196,7 +196,7 @@ public final class MirrorFeature implements SimulatedFeature {
               it -> shown.addAll(CommittedNames.readAll(target, target.operator().client(), it)));
     }
     CommittedNames.requireNoneAborted(source.history(), shown);
-    target.end();
+    target.end(cutOver.wasForced());
   }
 
   /** Ends a pause and a planned promotion that the operator has left behind. */

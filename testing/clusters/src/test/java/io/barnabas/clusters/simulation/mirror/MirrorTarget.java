@@ -8,11 +8,12 @@ import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.operator.Leftovers;
+import io.barnabas.clusters.simulation.tiering.StoredSegments;
 import io.barnabas.clusters.simulation.tiering.TieringCluster;
 import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.clusters.simulation.verdict.Verdicts;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -42,6 +43,9 @@ final class MirrorTarget extends ClusterRun {
   private final Tools tools = new Tools(this);
   private final Verdicts verdicts = new Verdicts(this, tools);
 
+  private final Leftovers leftovers = new Leftovers(this);
+  private final StoredSegments stored = new StoredSegments(this);
+
   /** The last state of each copy that there ever was, by its id here. */
   private final Map<Uuid, MirrorTopic> copies = new TreeMap<>();
 
@@ -63,12 +67,7 @@ final class MirrorTarget extends ClusterRun {
   /** Starts the nodes. */
   @Override
   protected void runAll() {
-    nodes().ids().forEach(nodes()::start);
-    await(
-        "all nodes of the mirror take part",
-        () ->
-            nodes().newest().brokers().values().stream().filter(BrokerImage::isActive).count()
-                == nodes().ids().size());
+    startNodes();
   }
 
   @Override
@@ -165,10 +164,27 @@ final class MirrorTarget extends ClusterRun {
     nodes().correctClocks();
   }
 
-  /** Judges its background tasks and the causes of its events, and ends it. */
-  void end() {
+  /**
+   * Judges its rest, its verdicts and the causes of its events, and ends it.
+   *
+   * @param wasForced whether the mirror may rightly warn of records that only the source has
+   */
+  void end(boolean wasForced) {
     connect(true);
+    if (wasForced) {
+      await(
+          "the mirror is deleted",
+          () -> {
+            ask(operator, new MirrorRequest.Delete(NAME));
+            return nodes().newest().mirrors().mirror(NAME).isEmpty();
+          });
+    }
     awaitNoAlarm();
+    leftovers.awaitNone();
+    if (tiersCopies) {
+      stored.awaitNoOrphans();
+    }
+    verdicts.awaitQuiet();
     nodes().events().assertSound();
     nodes().ids().forEach(id -> nodes().kill(id, CrashMode.KEEP_ALL));
   }

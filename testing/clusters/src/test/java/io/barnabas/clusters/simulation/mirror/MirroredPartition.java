@@ -41,7 +41,10 @@ final class MirroredPartition {
   /** By the wall clock, how far the source was seen to have committed. */
   private final NavigableMap<Long, Long> committedEnds = new TreeMap<>(Map.of(0L, 0L));
 
-  private final List<ReplicaContent> copies = new ArrayList<>();
+  /** Of a promoted copy, which applies the topic's retention by itself, or of a read-only one. */
+  private record Look(ReplicaContent copy, boolean isPromoted) {}
+
+  private final List<Look> looks = new ArrayList<>();
   private final Map<Integer, ReplicaContent> newest = new TreeMap<>();
 
   /** The source at rest; empty before, or if the topic is deleted there. */
@@ -119,8 +122,12 @@ final class MirroredPartition {
   }
 
   private void noteCopy(ReplicaContent content) {
-    copies.add(content);
+    note(content);
     newest.put(content.node(), content);
+  }
+
+  private void note(ReplicaContent copy) {
+    looks.add(new Look(copy, !requireNonNull(target.copies().get(copy.topic())).isReadOnly()));
   }
 
   void readSource() {
@@ -147,11 +154,17 @@ final class MirroredPartition {
   /** Below it the source may have deleted records. */
   private long deletedTo() {
     long trimmed = source.history().trimmedTo(new Part(id.topicId(), id.partition()));
+    long start = Math.max(trimmed, last.map(ReplicaContent::start).orElse(0L));
     if (!source.shared(id.topic()).hasRetention()) {
-      return Math.max(trimmed, last.map(ReplicaContent::start).orElse(0L));
+      return start;
+    } else if (source.mayLack(id.topic())) {
+      // A start that the mirror has seen may be lost with the records.
+      return Long.MAX_VALUE;
     }
-    // Retention goes on in both clusters.
-    return Long.MAX_VALUE;
+    // Retention goes on after the source was read.
+    return source.replicas(name()).values().stream()
+        .map(replica -> replica.view().logStartOffset())
+        .reduce(start, Math::max);
   }
 
   /**
@@ -165,13 +178,13 @@ final class MirroredPartition {
       return;
     }
     ReplicaContent copy = readCopy();
-    copies.add(copy);
+    note(copy);
     long agreesTo =
         stop == null
             ? Long.MAX_VALUE
             : stop.reason() == MirrorStop.Reason.TRUNCATED ? stop.sourceOffset() : 0;
     copy.entries()
-        .headMap(agreesTo)
+        .headMap(Math.max(agreesTo, copy.start()))
         .forEach(
             (offset, entry) -> {
               Entry original = last.get().entries().get(offset);
@@ -204,7 +217,7 @@ final class MirroredPartition {
         .filter(topic -> topic.sourceId().equals(id.topicId()))
         .forEach(this::checkStop);
     if (!source.mayLack(id.topic())) {
-      copies.forEach(this::checkPrefix);
+      looks.forEach(it -> checkPrefix(it.copy(), it.isPromoted()));
     }
   }
 
@@ -224,12 +237,14 @@ final class MirroredPartition {
     }
   }
 
-  private void checkPrefix(ReplicaContent copy) {
+  private void checkPrefix(ReplicaContent copy, boolean isPromoted) {
+    long deletedTo =
+        isPromoted && source.shared(id.topic()).hasRetention() ? Long.MAX_VALUE : deletedTo();
     MirrorTopic topic = requireNonNull(target.copies().get(copy.topic()));
     long promotedEnd = topic.isReadOnly() ? Long.MAX_VALUE : topic.endOffsets().get(id.partition());
     boolean isLocalPart = copy.node() >= 0 && target.tiersCopies();
     require(
-        isLocalPart || copy.start() <= deletedTo(),
+        isLocalPart || copy.start() <= deletedTo,
         "log start beyond the source's",
         copy,
         copy.start());
@@ -255,7 +270,7 @@ final class MirroredPartition {
     }
     // A copy takes the source's log start once its first batch is replicated.
     long first = copy.entries().isEmpty() ? copy.end() : copy.entries().firstKey();
-    long from = Math.max(copy.start(), Math.min(first, deletedTo()));
+    long from = Math.max(copy.start(), Math.min(first, deletedTo));
     committed
         .subMap(Math.min(from, copiedEnd), copiedEnd)
         .forEach(
@@ -302,7 +317,7 @@ final class MirroredPartition {
   void checkKept(List<SimpleProducer.Write> writes) {
     List<ReplicaContent> all = new ArrayList<>(newest.values());
     all.add(readCopy());
-    copies.add(all.getLast());
+    note(all.getLast());
     for (SimpleProducer.Write write :
         writes.stream().filter(it -> it.partition().equals(name())).toList()) {
       for (ReplicaContent copy : all) {
@@ -321,11 +336,11 @@ final class MirroredPartition {
   }
 
   boolean hasCopies() {
-    return copies.stream().anyMatch(copy -> !copy.entries().isEmpty());
+    return looks.stream().anyMatch(it -> !it.copy().entries().isEmpty());
   }
 
   int copiesSeen() {
-    return copies.size();
+    return looks.size();
   }
 
   private void require(boolean holds, String what, ReplicaContent copy, long offset) {

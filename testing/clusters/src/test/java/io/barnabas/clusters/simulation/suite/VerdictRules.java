@@ -10,6 +10,7 @@ import java.util.List;
 /** The {@link SafetyRules} of {@code cluster status} and {@code explain}. */
 final class VerdictRules {
   private static final String EVIDENCE = "io.barnabas.admin.explain.group.GroupEvidence";
+  private static final String VIEW = "io.barnabas.admin.cluster.ClusterView";
 
   private VerdictRules() {}
 
@@ -29,6 +30,33 @@ final class VerdictRules {
             "!features",
             "a hung consumer",
             "its coordinator moves"),
+        SimulatedBugs.rule(
+            "A cluster with a silent broker is not healthy",
+            "healthy although a producer",
+            Mutation.body(
+                VIEW,
+                "isHealthy",
+                code ->
+                    code.aload(0)
+                        .invokevirtual(
+                            ClassDesc.of(VIEW),
+                            "showsNoProblem",
+                            MethodTypeDesc.of(ConstantDescs.CD_boolean))
+                        .ireturn()),
+            "!features",
+            "a lasting outage",
+            "a leader is deaf to clients",
+            "no journal"),
+        SimulatedBugs.rule(
+            "A task that keeps failing is reported",
+            "healthy although a node cannot write",
+            Mutation.body(
+                "io.barnabas.world.tasks.TaskStatus$Failure",
+                "hasLasted",
+                code -> code.iconst_0().ireturn()),
+            "!features",
+            "a node runs out of files",
+            "no journal"),
         SimulatedBugs.rule(
             "A cluster whose disks hang is not healthy",
             "healthy although a producer",

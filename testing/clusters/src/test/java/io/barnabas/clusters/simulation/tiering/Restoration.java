@@ -78,6 +78,10 @@ final class Restoration {
     if (outcome.refusal().isPresent() || outcome.isIncomplete()) {
       throw new AssertionError("the restore is incomplete: " + outcome);
     }
+    if (source.plan().has("the restore is repeated", 25)) {
+      // Refused or not, it must leave what was restored as it is.
+      cluster.client().restore(name, isLost);
+    }
     originals.forEach(this::check);
     source.count("restores", 1);
     cluster.destroy();

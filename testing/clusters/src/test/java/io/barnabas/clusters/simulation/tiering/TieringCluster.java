@@ -99,13 +99,10 @@ public class TieringCluster extends ClusterRun {
   /** Starts the nodes. */
   @Override
   protected void runAll() {
-    nodes().ids().forEach(nodes()::start);
+    startNodes();
     await(
-        "all nodes take part",
-        () ->
-            nodes().running().size() == nodes().ids().size()
-                && nodes().newest().brokers().values().stream().allMatch(each -> each.isActive())
-                && Features.release(nodes().newest()) >= ReleaseLevels.TIERED_STORAGE);
+        "tiered storage is on",
+        () -> Features.release(nodes().newest()) >= ReleaseLevels.TIERED_STORAGE);
   }
 
   TieringCluster startOther(int nodeCount, Map<String, String> settings) {

@@ -15,14 +15,10 @@ import io.barnabas.clusters.simulation.verdict.Verdicts;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.reports.tiering.TieredPartition;
-import io.barnabas.tiering.format.SegmentId;
-import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -50,8 +45,7 @@ public final class TieringFeature implements SimulatedFeature {
   private final Nodes nodes;
   private final SimulatedBucket bucket;
   private final List<String> topics = new ArrayList<>();
-  private final Set<Uuid> deleted = new HashSet<>();
-  private final Set<Uuid> mayStay = new HashSet<>();
+  private final StoredSegments stored;
 
   public TieringFeature(Simulation simulation) {
     this.simulation = simulation;
@@ -72,7 +66,7 @@ public final class TieringFeature implements SimulatedFeature {
       }
     }
     nodes.onEntry((before, after, _) -> noteSwitchOff(before, after));
-    nodes.onEntry(this::noteDeletions);
+    stored = new StoredSegments(simulation);
   }
 
   @Override
@@ -136,16 +130,6 @@ public final class TieringFeature implements SimulatedFeature {
     return operator.configure(topic, Map.of(ENABLE, "true")) && isOff;
   }
 
-  /** A deleted topic's objects may stay if the nodes that saw the deletion have stopped. */
-  private void noteDeletions(ClusterImage before, ClusterImage after, List<ClusterEvent> events) {
-    before.topics().keySet().stream()
-        .filter(id -> !after.topics().containsKey(id))
-        .forEach(deleted::add);
-    if (events.stream().anyMatch(it -> it.kind() == ClusterEvent.Kind.BROKER_REGISTERED)) {
-      mayStay.addAll(deleted);
-    }
-  }
-
   /** The operator has accepted the loss of what is only in the store, below the local starts. */
   private void noteSwitchOff(ClusterImage before, ClusterImage after) {
     for (String topic : topics) {
@@ -199,33 +183,14 @@ public final class TieringFeature implements SimulatedFeature {
     return topics.stream().filter(topic -> isSet(nodes.newest(), topic, ENABLE)).toList();
   }
 
-  /** As their leaders report them. */
-  private List<TieredPartition> states() {
-    List<TieredPartition> all = new ArrayList<>();
-    for (int id : nodes.running()) {
-      nodes.parts(id).tiering().stream()
-          .flatMap(stats -> stats.partitions().stream())
-          .filter(it -> simulation.leader(it.topic(), it.partition()).equals(Optional.of(id)))
-          .forEach(all::add);
-    }
-    return all;
-  }
-
   @Override
   public Set<String> topicsAtWork() {
     ClusterImage image = nodes.newest();
-    return segments()
+    return stored
+        .segments()
         .flatMap(segment -> image.topicById(segment.topicId()).stream())
         .map(TopicImage::name)
         .collect(Collectors.toSet());
-  }
-
-  /** One for each object of this cluster. A mirror may use the bucket too. */
-  private Stream<SegmentId> segments() {
-    Optional<String> own = Namespaces.of(nodes.newest());
-    return own.stream()
-        .flatMap(name -> bucket.objects().subMap(name + "/", name + "0").keySet().stream())
-        .flatMap(key -> SegmentId.parse(key).stream());
   }
 
   @Override
@@ -247,10 +212,11 @@ public final class TieringFeature implements SimulatedFeature {
                     .configure(topic, Map.of(COPY_DISABLE, "false", "local.retention.bytes", "0")));
       }
     }
-    simulation.await("all is uploaded", this::isUploaded, () -> states().toString());
-    awaitNoOrphans();
+    simulation.await("all is uploaded", this::isUploaded, () -> stored.states().toString());
+    stored.awaitNoOrphans();
     simulation.count(
-        "remote segments", states().stream().mapToLong(TieredPartition::remoteSegments).sum());
+        "remote segments",
+        stored.states().stream().mapToLong(TieredPartition::remoteSegments).sum());
     simulation.count("reads from the store", bucket.reads());
   }
 
@@ -258,7 +224,7 @@ public final class TieringFeature implements SimulatedFeature {
     tiered().stream()
         .filter(topic -> isSet(nodes.newest(), topic, COPY_DISABLE))
         .forEach(topic -> resumeUploads(simulation.operator(), topic));
-    List<TieredPartition> states = states();
+    List<TieredPartition> states = stored.states();
     return states.size() == tiered().stream().mapToInt(it -> simulation.partitions(it).size()).sum()
         && states.stream()
             .allMatch(
@@ -269,15 +235,6 @@ public final class TieringFeature implements SimulatedFeature {
                             .equals(
                                 OptionalLong.of(
                                     Math.max(it.tieredEndOffset(), it.logStartOffset()))));
-  }
-
-  private void awaitNoOrphans() {
-    simulation.await(
-        "no orphan stays and no object is lost",
-        () ->
-            segments().filter(it -> !mayStay.contains(it.topicId())).count()
-                == 3 * states().stream().mapToLong(TieredPartition::remoteSegments).sum(),
-        () -> states() + " " + segments().distinct().toList());
   }
 
   @Override
@@ -298,9 +255,9 @@ public final class TieringFeature implements SimulatedFeature {
       if (nodes.newest().topicById(topic).isEmpty()) {
         simulation.await(
             "no orphan stays of a deleted topic",
-            () -> segments().noneMatch(it -> it.topicId().equals(topic)));
+            () -> stored.segments().noneMatch(it -> it.topicId().equals(topic)));
       }
-      awaitNoOrphans();
+      stored.awaitNoOrphans();
     }
   }
 

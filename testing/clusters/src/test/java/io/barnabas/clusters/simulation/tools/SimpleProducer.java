@@ -64,6 +64,10 @@ public final class SimpleProducer {
     acknowledged.clear();
   }
 
+  public String name() {
+    return client.name();
+  }
+
   /** It must have one. */
   public long id() {
     return identity.orElseThrow().producerId;

@@ -3,6 +3,7 @@ package io.barnabas.clusters.simulation.verdict;
 import io.barnabas.clusters.simulation.Action;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.ReplicaFiles;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
@@ -12,6 +13,7 @@ import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -84,17 +86,53 @@ public final class VerdictFeature implements SimulatedFeature {
     verdicts.awaitQuiet();
     if (simulation.plan().has("a lasting outage", 6)) {
       SimpleProducer producer = newProducer();
+      List<String> clients = List.of(producer.name(), Tools.MACHINE);
       simulation.await("a producer has its id", producer::initialize);
-      beginOutage();
+      if (simulation.plan().has("a leader is deaf to clients", 20)) {
+        clients.forEach(it -> simulation.world().silence(it, Nodes.machine(leader())));
+      } else {
+        beginOutage();
+      }
       boolean _ = judgeProgress(producer);
-      nodes.heal(List.of());
+      nodes.heal(clients);
       nodes.correctClocks();
       verdicts.awaitQuiet();
+    }
+    if (simulation.plan().has("a node runs out of files", 3)) {
+      judgeFailingTask();
     }
     if (!simulation.shared(PROBED.topic()).hasRetention()
         && simulation.plan().has("a hung consumer", 6)) {
       new HungConsumer(simulation, tools, verdicts).judge();
     }
+  }
+
+  private int leader() {
+    return simulation.awaitResult(
+        "there is a leader", () -> simulation.leader(PROBED.topic(), PROBED.partition()));
+  }
+
+  /**
+   * No client notices that a checkpoint stays behind. The file tells, whatever the task reports.
+   */
+  private void judgeFailingTask() {
+    SimpleProducer producer = newProducer();
+    simulation.await("a record is acknowledged", () -> producer.write(PROBED));
+    int node = leader();
+    nodes.injected(Fault.DISK_ERROR, node);
+    nodes.on(node).disk().limitOpenFiles(0);
+    simulation.sleep(STUCK_MS);
+    BooleanSupplier isBehind =
+        () ->
+            simulation.assigned(PROBED).contains(node)
+                && ReplicaFiles.of(nodes, node, PROBED).checkpointed(ReplicaFiles.HIGH_WATERMARKS)
+                    <= producer.acknowledged().getFirst().offset();
+    if (isBehind.getAsBoolean()) {
+      simulation.count("verdicts on a failing task", 1);
+      verdicts.requireAlarm("a node cannot write its checkpoints", isBehind);
+    }
+    nodes.on(node).disk().limitOpenFiles(Integer.MAX_VALUE);
+    verdicts.awaitQuiet();
   }
 
   private void beginOutage() {

@@ -100,12 +100,10 @@ public final class Verdicts {
     int node = run.anyOf(run.nodes().ids());
     return tools.attempt(
         reports -> {
-          ClusterHealth status;
           try (NodeProbe probe = tools.probe(node)) {
-            status = ClusterHealth.read(probe);
-          }
-          try (NodeProbe probe = tools.probe(node)) {
-            return new Look(status, ClusterExplainer.cluster(probe, tools.admin(), reports));
+            // explain begins by reading the status, so one reading serves both.
+            ClusterHealth status = ClusterHealth.read(probe);
+            return new Look(status, ClusterExplainer.cluster(status, tools.admin(), reports));
           }
         });
   }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,7 @@ public final class SimulatedQuorum {
   private final Randomness random;
   private final Map<Key, Member> members = new LinkedHashMap<>();
   private List<Member> voters = new ArrayList<>();
+  private BiConsumer<List<Integer>, List<Integer>> onVoters = (_, _) -> {};
 
   /**
    * A quorum to which nothing has happened yet.
@@ -107,6 +109,11 @@ public final class SimulatedQuorum {
     of(nodeId).forEach(Member::resume);
   }
 
+  /** Tells a listener the voters' ids before and after each change. It must not wait. */
+  public void onVoters(BiConsumer<List<Integer>, List<Integer>> listener) {
+    onVoters = listener;
+  }
+
   private Stream<Member> of(int nodeId) {
     return members().stream().filter(member -> member.nodeId() == nodeId);
   }
@@ -139,6 +146,9 @@ public final class SimulatedQuorum {
   }
 
   void voters(List<Member> newVoters) {
+    onVoters.accept(
+        voters.stream().map(Member::nodeId).toList(),
+        newVoters.stream().map(Member::nodeId).toList());
     voters = List.copyOf(newVoters);
   }
 

@@ -1,0 +1,146 @@
+package io.barnabas.clusters.simulation.operator;
+
+import io.barnabas.api.simulated.DirectoryCopy;
+import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.simulated.SimulatedDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+
+/** Finds a cluster's folders that no replica needs, and heap accounts that are off their level. */
+public final class Leftovers {
+  /** These count work that is under way. */
+  private static final Set<HeapShare> PASSING =
+      EnumSet.of(
+          HeapShare.SHARE_SUMMARIES,
+          HeapShare.DEAD_LETTERS,
+          HeapShare.COMPACTION,
+          HeapShare.PARTITION_REQUESTS,
+          HeapShare.LOGIN_REQUESTS,
+          HeapShare.REQUESTS,
+          HeapShare.QUEUED_REQUESTS,
+          HeapShare.QUEUED_WRITES,
+          HeapShare.QUEUED_JOINS);
+
+  /** These count what the open logs hold. */
+  private static final Set<HeapShare> OF_LOGS =
+      EnumSet.of(
+          HeapShare.PRODUCERS,
+          HeapShare.SEGMENTS,
+          HeapShare.ACTIVE_INDEXES,
+          HeapShare.FULL_INDEXES,
+          HeapShare.LEADER_EPOCHS);
+
+  private final ClusterRun run;
+  private final Nodes nodes;
+
+  /** The replicas that the cluster has taken from a node, or from its place there. */
+  private final Set<String> taken = new HashSet<>();
+
+  /** Before the nodes start. */
+  public Leftovers(ClusterRun run) {
+    this.run = run;
+    nodes = run.nodes();
+    nodes.onEntry(
+        (before, after, _) -> before.topics().values().forEach(it -> noteTaken(it, after)));
+  }
+
+  private void noteTaken(TopicImage topic, ClusterImage after) {
+    topic
+        .partitions()
+        .forEach(
+            (number, state) -> {
+              Optional<PartitionImage> next = after.partition(topic.id(), number);
+              for (int id : state.replicas()) {
+                if (next.filter(it -> it.replicas().contains(id) && !it.isLost(id)).isEmpty()) {
+                  taken.add("%s:%s-%s".formatted(id, topic.name(), number));
+                }
+              }
+            });
+  }
+
+  public void awaitNone() {
+    run.await("no folder is left over", () -> leftOver().isEmpty(), () -> leftOver().toString());
+    run.await(
+        "the heap's accounts are level", () -> unlevel().isEmpty(), () -> unlevel().toString());
+  }
+
+  private List<String> leftOver() {
+    List<String> found = new ArrayList<>();
+    for (int id : nodes.ids()) {
+      for (String directory : List.of(Nodes.DATA, Nodes.MORE_DATA)) {
+        SimulatedDisk disk = nodes.on(id).disk();
+        try {
+          for (Path name :
+              disk.exists(Path.of(directory)) ? disk.list(Path.of(directory)) : List.<Path>of()) {
+            Path folder = Path.of(directory).resolve(name);
+            if (disk.isDirectory(folder) && !tidy(id, folder)) {
+              found.add("%s: %s with %s".formatted(id, folder, disk.list(folder)));
+            }
+          }
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns whether a folder may stay. A node that was away cannot know why the cluster lacks one
+   * of its replicas, and leaves that stray folder to the operator, as it does with damaged files.
+   */
+  private boolean tidy(int id, Path folder) throws IOException {
+    String name = folder.getFileName().toString();
+    boolean mayBeSpare =
+        taken.contains(id + ":" + name.replaceFirst("\\.[^.]*$", ""))
+            || nodes.hasInjected(id, Fault.DISK_MOVE);
+    if (name.endsWith("-stray")
+        && mayBeSpare
+        && nodes.hasInjected(id, Fault.CRASH, Fault.STOP, Fault.DISK_ERROR, Fault.FULL_DISK)) {
+      DirectoryCopy.clear(nodes.on(id).disk(), folder);
+      nodes.on(id).disk().delete(folder);
+      run.count("stray folders", 1);
+      return true;
+    }
+    Matcher replica = Pattern.compile("(.+)-(\\d+)").matcher(name);
+    return replica.matches()
+        ? run.assigned(new TopicPartition(replica.group(1), Integer.parseInt(replica.group(2))))
+            .contains(id)
+        : !name.matches(".*-(stray|delete|future)");
+  }
+
+  private List<String> unlevel() {
+    List<String> found = new ArrayList<>();
+    for (int id : nodes.running()) {
+      boolean hasLogs =
+          nodes.newest().topics().values().stream()
+              .flatMap(topic -> topic.partitions().values().stream())
+              .anyMatch(partition -> partition.replicas().contains(id));
+      for (HeapAllowance each : nodes.on(id).heap().all()) {
+        boolean isIdle =
+            PASSING.contains(each.share()) || (!hasLogs && OF_LOGS.contains(each.share()));
+        if (each.usedBytes() < 0 || (isIdle && each.usedBytes() > 0)) {
+          found.add("%s: %s bytes for %s".formatted(id, each.usedBytes(), each.share()));
+        }
+      }
+    }
+    return found;
+  }
+}
