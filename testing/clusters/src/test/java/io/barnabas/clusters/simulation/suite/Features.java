@@ -22,6 +22,7 @@ import io.barnabas.clusters.simulation.records.Racks;
 import io.barnabas.clusters.simulation.records.Records;
 import io.barnabas.clusters.simulation.records.Retention;
 import io.barnabas.clusters.simulation.records.WeakTopic;
+import io.barnabas.clusters.simulation.schemas.RegistryFeature;
 import io.barnabas.clusters.simulation.security.Acls;
 import io.barnabas.clusters.simulation.tiering.TieringFeature;
 import io.barnabas.clusters.simulation.transactions.Transactions;
@@ -70,6 +71,7 @@ public final class Features {
           new Kind("queues", 20, QueuesFeature::new),
           new Kind("balancer", 15, BalancerFeature::new),
           new Kind("mirror", 12, MirrorFeature::new),
+          new Kind(RegistryFeature.NAME, 8, RegistryFeature::new),
           new Kind("verdict", 100, VerdictFeature::new),
           new Kind("tiering", 20, TieringFeature::new),
           new Kind("nodes", 100, NodeActions::new),

@@ -111,6 +111,7 @@ final class SafetyRules {
             MirroringRules.all(),
             TieringRules.all(),
             BalancerRules.all(),
+            RegistryRules.all(),
             VerdictRules.all(),
             CompactionRules.all())
         .flatMap(List::stream)
