@@ -89,7 +89,10 @@ public final class VerdictFeature implements SimulatedFeature {
       List<String> clients = List.of(producer.name(), Tools.MACHINE);
       simulation.await("a producer has its id", producer::initialize);
       if (simulation.plan().has("a leader is deaf to clients", 20)) {
-        clients.forEach(it -> simulation.world().silence(it, Nodes.machine(leader())));
+        // The preferred replica may take over at any time.
+        for (int id : List.of(leader(), simulation.assigned(PROBED).getFirst())) {
+          clients.forEach(it -> simulation.world().silence(it, Nodes.machine(id)));
+        }
       } else {
         beginOutage();
       }

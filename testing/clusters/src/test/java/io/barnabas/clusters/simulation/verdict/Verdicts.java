@@ -14,6 +14,7 @@ import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,7 +98,17 @@ public final class Verdicts {
 
   /** Asks any node. Empty if a command fails, which is no verdict. */
   Optional<Look> look() {
-    int node = run.anyOf(run.nodes().ids());
+    return look(run.anyOf(run.nodes().ids()));
+  }
+
+  /** Asks one node after the other until there is a verdict, as a worried operator does. */
+  private Optional<Look> lookAround() {
+    List<Integer> ids = new ArrayList<>(run.nodes().running());
+    Collections.rotate(ids, run.below(run.nodes().ids().size()));
+    return ids.stream().map(this::look).flatMap(Optional::stream).findFirst();
+  }
+
+  private Optional<Look> look(int node) {
     return tools.attempt(
         reports -> {
           try (NodeProbe probe = tools.probe(node)) {
@@ -115,13 +126,14 @@ public final class Verdicts {
    * @param lasts whether the trouble has gone on without a break
    */
   public void requireAlarm(String trouble, BooleanSupplier lasts) {
-    Optional<Look> first = look();
+    Optional<Look> first = lookAround();
+    run.count("alarms demanded of a verdict", first.isPresent() ? 1 : 0);
     if (first.filter(it -> it.hasHealthyStatus() || it.explainsNothing()).isEmpty()) {
       return;
     }
     run.sleep(PAUSE_MS);
     Optional<Look> again =
-        look()
+        lookAround()
             .filter(
                 it ->
                     (it.hasHealthyStatus() && first.get().hasHealthyStatus())
