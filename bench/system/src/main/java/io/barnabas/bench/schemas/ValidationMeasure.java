@@ -33,6 +33,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * The cost of {@code value.schema.validation=refuse}. The raw client writes to three topics of one
  * warm node in many short turns, so the broker sets the rate, and a slowdown of the machine affects
  * all alike. Two of the topics have no check: their difference shows what the measure can resolve.
+ * No topic is fsynced, because waiting for the disk would hide the cost, and add noise.
  */
 public final class ValidationMeasure implements FreshMeasure {
   private static final String BASE = "off";
@@ -40,10 +41,11 @@ public final class ValidationMeasure implements FreshMeasure {
   private static final String CHECKED = "refuse";
   private static final List<String> TOPICS = List.of(BASE, CONTROL, CHECKED);
 
-  /** A turn has this part of the values of a raw load: 4 MiB at full size. */
-  private static final int TURNS_PER_LOAD = 256;
+  /** A turn has this part of the values of a raw load: 2 MiB at full size. */
+  private static final int TURNS_PER_LOAD = 512;
 
   private static final int WARM_ROUNDS = 60;
+  private static final int MIN_ROUNDS = 10;
   private static final int BATCH_BYTES = 16_384;
   private static final int PARTITIONS = 6;
   private static final int LIMIT_SECONDS = 20;
@@ -72,7 +74,11 @@ public final class ValidationMeasure implements FreshMeasure {
       }
       for (String topic : TOPICS) {
         Map<String, String> configs =
-            Map.of("value.schema.validation", topic.equals(CHECKED) ? "refuse" : "off");
+            Map.of(
+                "value.schema.validation",
+                topic.equals(CHECKED) ? "refuse" : "off",
+                "flush.messages",
+                Long.toString(Long.MAX_VALUE));
         trial
             .broker()
             .clients()
@@ -92,7 +98,9 @@ public final class ValidationMeasure implements FreshMeasure {
     List<String> order = new ArrayList<>(TOPICS);
     Random random = new Random(0);
     try (RawConnection connection = new RawConnection(trial.client())) {
-      for (int round = -WARM_ROUNDS; round < trial.sizes().rawMiB() / 3; round++) {
+      for (int round = -WARM_ROUNDS;
+          round < Math.max(MIN_ROUNDS, trial.sizes().rawMiB() / 5);
+          round++) {
         Collections.shuffle(order, random);
         for (String topic : order) {
           Turn turn = turn(trial, connection, Objects.requireNonNull(requests.get(topic)));
