@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -18,14 +19,32 @@ public interface SimulatedFeature {
    *
    * @param percent of the seeds have it; with 100 it is part of the model
    * @param neverMeets the features and actions that cannot meet it
+   * @param percentBeside higher percentages for the seeds that draw another feature, by its name
    */
   record Kind(
       String name,
       int percent,
       Function<Simulation, SimulatedFeature> create,
-      Set<String> neverMeets) {
+      Set<String> neverMeets,
+      Map<String, Integer> percentBeside) {
     public Kind(String name, int percent, Function<Simulation, SimulatedFeature> create) {
       this(name, percent, create, Set.of());
+    }
+
+    public Kind(
+        String name,
+        int percent,
+        Function<Simulation, SimulatedFeature> create,
+        Set<String> neverMeets) {
+      this(name, percent, create, neverMeets, Map.of());
+    }
+
+    /** Only the seed counts, so that this feature stays when the other one is left out. */
+    int percentIn(long seed, List<Kind> all) {
+      return all.stream()
+          .filter(other -> Plan.of(seed).has(other.name, other.percent))
+          .mapToInt(other -> percentBeside.getOrDefault(other.name, percent))
+          .reduce(percent, Math::max);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,9 +85,18 @@ public final class Simulation extends ClusterRun {
     return new Simulation(plan, new Choices(plan)).run(kinds);
   }
 
+  /** Runs a plan. Returns for each name that the run asked for whether another plan has it. */
+  public static Map<String, Predicate<Plan>> draws(Plan plan, List<SimulatedFeature.Kind> kinds) {
+    Choices choices = new Choices(plan);
+    Outcome _ = new Simulation(plan, choices).run(kinds);
+    return choices.draws();
+  }
+
   private Outcome run(List<SimulatedFeature.Kind> kinds) {
     List<SimulatedFeature.Kind> drawn =
-        kinds.stream().filter(kind -> choices.has(kind.name(), kind.percent())).toList();
+        kinds.stream()
+            .filter(kind -> choices.has(kind.name(), it -> kind.percentIn(it.seed(), kinds)))
+            .toList();
     drawn.forEach(kind -> featureNames.add(kind.name()));
     for (SimulatedFeature.Kind kind : drawn) {
       drawFrom(

@@ -27,8 +27,13 @@ import io.barnabas.clusters.simulation.security.Acls;
 import io.barnabas.clusters.simulation.tiering.TieringFeature;
 import io.barnabas.clusters.simulation.transactions.Transactions;
 import io.barnabas.clusters.simulation.verdict.VerdictFeature;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,7 +55,13 @@ public final class Features {
           new Kind("trial", 8, Trial::new),
           new Kind("one replica", 15, WeakTopic::withOneReplica, OF_MAIN),
           new Kind("no fsync", 10, WeakTopic::withoutFsync, OF_SAFE),
-          new Kind("unclean elections", 10, WeakTopic::withUncleanElections, OF_SAFE),
+          // A source that loses records is a mirror's hardest case.
+          new Kind(
+              "unclean elections",
+              10,
+              WeakTopic::withUncleanElections,
+              OF_SAFE,
+              Map.of("mirror", 40)),
           // A compacted topic cannot be tiered, and the model cannot judge its retention.
           new Kind(Compaction.NAME, 25, Compaction::new, Set.of("tiering", "retention")),
           new Kind("retention", 20, Retention::new),
@@ -77,6 +88,8 @@ public final class Features {
           new Kind("nodes", 100, NodeActions::new),
           new Kind("rest", 100, Rest::new));
 
+  private static final int MOST_TRIES = 10;
+
   private Features() {}
 
   /**
@@ -95,6 +108,34 @@ public final class Features {
 
   static Outcome run(Plan plan) {
     return Simulation.run(plan, ALL);
+  }
+
+  /**
+   * The seeds that draw by themselves what the hints of a planted bug would give them, whatever
+   * further features they have. Only a run asks for the names, so this takes one run or a few.
+   *
+   * @param options as for {@link #guard}
+   */
+  public static LongPredicate seedsLike(String options) {
+    List<String> hints = List.of(options.split(";"));
+    Plan hinted = Plan.of(0, hints);
+    Set<String> names = new TreeSet<>(hinted.with());
+    names.addAll(hinted.without());
+    names.remove("features");
+    ALL.stream().filter(kind -> kind.percent() == 100).map(Kind::name).forEach(names::remove);
+    Map<String, Predicate<Plan>> draws = new HashMap<>();
+    for (int seed = 0; !draws.keySet().containsAll(names); seed++) {
+      if (seed == MOST_TRIES) {
+        names.removeAll(draws.keySet());
+        throw new IllegalStateException("No run asks for the hints " + names);
+      }
+      draws.putAll(Simulation.draws(plan(seed, hints), ALL));
+    }
+    draws.keySet().retainAll(names);
+    return seed ->
+        draws.entrySet().stream()
+            .allMatch(
+                it -> it.getValue().test(Plan.of(seed)) == hinted.with().contains(it.getKey()));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 
 /**
@@ -20,7 +21,8 @@ import java.util.regex.Pattern;
  *   <li>{@code log}: prints the nodes' logs
  *   <li>{@code pairs}: prints the table of pairs
  *   <li>{@code bug=REGEX}: plants each bug whose rule matches, and counts the seeds until it is
- *       found. With {@code hints} the seeds get the rule's hints
+ *       found. It runs only the seeds that draw what the rule's hints name, and does not change
+ *       them. With {@code hints} it runs all seeds, and gives them the hints
  * </ul>
  */
 @SuppressWarnings("SystemOut")
@@ -84,17 +86,9 @@ final class ManySeeds {
     MutatedClasses classes = new MutatedClasses(rules);
     boolean areAllFound = !rules.isEmpty();
     for (SafetyRule rule : rules) {
-      boolean isSimulated = rule.guard().className().equals(Features.class.getName());
-      String hints = options.contains("hints") ? rule.guard().argument() : "";
-      SafetyRule.Guard guard =
-          isSimulated ? SimulatedBugs.guard(hints + ";" + String.join(";", options)) : rule.guard();
       Optional<String> failure;
       try {
-        failure =
-            classes.failure(
-                new SafetyRule(rule.text(), guard, rule.seeds(), rule.signs(), rule.bug(), 0),
-                first,
-                count);
+        failure = classes.failure(search(classes, rule, options), first, count);
       } catch (IllegalStateException e) {
         System.out.println(
             "FAILED %s: %s%n%s".formatted(rule.text(), e.getMessage(), e.getCause()));
@@ -111,5 +105,20 @@ final class ManySeeds {
                   failure.flatMap(it -> it.lines().findFirst()).orElse("")));
     }
     return areAllFound;
+  }
+
+  /** The rule with the seeds and the plans that the options ask for. */
+  private static SafetyRule search(MutatedClasses classes, SafetyRule rule, List<String> options)
+      throws ReflectiveOperationException {
+    if (!rule.guard().className().equals(Features.class.getName())) {
+      return rule.lastFoundBy(0);
+    }
+    String hints = rule.guard().argument();
+    boolean isHinted = options.contains("hints");
+    LongPredicate seeds =
+        isHinted ? _ -> true : (LongPredicate) classes.call(Features.class, "seedsLike", hints);
+    SafetyRule.Guard guard =
+        SimulatedBugs.guard((isHinted ? hints + ";" : "") + String.join(";", options));
+    return new SafetyRule(rule.text(), guard, seeds, rule.signs(), rule.bug(), 0);
   }
 }

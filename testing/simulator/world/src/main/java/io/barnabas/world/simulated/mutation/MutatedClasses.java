@@ -68,6 +68,17 @@ public final class MutatedClasses extends ClassLoader {
     }
   }
 
+  /** Calls a public static method that takes a string, in these classes and without a bug. */
+  public Object call(Class<?> type, String method, String argument)
+      throws ReflectiveOperationException {
+    activate(NO_BUG);
+    return loadClass(type.getName()).getMethod(method, String.class).invoke(null, argument);
+  }
+
+  private void activate(int bug) throws ReflectiveOperationException {
+    loadClass(ActiveMutation.class.getName()).getField("number").setInt(null, bug);
+  }
+
   private void requirePassWithoutBug(Method guard, long seed, String argument)
       throws ReflectiveOperationException {
     Optional<Throwable> failure = run(guard, seed, argument, NO_BUG);
@@ -93,7 +104,7 @@ public final class MutatedClasses extends ClassLoader {
   /** Returns what the guard throws while the bug with this number is active. */
   private Optional<Throwable> run(Method guard, long seed, String argument, int bug)
       throws ReflectiveOperationException {
-    loadClass(ActiveMutation.class.getName()).getField("number").setInt(null, bug);
+    activate(bug);
     Object test =
         Modifier.isStatic(guard.getModifiers()) ? null : create(guard.getDeclaringClass());
     Object[] arguments = Arrays.copyOf(new Object[] {seed, argument}, guard.getParameterCount());
