@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -78,6 +79,7 @@ abstract class GroupMember implements Runnable {
   private int lives;
   private boolean ended;
   private long nextBeatNanos;
+  private Optional<BooleanSupplier> restart = Optional.empty();
 
   /** When it asked for what showed it last that it is a member. */
   private Asked heard = NEVER;
@@ -112,13 +114,14 @@ abstract class GroupMember implements Runnable {
   }
 
   private void step() {
-    int chance = simulation.nodes().isHealed() ? Integer.MAX_VALUE : client.below(120);
-    if (chance == 0) {
-      loseAll();
-      if (coordinator != NOBODY) {
-        leave(coordinator);
-      }
-      end();
+    int chance = run.isCalm() ? Integer.MAX_VALUE : client.below(120);
+    if (restart.isPresent()) {
+      simulation.awaitBriefly(Groups.PATIENCE_MS, restart.get());
+      restart = Optional.empty();
+      coordinator = run.leader();
+      quit();
+    } else if (chance == 0) {
+      quit();
       client.sleep(client.below(400));
     } else if (chance == 1) {
       end();
@@ -131,6 +134,24 @@ abstract class GroupMember implements Runnable {
       }
       goOn();
     }
+  }
+
+  private void quit() {
+    loseAll();
+    if (coordinator != NOBODY) {
+      leave(coordinator);
+    }
+    end();
+  }
+
+  /** It stays silent until a condition holds. Then it leaves, and joins as a new member. */
+  final void restartWhen(BooleanSupplier condition) {
+    restart = Optional.of(condition);
+  }
+
+  /** Whether a coordinator of a later leader epoch has taken it for a member. */
+  final boolean wasHeardAfter(int leaderEpoch) {
+    return heard.leaderEpoch() > leaderEpoch;
   }
 
   /** Its machine stands still for a while. */

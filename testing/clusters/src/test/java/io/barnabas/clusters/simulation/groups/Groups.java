@@ -8,6 +8,7 @@ import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Asked;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Place;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Told;
+import io.barnabas.clusters.simulation.records.StarvedFollowers;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
  */
 public final class Groups implements SimulatedFeature {
   private static final int MEMBERS = 3;
+  static final int PATIENCE_MS = 1_500;
 
   /** What all groups read. */
   private static final List<String> SUBSCRIBED = List.of("a", "b");
@@ -71,6 +74,7 @@ public final class Groups implements SimulatedFeature {
   private final Map<String, Uuid> ids = new HashMap<>();
   private final List<GroupMember> members = new ArrayList<>();
   private final Set<Loaded> loaded = new HashSet<>();
+  private int aimedFaults;
 
   /** A coordinator of a group that has loaded it. */
   private record Loaded(String group, int node, int leaderEpoch) {}
@@ -117,6 +121,11 @@ public final class Groups implements SimulatedFeature {
     return List.of(
         Action.fault("pause a member", 25, this::pauseMember),
         Action.fault("crash a group's coordinator", 30, this::crashCoordinator),
+        Action.fault("starve a group's followers", 12, () -> whenSettled(this::starveFollowers)),
+        Action.fault(
+            "replace members as their coordinator moves",
+            12,
+            () -> whenSettled(this::replaceMembers)),
         Action.ofOperator("look at a group", 20, it -> look(it.client(), it.client().anyNode())));
   }
 
@@ -131,6 +140,59 @@ public final class Groups implements SimulatedFeature {
       run.nodes().crash(leader, Faults.anyMode(run));
     }
     return leader >= 0;
+  }
+
+  /** Aims a fault at a settled group. Until it has ended, no member leaves or sleeps by itself. */
+  private boolean whenSettled(BooleanSupplier fault) {
+    aimedFaults++;
+    boolean hasHit =
+        run.awaitBriefly(
+                2 * PATIENCE_MS, () -> members.stream().noneMatch(it -> it.held().isEmpty()))
+            && leader() >= 0
+            && fault.getAsBoolean();
+    aimedFaults--;
+    return hasHit;
+  }
+
+  /**
+   * The coordinator cannot append for a while. What it shows when it can again, its successor must
+   * show too. The members stand still by then, because their next commits would hide a difference.
+   */
+  private boolean starveFollowers() {
+    int leader = leader();
+    StarvedFollowers.starve(run, leader, StarvedFollowers.LONG_MS);
+    run.sleep(StarvedFollowers.LONG_MS);
+    members.forEach(it -> it.pause(PATIENCE_MS));
+    run.sleep(100 + run.below(200));
+    try (Client client = new Client(run, "group-reader")) {
+      boolean hasLooked = look(client, leader);
+      run.nodes().crash(leader, Faults.anyMode(run));
+      return run.awaitBriefly(PATIENCE_MS, () -> look(client, leader())) && hasLooked;
+    }
+  }
+
+  /**
+   * The next coordinator first hears of some members when they leave, and they join again at once.
+   * In a mixed group these are the members of the consumer protocol, so the group changes its
+   * protocol twice.
+   */
+  private boolean replaceMembers() {
+    PartitionImage state = coordinator(run.nodes().newest(), name).orElseThrow();
+    List<Integer> others = state.isr().stream().filter(id -> id != state.leader()).toList();
+    if (others.isEmpty()) {
+      return false;
+    }
+    List<GroupMember> replaced =
+        protocols == Protocols.BOTH
+            ? members.stream().filter(ConsumerGroupMember.class::isInstance).toList()
+            : List.of(run.anyOf(members));
+    BooleanSupplier hasMoved =
+        () -> members.stream().anyMatch(it -> it.wasHeardAfter(state.leaderEpoch()));
+    replaced.forEach(it -> it.restartWhen(hasMoved));
+    String topic = Topic.GROUP_METADATA_TOPIC_NAME;
+    int number = Coordinator.partitionOf(name, run.partitions(topic).size());
+    run.operator().makeLeader(new TopicPartition(topic, number), run.anyOf(others));
+    return run.awaitBriefly(PATIENCE_MS, hasMoved);
   }
 
   @Override
@@ -186,6 +248,11 @@ public final class Groups implements SimulatedFeature {
     return run;
   }
 
+  /** Whether members stay, and do not sleep. */
+  boolean isCalm() {
+    return run.nodes().isHealed() || aimedFaults > 0;
+  }
+
   GroupHistory groups() {
     return groups;
   }
@@ -232,7 +299,8 @@ public final class Groups implements SimulatedFeature {
                 topic.partitions().get(Coordinator.partitionOf(group, topic.partitions().size())));
   }
 
-  private int leader() {
+  /** The coordinator's node; -1 if there is none. */
+  int leader() {
     return run.coordinator(Topic.GROUP_METADATA_TOPIC_NAME, name);
   }
 

@@ -10,11 +10,14 @@ import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.tools.CommittedNames;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.clusters.simulation.tools.Tools;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorsImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.replica.Replica;
@@ -32,6 +35,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class MirrorFeature implements SimulatedFeature {
   private static final String NAME = MirrorTarget.NAME;
+  private static final String EARLY_TRIM = "trim before the mirror's first fetch";
+  private static final int EARLY_TRIM_PERCENT = 8;
 
   private final Simulation source;
   private final MirrorTarget target;
@@ -39,6 +44,8 @@ public final class MirrorFeature implements SimulatedFeature {
   private final CutOver cutOver;
   private final List<String> shown = new ArrayList<>();
   private Optional<String> taken = Optional.empty();
+  private boolean holdsFirstFetch;
+  private int trims;
   private boolean isOver;
 
   public MirrorFeature(Simulation source) {
@@ -46,6 +53,8 @@ public final class MirrorFeature implements SimulatedFeature {
     target = new MirrorTarget(source);
     copies = new Copies(source, target);
     cutOver = new CutOver(source, target, copies);
+    holdsFirstFetch = source.plan().has(EARLY_TRIM, EARLY_TRIM_PERCENT);
+    target.nodes().onEntry(this::holdFirstFetch);
     if (source.shared(SharedTopic.SPARSE).isLossy()
         && source.plan().has("the mirror misses a loss", 60)) {
       source.nodes().onEntry((_, _, events) -> events.forEach(this::missLoss));
@@ -104,6 +113,7 @@ public final class MirrorFeature implements SimulatedFeature {
         Action.fault("a fault at the mirror", 70, target::fail),
         Action.fault("another fault at the mirror", 30, target::fail),
         Action.ofOperator("pause the mirror", 25, this::pause),
+        Action.fault(EARLY_TRIM, EARLY_TRIM_PERCENT, this::trimBeforeFirstFetch),
         // A promoted topic that is deleted is never copied again, so no seed does both.
         source.plan().has("copies are deleted", 12)
             ? Action.ofOperator("delete a copy", 80, _ -> deleteCopy())
@@ -115,6 +125,44 @@ public final class MirrorFeature implements SimulatedFeature {
     boolean isPaused = target.ask(operator, new MirrorRequest.Pause(NAME));
     source.sleep(source.below(1_500));
     return target.ask(operator, new MirrorRequest.Resume(NAME)) && isPaused;
+  }
+
+  /** Cuts the mirror off as soon as it has created the main topic's copy. */
+  private void holdFirstFetch(ClusterImage before, ClusterImage after, List<ClusterEvent> events) {
+    if (holdsFirstFetch
+        && before.topicByName(SharedTopic.MAIN).isEmpty()
+        && after.topicByName(SharedTopic.MAIN).isPresent()) {
+      target.tell("is cut off from the source");
+      target.connect(false);
+    }
+  }
+
+  /**
+   * Deletes all records of the main topic. The copy of a partition that gets no further records
+   * then skips to the source's log start, after it has been idle for long.
+   */
+  private boolean trimBeforeFirstFetch() {
+    SimpleProducer producer = new SimpleProducer(source, "trimmed" + trims++, false);
+    source.partitions(SharedTopic.MAIN).forEach(producer::write);
+    source.awaitBriefly(1_500, () -> target.copy(SharedTopic.MAIN).isPresent());
+    source.sleep((source.hasSlowFsyncs() ? 1_800 : 600) + source.below(400));
+    boolean isTrimmed = false;
+    for (TopicPartition partition : source.partitions(SharedTopic.MAIN)) {
+      long end =
+          source.replicas(partition).values().stream()
+              .mapToLong(Replica::highWatermark)
+              .max()
+              .orElse(0);
+      Optional<TopicImage> topic = source.nodes().newest().topicByName(partition.topic());
+      isTrimmed |=
+          end > 0
+              && topic
+                  .filter(it -> source.operator().trim(it, partition.partition(), end))
+                  .isPresent();
+    }
+    holdsFirstFetch = false;
+    target.connect(true);
+    return isTrimmed;
   }
 
   private boolean deleteCopy() {

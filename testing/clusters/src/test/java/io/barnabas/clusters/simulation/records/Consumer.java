@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -234,25 +235,32 @@ final class Consumer implements Runnable {
     if (route == null || route.leader() < 0) {
       return;
     }
+    int node = client.below(8) == 0 ? client.anyNode() : route.leader();
+    if (!askForEnd(run, client, new TopicPartition(topic, partition), route, node)) {
+      client.refresh(topic);
+    }
+  }
+
+  /** Adds the end that a node tells to the history. Returns whether it told one. */
+  static boolean askForEnd(
+      Simulation run, Client client, TopicPartition partition, Route route, int node) {
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
             .setTopics(
                 List.of(
                     new ListOffsetsTopic()
-                        .setName(topic)
+                        .setName(partition.topic())
                         .setPartitions(
                             List.of(
                                 new ListOffsetsPartition()
-                                    .setPartitionIndex(partition)
+                                    .setPartitionIndex(partition.partition())
                                     .setCurrentLeaderEpoch(route.leaderEpoch())
                                     .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)))));
     long began = client.now();
-    int node = client.below(8) == 0 ? client.anyNode() : route.leader();
     Optional<ApiMessage> response = client.ask(node, ApiKeys.LIST_OFFSETS, 9, request);
     if (response.isEmpty()) {
-      client.refresh(topic);
-      return;
+      return false;
     }
     ListOffsetsPartitionResponse found =
         ((ListOffsetsResponseData) response.get()).topics().getFirst().partitions().getFirst();
@@ -262,14 +270,13 @@ final class Consumer implements Runnable {
           .add(
               new End(
                   client.name(),
-                  new Part(route.topic(), partition),
+                  new Part(route.topic(), partition.partition()),
                   route.leaderEpoch(),
                   found.offset(),
                   began,
                   client.now()));
-    } else {
-      client.note(ApiKeys.LIST_OFFSETS, error);
-      client.refresh(topic);
     }
+    client.note(ApiKeys.LIST_OFFSETS, error);
+    return error == Errors.NONE;
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.records;
 
+import io.barnabas.clusters.simulation.Action;
 import io.barnabas.clusters.simulation.History.Compacted;
 import io.barnabas.clusters.simulation.History.Event;
 import io.barnabas.clusters.simulation.History.Part;
@@ -63,6 +64,11 @@ public final class Records implements SimulatedFeature {
     if (run.plan().has("consumer with sessions", 60)) {
       run.startClient("sessions", new Consumer(run, "sessions", true, ""));
     }
+  }
+
+  @Override
+  public List<Action> actions() {
+    return new StarvedFollowers(run).actions();
   }
 
   @Override

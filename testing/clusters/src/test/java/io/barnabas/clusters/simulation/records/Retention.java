@@ -41,7 +41,7 @@ public final class Retention implements SimulatedFeature {
     boolean isMain = !run.has(Compaction.NAME) && run.plan().has("retention of a", 50);
     topic = isMain ? SharedTopic.MAIN : SharedTopic.SPARSE;
     isBySize = run.plan().has("retention by size", 50);
-    limit = isBySize ? 1_000 + run.below(3_000) : 300 + run.below(1_200);
+    limit = isBySize ? 300 + run.below(3_700) : 300 + run.below(1_200);
     run.nodes().set("log.retention.check.interval.ms", "200");
     run.shared(topic).set("segment.ms", "250");
     run.shared(topic).set(isBySize ? "retention.bytes" : "retention.ms", Integer.toString(limit));

@@ -159,9 +159,7 @@ final class SafetyRules {
             "proposal",
             LOSS,
             Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)),
-            "isolate",
-            "break a link",
-            "crash a leader"));
+            "crash a leader that is alone in sync"));
   }
 
   private static Mutation followerThatDoesNotFsync() {
@@ -207,7 +205,7 @@ final class SafetyRules {
     return List.of(
         rule(
             "Consumers read no further than the high watermark",
-            "none",
+            "fetch",
             "above-watermark",
             Mutation.body(
                 REPLICA + "ReplicaReads",
@@ -217,7 +215,8 @@ final class SafetyRules {
             "A new leader tells no lower end of a partition than an earlier leader has told",
             "epoch",
             "stale-end|end-back",
-            Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1))),
+            Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)),
+            "crash a leader whose high watermark is ahead"),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -305,14 +304,15 @@ final class SafetyRules {
             // Members wait for others that only the coordinator's memory has.
             "groups are settled|lost: |went back|two in one epoch|refused, and there"
                 + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
-            coordinatorThatRemembersTooMuch()),
+            coordinatorThatRemembersTooMuch(),
+            "starve a group's followers"),
         new SafetyRule(
             "A coordinator that cannot load its log for now tries again",
             new SafetyRule.Guard(
                 "io.barnabas.clusters.diagnostics.FailingTasksTest",
                 "aCoordinatorCannotReadItsState"),
             seed -> true,
-            "Not within",
+            "task=COORDINATOR_LOADS, [^,]*, failedAttempts=1, failures=\\[]",
             coordinatorThatGivesUp(),
             0),
         ofGroups(
@@ -340,7 +340,11 @@ final class SafetyRules {
                 OPTIONAL,
                 "isPresent",
                 code -> code.pop().iconst_1()),
-            SimulatedBugs.only("mixed group", "crash a group's coordinator")),
+            SimulatedBugs.only(
+                "mixed group",
+                "replace members as their coordinator moves",
+                "!crash a group's coordinator",
+                "!slow fsyncs")),
         ofGroups(
             "A coordinator answers only what is replicated",
             // The next coordinator may give away what a member was told before.
@@ -397,10 +401,11 @@ final class SafetyRules {
             "A coordinator may repeat a marker",
             "a producer begins|producers commit|have compacted|clients end|holds up|are stable",
             refusedRepetition()),
-        ofTransactions(
+        SimulatedBugs.rule(
             "A transaction begins in a partition only with the word of its coordinator",
             "holds up|have compacted|" + WRONG_READ,
-            unaskedCoordinator()),
+            unaskedCoordinator(),
+            SimulatedBugs.only("transactions", "a write after its transaction")),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",

@@ -49,7 +49,13 @@ final class TieringRules {
                 "expired",
                 ClassDesc.of(STATE + "LogSummary"),
                 "sizeBytes",
-                code -> code.pop().loadConstant(1_000L)),
+                code ->
+                    code.invokevirtual(
+                            ClassDesc.of(STATE + "LogSummary"),
+                            "sizeBytes",
+                            MethodTypeDesc.of(ConstantDescs.CD_long))
+                        .dup2()
+                        .ladd()),
             "retention",
             "retention by size",
             "producer of b"),

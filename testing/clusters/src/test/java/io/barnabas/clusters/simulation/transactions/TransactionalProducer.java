@@ -383,6 +383,30 @@ final class TransactionalProducer implements Runnable {
     epoch = -1;
   }
 
+  /**
+   * Instead of {@link #run}: aborts a transaction, and is gone. Its last batch arrives only after
+   * that. No marker would ever end a transaction that this batch began.
+   */
+  boolean writeLate() {
+    try (client) {
+      if (!run.awaitBriefly(Transactions.TIMEOUT_MS, this::initialise)) {
+        return false;
+      }
+      Transaction transaction = feature.transactions().begin(client.name(), number++);
+      TopicPartition partition = feature.anyPartition();
+      Batch first = batch(transaction.add(partition, transaction.nextName(), false));
+      if (!addAndWrite(new HashMap<>(Map.of(partition, first)))) {
+        return false;
+      }
+      Batch late = batch(transaction.add(partition, transaction.nextName(), false));
+      end(false, transaction);
+      client.sleep(client.below(300));
+      return epoch >= 0
+          && send(Map.of(partition, late)).stream()
+              .anyMatch(it -> Client.await(it.response()).isPresent());
+    }
+  }
+
   /** Ends the transaction, and notes what becomes of it. */
   private void end(boolean commits, Transaction transaction) {
     boolean isUncertain = false;

@@ -58,6 +58,7 @@ public final class Transactions implements SimulatedFeature {
   private final Client observer;
   private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
   private final Map<String, Long> offsets = new HashMap<>();
+  private int lateWriters;
 
   public Transactions(Simulation run) {
     this.run = run;
@@ -96,10 +97,15 @@ public final class Transactions implements SimulatedFeature {
   public List<Action> actions() {
     List<Action> all = new ArrayList<>();
     all.add(Action.fault("crash a transaction's coordinator", 30, this::crashCoordinator));
+    all.add(Action.fault("a write after its transaction", 15, this::writeLate));
     if (run.has(Compaction.NAME)) {
       all.add(Action.ofOperator("long absence", 20, this::beAbsent));
     }
     return all;
+  }
+
+  private boolean writeLate() {
+    return new TransactionalProducer(this, "late" + lateWriters++, false).writeLate();
   }
 
   private boolean beAbsent(Operator operator) {
