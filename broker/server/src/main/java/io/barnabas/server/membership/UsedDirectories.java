@@ -69,6 +69,11 @@ record UsedDirectories(
   }
 
   @Override
+  public Set<Uuid> failed() {
+    return directories.failed();
+  }
+
+  @Override
   public List<Uuid> cordoned() {
     return cordons.get();
   }

@@ -47,4 +47,7 @@ public interface BrokerFiles {
    * @throws IOException if the files cannot be written
    */
   void useWithEpoch(long epoch) throws IOException;
+
+  /** The directories that have failed since the start. They take no notes. */
+  Set<Uuid> failed();
 }

@@ -13,6 +13,7 @@ import io.barnabas.world.WorldThread;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -306,7 +307,7 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setListeners(listeners)
             .setFeatures(features)
             .setRack(self.rack().orElse(null))
-            .setLogDirs(self.directories())
+            .setLogDirs(notedDirectories())
             .setPreviousBrokerEpoch(previousEpoch);
     MembershipFields.addUsedEpoch(request, files.usedWithEpoch(), files.begunRegistrations());
     files
@@ -317,6 +318,17 @@ public final class BrokerLifecycle implements AutoCloseable {
       TaggedField.RESTORED.mark(request);
     }
     return request;
+  }
+
+  /**
+   * A directory that has failed has no note of this registration. If the cluster counted it as
+   * used, it would look like an old copy after its repair.
+   */
+  private List<Uuid> notedDirectories() {
+    Set<Uuid> failed = files.failed();
+    List<Uuid> noted = self.directories().stream().filter(each -> !failed.contains(each)).toList();
+    // An empty list would mean that the directories are not known.
+    return noted.isEmpty() ? self.directories() : noted;
   }
 
   // --- reporting

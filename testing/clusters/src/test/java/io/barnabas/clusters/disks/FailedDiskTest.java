@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.server.Node;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -70,6 +72,33 @@ class FailedDiskTest {
 
           assertThat(cluster.parts(1).directories().failed()).hasSize(1);
           assertThat(hasReplica.get()).as("%s", disk.list(Path.of("/b"))).isTrue();
+        });
+  }
+
+  @Test
+  void anOnlyReplicaLeadsAgainAfterItsDiskWasUnwritableForOneStart() {
+    SimulatedCluster.run(
+        1,
+        NODES,
+        Map.of("log.dirs", "/a,/b"),
+        cluster -> {
+          cluster.createTopic("t", 2 * NODES, 1);
+          cluster.world().threads().sleep(SECOND_NANOS);
+          SimulatedDisk disk = cluster.world().machine(SimulatedCluster.machine(1)).disk();
+          cluster.crash(1);
+          disk.failAlways(DiskOperation.APPEND, path -> path.toString().startsWith("/b/broker.ep"));
+          cluster.begin(1).join();
+          cluster.world().threads().sleep(SECOND_NANOS);
+          assertThat(cluster.parts(1).directories().failed()).hasSize(1);
+
+          cluster.crash(1);
+          disk.heal();
+          ClusterImage image = cluster.begin(1).join().image();
+
+          assertThat(image.topicByName("t").orElseThrow().partitions().values())
+              .hasSize(2 * NODES)
+              .noneMatch(PartitionImage::doubted)
+              .noneMatch(partition -> partition.leader() == PartitionImage.NO_LEADER);
         });
   }
 }
