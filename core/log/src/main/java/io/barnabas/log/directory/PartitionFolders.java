@@ -225,7 +225,7 @@ public final class PartitionFolders {
         LOG.info("{} was empty, and is removed", folder);
       }
     } catch (IOException e) {
-      LOG.info("{} is left alone: {}", folder, e.getMessage());
+      LOG.warn("{} is left alone: {}", folder, e.getMessage());
     }
   }
 

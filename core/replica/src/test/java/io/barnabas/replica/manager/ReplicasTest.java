@@ -147,6 +147,21 @@ class ReplicasTest {
   }
 
   @Test
+  void aFolderThatHasLostItsFilesStays() throws IOException {
+    replicas.reconcile(withTopic(FIRST, Samples.led(1, 0))).join();
+    replicas.require(T0).append(Samples.batch("lost"), Origin.CLIENT, Acks.LEADER);
+    close();
+    try (Stream<Path> files = Files.list(path.resolve("t-0"))) {
+      for (Path file : files.toList()) {
+        Files.delete(file);
+      }
+    }
+    open();
+    replicas.reconcile(ClusterImage.empty("c")).join();
+    assertThat(folders()).containsExactly("t-0");
+  }
+
+  @Test
   void partitionThatCannotBeOpenedLeavesTheOthersAlone() throws IOException {
     Files.createDirectories(path.resolve("t-0"));
     // A folder without a topic id.
