@@ -50,6 +50,9 @@ public final class NodeClient implements Closeable {
   /** The ids of the nodes that have sent at least one byte. */
   private final Set<String> heard = new HashSet<>();
 
+  /** The ids of the nodes for which a wait has run out. */
+  private final Set<String> late = new HashSet<>();
+
   private long waitedNanos;
 
   /**
@@ -120,6 +123,7 @@ public final class NodeClient implements Closeable {
           ready.add(node);
         } else if (waitedMs() - beganMs >= (hasHeard(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
           pending.remove(node);
+          late.add(node.idString());
           forget(Set.of(node.idString()));
         }
       }
@@ -141,6 +145,11 @@ public final class NodeClient implements Closeable {
   /** Whether the node has sent at least one byte to this client. */
   public boolean hasHeard(Node node) {
     return heard.contains(node.idString());
+  }
+
+  /** Whether a wait for the node has run out, without a response and without a failure. */
+  public boolean wasLate(Node node) {
+    return late.contains(node.idString());
   }
 
   /** Whether the node has told this client to pause, because of a quota. */
@@ -201,6 +210,8 @@ public final class NodeClient implements Closeable {
         }
       }
     }
+    unasked.forEach(node -> late.add(node.idString()));
+    late.addAll(awaited);
     forget(awaited);
     return bodies;
   }

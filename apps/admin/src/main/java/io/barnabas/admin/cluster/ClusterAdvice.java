@@ -80,11 +80,10 @@ public final class ClusterAdvice {
             view.members().stream().flatMap(ClusterAdvice::aboutHungDisks),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()),
-            view.tasks().silent().stream()
-                .map(
-                    id ->
-                        "Ask again: node %s did not report its background tasks in time."
-                            .formatted(id)))
+            view.members(Member.State.OK).stream()
+                .map(Member::id)
+                .filter(view.late()::contains)
+                .map(id -> "Ask again: node %s did not report its state in time.".formatted(id)))
         .flatMap(sentences -> sentences)
         .distinct()
         .toList();

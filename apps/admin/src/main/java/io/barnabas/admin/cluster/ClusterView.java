@@ -27,6 +27,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param reassigning how many partitions are on their way to other nodes; empty if no active
  *     controller has said so
  * @param copying how many partitions have only new replicas outside their ISR
+ * @param late the brokers for which a wait ran out
  */
 public record ClusterView(
     String clusterId,
@@ -38,10 +39,12 @@ public record ClusterView(
     long copying,
     Optional<BalancerView> balancer,
     Optional<TieringView> tiering,
-    ClusterTasks tasks) {
+    ClusterTasks tasks,
+    List<Integer> late) {
   public ClusterView {
     topics = List.copyOf(topics);
     members = List.copyOf(members);
+    late = List.copyOf(late);
   }
 
   record Topic(String name, boolean isInternal, List<TopicPartitionInfo> partitions) {
@@ -133,7 +136,8 @@ public record ClusterView(
         copying(topics, adding.orElse(Map.of())),
         active.isPresent() ? node.balancer(responding) : Optional.empty(),
         active.isPresent() ? node.tiering(responding) : Optional.empty(),
-        node.tasks(responding, quorum));
+        node.tasks(responding, quorum),
+        node.late(brokers.values()));
   }
 
   private static long copying(List<Topic> topics, Map<TopicPartition, List<Integer>> adding) {
@@ -265,9 +269,14 @@ public record ClusterView(
     return members.stream().filter(member -> member.state() == state).toList();
   }
 
-  /** Whether the cluster is known to be well. A silent node may have any problem. */
+  /**
+   * Whether the cluster is known to be well. A broker that is late may have any problem. If its
+   * address is refused or unknown here, or if no broker can be reached at its own, this machine is
+   * behind a port mapping or a tunnel. That says nothing against brokers whose heartbeats arrive.
+   */
   boolean isHealthy() {
-    return showsNoProblem() && members(Member.State.SILENT).isEmpty() && tasks.silent().isEmpty();
+    boolean reachesAny = members.stream().anyMatch(member -> member.disks().isPresent());
+    return showsNoProblem() && (late.isEmpty() || !reachesAny);
   }
 
   /**

@@ -227,10 +227,10 @@ public final class NodeProbe implements Closeable {
     return BalancerView.of(reports(nodes, BalancerQuery.page(0, MOST_MOVES)));
   }
 
-  /** Empty if no partition is tiered. The brokers are asked only if this node has a store. */
+  /** Empty if no partition is tiered. The brokers are not asked if this node has no store. */
   Optional<TieringView> tiering(Collection<Node> brokers) {
-    if (reports(List.of(node), TieringView.ALL).values().stream()
-        .noneMatch(TieringReport::enabled)) {
+    Map<Integer, Optional<TieringReport>> own = responses(List.of(node), TieringView.ALL);
+    if (!own.isEmpty() && present(own).values().stream().noneMatch(TieringReport::enabled)) {
       return Optional.empty();
     }
     return Optional.of(TieringView.of(reports(brokers, TieringView.ALL).values()))
@@ -243,6 +243,11 @@ public final class NodeProbe implements Closeable {
         present(responses),
         quorum,
         brokers.stream().map(Node::id).filter(id -> !responses.containsKey(id)).sorted().toList());
+  }
+
+  /** Those of the brokers for which any of this probe's waits has run out. */
+  List<Integer> late(Collection<Node> brokers) {
+    return brokers.stream().filter(client::wasLate).map(Node::id).sorted().toList();
   }
 
   private <R> Map<Integer, R> reports(Collection<Node> nodes, Query<R> query) {

@@ -79,7 +79,8 @@ class ClusterAdviceTest {
         0,
         Optional.empty(),
         Optional.empty(),
-        ClusterTasks.NONE);
+        ClusterTasks.NONE,
+        List.of());
   }
 
   @Test
@@ -149,10 +150,8 @@ class ClusterAdviceTest {
 
   @Test
   void aBrokerThatIsNotFencedAndDoesNotRespondIsNotHealthy() {
-    QuorumView quorum = naming(1, 2, 3);
-    Member voter = member(1, Member.State.OK);
-    assertThat(view(quorum, topic("t", 2), voter, member(4, Member.State.OK)).isHealthy()).isTrue();
-    ClusterView view = view(quorum, topic("t", 2), voter, member(4, Member.State.SILENT));
+    ClusterView view = withLate(List.of(4), reached(1), member(4, Member.State.SILENT));
+
     assertThat(view.isHealthy()).isFalse();
     assertThat(view.showsNoProblem()).isTrue();
     assertThat(ClusterAdvice.of(view))
@@ -162,12 +161,50 @@ class ClusterAdviceTest {
   }
 
   @Test
-  void aBrokerThatDoesNotReportItsTasksIsNotHealthy() {
-    ClusterTasks tasks = new ClusterTasks(List.of(), List.of(1), List.of());
-    ClusterView view = viewOf(naming(1, 2, 3), new BrokerDisks(0, List.of(), List.of()), tasks);
+  void aClusterBehindAPortMappingOrATunnelIsHealthy() {
+    Member unreached = member(4, Member.State.SILENT);
+
+    assertThat(withLate(List.of(), reached(1), unreached).isHealthy()).isTrue();
+    assertThat(withLate(List.of(1, 4), member(1, Member.State.SILENT), unreached).isHealthy())
+        .isTrue();
+  }
+
+  @Test
+  void aBrokerThatMissesOneOfItsReportsIsNotHealthy() {
+    ClusterView view = withLate(List.of(1), reached(1));
     assertThat(view.isHealthy()).isFalse();
     assertThat(ClusterAdvice.of(view))
-        .containsExactly("Ask again: node 1 did not report its background tasks in time.");
+        .containsExactly("Ask again: node 1 did not report its state in time.");
+  }
+
+  private static Member reached(int id) {
+    return new Member(
+        id,
+        "h:" + id,
+        Optional.empty(),
+        true,
+        true,
+        true,
+        Member.State.OK,
+        0,
+        0,
+        Optional.of(new BrokerDisks(0, List.of(), List.of())),
+        OptionalLong.empty());
+  }
+
+  private static ClusterView withLate(List<Integer> late, Member... members) {
+    return new ClusterView(
+        "id",
+        List.of(),
+        OptionalInt.of(0),
+        naming(1, 2, 3),
+        OptionalInt.of(1),
+        List.of(members),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        ClusterTasks.NONE,
+        late);
   }
 
   private static ClusterView withDisks(BrokerDisks disks) {
@@ -175,10 +212,6 @@ class ClusterAdviceTest {
   }
 
   private static ClusterView viewOf(QuorumView quorum, BrokerDisks disks) {
-    return viewOf(quorum, disks, ClusterTasks.NONE);
-  }
-
-  private static ClusterView viewOf(QuorumView quorum, BrokerDisks disks, ClusterTasks tasks) {
     Member member = member(1, Member.State.OK, Optional.of(disks));
     return new ClusterView(
         "id",
@@ -190,7 +223,8 @@ class ClusterAdviceTest {
         0,
         Optional.empty(),
         Optional.empty(),
-        tasks);
+        ClusterTasks.NONE,
+        List.of());
   }
 
   @Test

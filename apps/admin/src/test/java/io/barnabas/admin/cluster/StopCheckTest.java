@@ -74,7 +74,8 @@ class StopCheckTest {
         0,
         Optional.empty(),
         Optional.empty(),
-        ClusterTasks.NONE);
+        ClusterTasks.NONE,
+        List.of());
   }
 
   private static ClusterView three(List<Node> replicas, List<Node> isr, Member.State third) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
-      "The exit code is 0 if all brokers and voters are up and respond, no disk is full,"
+      "The exit code is 0 if all brokers and voters are up and none hangs, no disk is full,"
           + " failed or hung, tiered storage and the background tasks work, and no partition is"
           + " offline or under-replicated; 3 if not; 1 if no node responds."
     })

@@ -65,7 +65,8 @@ class HealthFindingsTest {
             0,
             Optional.empty(),
             Optional.empty(),
-            ClusterTasks.NONE);
+            ClusterTasks.NONE,
+            List.of());
     return new HealthFindings(view, new BrokerStates(List.of(), List.of()), reports, replicas)
         .all();
   }
