@@ -40,6 +40,9 @@ class SimulationTest {
                   "nodes replaced",
                   "moves for BROKER_LOST",
                   "moves for BROKER_FILL",
+                  "controller crashes during moves",
+                  "alarms demanded of a verdict",
+                  "verdicts on a failing task",
                   "verdicts on a stuck producer",
                   "verdicts on a hung consumer",
                   "verdicts on a failing store"))

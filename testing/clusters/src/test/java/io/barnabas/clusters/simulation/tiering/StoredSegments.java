@@ -3,6 +3,7 @@ package io.barnabas.clusters.simulation.tiering;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.format.SegmentId;
@@ -10,13 +11,18 @@ import io.barnabas.tiering.state.Namespaces;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Compares a cluster's objects in the bucket with the remote segments that its leaders know. */
 public final class StoredSegments {
+  private static final long OBJECTS_PER_SEGMENT = 3;
+
   private final ClusterRun run;
   private final Nodes nodes;
   private final Set<Uuid> deleted = new HashSet<>();
@@ -60,12 +66,32 @@ public final class StoredSegments {
         .flatMap(key -> SegmentId.parse(key).stream());
   }
 
+  private Map<TopicPartition, Long> dueCounts() {
+    return states().stream()
+        .filter(it -> it.remoteSegments() > 0)
+        .collect(
+            Collectors.groupingBy(
+                it -> new TopicPartition(it.topic(), it.partition()),
+                Collectors.summingLong(it -> OBJECTS_PER_SEGMENT * it.remoteSegments())));
+  }
+
+  private Map<TopicPartition, Long> objectCounts() {
+    ClusterImage image = nodes.newest();
+    return segments()
+        .filter(it -> !mayStay.contains(it.topicId()))
+        .collect(
+            Collectors.groupingBy(
+                it ->
+                    new TopicPartition(
+                        image.topicById(it.topicId()).map(TopicImage::name).orElse(""),
+                        it.partition()),
+                Collectors.counting()));
+  }
+
   public void awaitNoOrphans() {
     run.await(
         "no orphan stays and no object is lost",
-        () ->
-            segments().filter(it -> !mayStay.contains(it.topicId())).count()
-                == 3 * states().stream().mapToLong(TieredPartition::remoteSegments).sum(),
+        () -> objectCounts().equals(dueCounts()),
         () -> states() + " " + segments().distinct().toList());
   }
 }
