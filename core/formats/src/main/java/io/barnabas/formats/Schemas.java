@@ -27,7 +27,7 @@ public final class Schemas {
    * An upper estimate of the heap that a schema takes while it is parsed and used. A comparison
    * takes {@link SchemaLimits#COMPARISON_BYTES} more.
    *
-   * @throws InvalidSchemaException if the texts are too large for any heap
+   * @throws InvalidSchemaException if the texts are malformed, or too large for any heap
    */
   public static long heapBytes(SchemaType type, String text, List<Referenced> references) {
     SchemaLimits.check(text, references);

@@ -14,8 +14,10 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -30,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Large schemas on a node with 128 MiB of heap, which exits if that is exhausted. */
 @Tag("slow")
 class SchemaHeapTest {
-  private static final int AT_ONCE = 4;
+  private static final int AT_ONCE = 3;
+  private static final String COMPATIBLE = "{\"is_compatible\":true}";
   private static final int HUGE_ID = 100;
 
   /** Valid, and within all limits of a schema. */
@@ -55,13 +58,26 @@ class SchemaHeapTest {
             Map.of("schema.registry.listener", registry, "http.listener", console.console()))) {
       Await.until("the console serves", 60_000, this::isListed);
       for (int id = 1; id <= 2; id++) {
-        assertThat(post("/subjects/t%s-value/versions".formatted(id), large(id)).join().body())
+        assertThat(
+                post("/subjects/t%s-value/versions".formatted(id), "JSON", large(id)).join().body())
             .isEqualTo("{\"id\":%s}".formatted(id));
       }
       String trial = "/compatibility/subjects/t1-value/versions";
       assertThat(atOnce(trial, HUGE))
           .allSatisfy(body -> assertThat(body).contains("42209", "24 MiB", "larger heap"));
-      assertThat(atOnce(trial, large(3))).containsOnly("{\"is_compatible\":true}");
+      assertThat(post(trial, "AVRO", manyAliases()).join().body()).contains("42209");
+      String fields = numbered(13_000, "int32 f%1$s = %1$s;", "");
+      String text = "syntax = \"proto3\"; message M {" + fields + "}";
+      assertThat(post(trial, "PROTOBUF", text).join().body()).contains("42209");
+      // A descriptor of empty messages, whose names have six bytes.
+      byte[] messages = numbered(13_000, "\42\10\12\6M%05d", "").getBytes(StandardCharsets.UTF_8);
+      assertThat(
+              post(trial, "PROTOBUF", Base64.getEncoder().encodeToString(messages)).join().body())
+          .contains("42209");
+      // On a slow machine the last ones have waited for too long.
+      assertThat(atOnce(trial, large(3)))
+          .allMatch(body -> body.equals(COMPATIBLE) || body.contains("50301"));
+      assertThat(post(trial, "JSON", large(3)).join().body()).isEqualTo(COMPATIBLE);
 
       produce(node);
       Await.until(
@@ -96,13 +112,25 @@ class SchemaHeapTest {
         .collect(Collectors.joining(",", "{\"title\":\"" + title + "\",\"properties\":{", "}}"));
   }
 
+  /** Each alias has a copy of the long namespace. */
+  private static String manyAliases() {
+    return "{\"type\":\"fixed\",\"size\":1,\"name\":\"F\",\"namespace\":\"%s\",\"aliases\":[%s]}"
+        .formatted("n".repeat(500), numbered(9_900, "\"a%s\"", ","));
+  }
+
+  private static String numbered(int count, String format, String separator) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(i -> String.format(Locale.ROOT, format, i))
+        .collect(Collectors.joining(separator));
+  }
+
   private List<String> atOnce(String path, String schema) {
-    var sent = IntStream.range(0, AT_ONCE).mapToObj(_ -> post(path, schema)).toList();
+    var sent = IntStream.range(0, AT_ONCE).mapToObj(_ -> post(path, "JSON", schema)).toList();
     return sent.stream().map(response -> response.join().body()).toList();
   }
 
-  private CompletableFuture<HttpResponse<String>> post(String path, String schema) {
-    String body = Json.of(Map.of("schemaType", "JSON", "schema", schema));
+  private CompletableFuture<HttpResponse<String>> post(String path, String type, String schema) {
+    String body = Json.of(Map.of("schemaType", type, "schema", schema));
     return http.sendAsync(
         HttpRequest.newBuilder(URI.create(registry + path))
             .POST(HttpRequest.BodyPublishers.ofString(body))

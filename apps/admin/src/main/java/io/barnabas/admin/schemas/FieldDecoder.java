@@ -18,6 +18,7 @@ public final class FieldDecoder {
   private final FieldFormat format;
   private final SchemaCache schemas;
   private final int maxCharacters;
+  private boolean hasMetTooLong;
 
   private FieldDecoder(RecordPart part, FieldFormat format, SchemaCache schemas, long memoryBytes) {
     this.part = part;
@@ -29,8 +30,8 @@ public final class FieldDecoder {
   /**
    * Empty for bytes. A decoder asks the registry only for the schemas that records name.
    *
-   * @param memoryBytes decides how long a record's JSON may be, and how many schemas are kept
-   * @param heap counts the parsed schemas
+   * @param memoryBytes decides how long a record's JSON may be
+   * @param heap counts the parsed schemas, which keep at most a third of it
    */
   public static Optional<FieldDecoder> of(
       RecordPart part, FieldFormat format, Subjects registry, long memoryBytes, HeapLease heap) {
@@ -38,12 +39,21 @@ public final class FieldDecoder {
         ? Optional.empty()
         : Optional.of(
             new FieldDecoder(
-                part, format, new SchemaCache(registry, heap, memoryBytes / 2), memoryBytes));
+                part,
+                format,
+                new SchemaCache(
+                    registry, heap, heap.isLimited() ? heap.maxBytes() / 3 : memoryBytes / 2),
+                memoryBytes));
   }
 
-  /** Why a schema that may well exist could not be had; empty if that has not happened. */
+  /** Why a record that may well be valid could not be decoded; empty if that has not happened. */
   public Optional<String> outage() {
-    return schemas.outage();
+    return schemas
+        .outage()
+        .or(
+            () ->
+                Optional.of("A record's JSON is too long to decode here.")
+                    .filter(_ -> hasMetTooLong));
   }
 
   /** How often the registry was asked for a schema. */
@@ -119,6 +129,7 @@ public final class FieldDecoder {
           Optional.of(schema.type()),
           Optional.empty());
     } catch (MismatchException e) {
+      hasMetTooLong |= e.isTooLong();
       return failed(frame, ", but " + e.getMessage() + ".");
     }
   }

@@ -101,6 +101,7 @@ final class SchemaCache {
       }
       return keep(id, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
     } catch (InvalidSchemaException e) {
+      outage = Optional.of(String.valueOf(e.getMessage()));
       return fail(id, e.getMessage());
     } catch (AdminException | KafkaException e) {
       if (!(e.getCause() instanceof ResourceNotFoundException

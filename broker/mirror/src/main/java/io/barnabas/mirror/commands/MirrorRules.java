@@ -19,6 +19,7 @@ public final class MirrorRules {
           "unclean.leader.election.enable",
           "flush.messages",
           "flush.ms",
+          "schema.registry.protection.enable",
           "leader.replication.throttled.replicas",
           "follower.replication.throttled.replicas");
 

@@ -51,6 +51,9 @@ public final class RegistryPages implements HttpServer.Pages {
   /** A body is in the heap as bytes, as text, as fields and as a record. */
   private static final int COPIES = 4;
 
+  /** Stalled uploads leave this much for the responses that consumers wait for. */
+  private static final int SPARE_BYTES = 4 << 20;
+
   /** Outlasts a failover, because older clients do not try again. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -83,7 +86,12 @@ public final class RegistryPages implements HttpServer.Pages {
       refuseWebPages(request.head(), client);
       try (HeapLease held = HeapLease.of(heap)) {
         SchemaResponse response = serve(request, body(request, held), reply, client);
-        growTo(2L * response.body().length(), held);
+        if (request.head().isReading()) {
+          growTo(2L * response.body().length(), 0, held);
+        } else {
+          // The change may be made, so it must not be refused.
+          held.take(Math.max(0, 2L * response.body().length() - held.heldBytes()));
+        }
         send(response, request, reply);
       }
     } catch (RestException e) {
@@ -91,11 +99,17 @@ public final class RegistryPages implements HttpServer.Pages {
     }
   }
 
-  private static void growTo(long bytes, HeapLease held) {
-    if (bytes > Math.max(held.heldBytes(), (long) COPIES * SHORT_BYTES)
-        && !held.tryTake(bytes - held.heldBytes())) {
-      throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
+  private void growTo(long bytes, long spareBytes, HeapLease held) {
+    long more = bytes - held.heldBytes();
+    if (more <= 0 || bytes <= (long) COPIES * SHORT_BYTES) {
+      return;
     }
+    if (heap.usedBytes() + more + spareBytes > heap.maxBytes()) {
+      heap.refused();
+    } else if (held.tryTake(more)) {
+      return;
+    }
+    throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
   }
 
   /**
@@ -143,7 +157,7 @@ public final class RegistryPages implements HttpServer.Pages {
   }
 
   /** Counts only what has arrived, so that a length which is merely announced holds nothing. */
-  private static String body(Request request, HeapLease held) throws IOException {
+  private String body(Request request, HeapLease held) throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     OutputStream counting =
         new OutputStream() {
@@ -154,7 +168,7 @@ public final class RegistryPages implements HttpServer.Pages {
 
           @Override
           public void write(byte[] bytes, int offset, int length) {
-            growTo((long) COPIES * (body.size() + length), held);
+            growTo((long) COPIES * (body.size() + length), SPARE_BYTES, held);
             body.write(bytes, offset, length);
           }
         };

@@ -36,7 +36,9 @@ public final class RestService {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(640);
 
-  /** Less than a request on Kafka's port may take, so that none begins after it has timed out. */
+  /** A request on Kafka's port has timed out by then, so its change is not sent to the leader. */
+  private static final long MAX_LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final long MAX_QUEUED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** The ACLs and the audit want one of Kafka's APIs. This one carries the registry's operation. */
@@ -88,7 +90,7 @@ public final class RestService {
         ;
         pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
       try {
-        return attempt(target, client);
+        return attempt(target, client, deadlineNanos);
       } catch (RestException e) {
         if (e.code() == ErrorCode.OUTCOME_UNKNOWN && isIdempotent) {
           inDoubt = Optional.of(e);
@@ -107,11 +109,14 @@ public final class RestService {
     }
   }
 
-  private Outcome attempt(Target target, Client client) {
+  private Outcome attempt(Target target, Client client, long deadlineNanos) {
     Access access = node.admission().access(client, API);
     Outcome local = ofFixedText(target, access).orElseGet(() -> decide(target, access));
     if (local.change().isEmpty()) {
       return local;
+    }
+    if (nanoTime() - deadlineNanos > MAX_LATE_NANOS) {
+      throw ErrorCode.UNAVAILABLE.because("The request has waited for too long. Try again.");
     }
     try {
       Outcome written = forwarder.write(target.request());

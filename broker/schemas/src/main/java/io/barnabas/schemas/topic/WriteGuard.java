@@ -71,6 +71,12 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
           "Set cleanup.policy=compact for the topic %s, or retention deletes its schemas.",
           SchemasTopic.NAME);
     }
+    if (Boolean.parseBoolean(node.topicSetting("unclean.leader.election.enable"))) {
+      throw ErrorCode.NOT_PERMITTED.because(
+          "Set unclean.leader.election.enable=false for the topic %s, or an election may lose its"
+              + " schemas.",
+          SchemasTopic.NAME);
+    }
     if (isOwn(state)) {
       return;
     }

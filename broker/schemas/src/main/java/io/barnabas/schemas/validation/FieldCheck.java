@@ -4,6 +4,7 @@ import io.barnabas.log.batch.RecordCheck;
 import io.barnabas.metadata.settings.SchemaValidation;
 import io.barnabas.reports.clients.Refusal;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,6 +21,8 @@ final class FieldCheck {
   /** A head is the byte 0 and an ID, or names no schema. */
   private static final long MAX_HEAD = 0xffff_ffffL;
 
+  private static final int MAX_VALID_IDS = 16;
+
   private final String part;
   private final SchemaValidation mode;
   private final String topic;
@@ -30,7 +33,10 @@ final class FieldCheck {
   private long headerHead;
   private @Nullable UUID headerGuid;
 
-  // The last that was looked up. A batch seldom has others.
+  /** For a topic with several types of events. Empty until a batch has named a second ID. */
+  private long[] validHeads = {};
+
+  // The last that was looked up.
   private long judgedHead = RecordCheck.NULL;
   private @Nullable UUID judgedGuid;
   private Optional<String> verdict = Optional.empty();
@@ -57,6 +63,9 @@ final class FieldCheck {
   }
 
   void readHeader(int length, RecordCheck.Bytes bytes) throws IOException {
+    if (length < 0) {
+      return;
+    }
     int magic = length > 0 ? bytes.next() : -1;
     hasHeader = true;
     headerHead =
@@ -86,11 +95,27 @@ final class FieldCheck {
       return Optional.empty();
     }
     if (head != judgedHead || !Objects.equals(guid, judgedGuid)) {
+      if (isKnownValid(head)) {
+        return Optional.empty();
+      }
+      if (judgedHead >= 0 && verdict.isEmpty() && validHeads.length < MAX_VALID_IDS) {
+        validHeads = Arrays.copyOf(validHeads, validHeads.length + 1);
+        validHeads[validHeads.length - 1] = judgedHead;
+      }
       verdict = judge(head, guid);
       judgedHead = head;
       judgedGuid = guid;
     }
     return verdict;
+  }
+
+  private boolean isKnownValid(long head) {
+    for (long valid : validHeads) {
+      if (valid == head) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Optional<String> judge(long head, @Nullable UUID guid) {

@@ -55,7 +55,8 @@ public final class JsonOutput {
   }
 
   public static MismatchException tooLarge(int maxCharacters) {
-    return new MismatchException("its JSON would exceed %s characters".formatted(maxCharacters));
+    return new MismatchException(
+        "its JSON would exceed %s characters".formatted(maxCharacters), true);
   }
 
   /** Copies one value. Its numbers stay as they are written. */

@@ -1,6 +1,8 @@
 package io.barnabas.formats.protobuf;
 
+import io.barnabas.formats.schema.Steps;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Estimates the heap that is built from Protobuf's files, without building it. */
 public final class ProtoHeap {
@@ -10,8 +12,8 @@ public final class ProtoHeap {
   /** Two bytes of a descriptor can be a message, which is parsed before any is counted. */
   private static final int BYTES_PER_DESCRIPTOR_CHARACTER = 50;
 
-  /** In base 64, for a declaration whose name has one letter. */
-  private static final int CHARACTERS_PER_DECLARATION = 7;
+  /** Each declaration of a descriptor has its name after this byte. */
+  private static final int NAME_TAG = 0x0a;
 
   private ProtoHeap() {}
 
@@ -22,11 +24,12 @@ public final class ProtoHeap {
 
   private static long bytes(String text) {
     if (ProtoSource.isDescriptor(text)) {
-      long parts =
-          Math.min(text.length() / CHARACTERS_PER_DECLARATION, ProtoSource.MAX_DECLARATIONS);
+      byte[] bytes = ProtoSource.decoded(text);
+      long parts = IntStream.range(0, bytes.length).filter(i -> bytes[i] == NAME_TAG).count();
       return (long) BYTES_PER_DESCRIPTOR_CHARACTER * text.length() + parts * BYTES_PER_PART;
     }
-    return text.chars()
+    return ProtoSource.withoutComments(text, new Steps(ProtoSource.MAX_DECLARATIONS))
+        .chars()
         .mapToLong(
             letter ->
                 switch (letter) {

@@ -52,13 +52,24 @@ final class ProtoSource {
       return Optional.empty();
     }
     try {
-      FileDescriptorProto proto =
-          FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text.strip()));
+      FileDescriptorProto proto = FileDescriptorProto.parseFrom(decoded(text));
       return Optional.of(proto.toBuilder().setSyntax(syntax(proto)).build());
-    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new InvalidSchemaException(
-          "The schema is neither Protobuf's text nor a file descriptor in base 64.");
+    } catch (InvalidProtocolBufferException e) {
+      throw neitherTextNorDescriptor();
     }
+  }
+
+  static byte[] decoded(String descriptor) {
+    try {
+      return Base64.getDecoder().decode(descriptor.strip());
+    } catch (IllegalArgumentException e) {
+      throw neitherTextNorDescriptor();
+    }
+  }
+
+  private static InvalidSchemaException neitherTextNorDescriptor() {
+    return new InvalidSchemaException(
+        "The schema is neither Protobuf's text nor a file descriptor in base 64.");
   }
 
   static String syntax(FileDescriptorProto file) {

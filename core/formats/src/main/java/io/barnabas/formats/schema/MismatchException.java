@@ -5,8 +5,20 @@ package io.barnabas.formats.schema;
  * millions of these, so they have no stack trace.
  */
 public final class MismatchException extends RuntimeException {
+  private final boolean isTooLong;
+
   public MismatchException(String clause) {
+    this(clause, false);
+  }
+
+  public MismatchException(String clause, boolean isTooLong) {
     super(SchemaLimits.shortened(clause), null, false, false);
+    this.isTooLong = isTooLong;
+  }
+
+  /** Whether the bytes may fit, and only their JSON is longer than the reader takes. */
+  public boolean isTooLong() {
+    return isTooLong;
   }
 
   /** For a JSON value that is not of the kind that its field takes. */

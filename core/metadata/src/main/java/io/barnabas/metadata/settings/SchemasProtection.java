@@ -66,7 +66,9 @@ public final class SchemasProtection {
     if (has(before, POLICY, "compact") && !has(after, POLICY, "compact")) {
       image.topicByName(name).ifPresent(topic -> check(image, topic, "Another " + POLICY));
     }
-    if (!has(before, UNCLEAN, "true") && has(after, UNCLEAN, "true")) {
+    // Without a value of its own, the topic has the cluster's.
+    if ((has(before, UNCLEAN, "false") && !has(after, UNCLEAN, "false"))
+        || (!has(before, UNCLEAN, "true") && has(after, UNCLEAN, "true"))) {
       image.topicByName(name).ifPresent(topic -> check(image, topic, "An unclean election"));
     }
   }

@@ -124,6 +124,9 @@ class OtherRegistryTest {
           cluster.createTopic(Rest.TOPIC, 2, 1);
           assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("cleanup.policy");
           Rest.configure(cluster, Rest.TOPIC, "cleanup.policy", "compact");
+          Rest.configure(cluster, Rest.TOPIC, "unclean.leader.election.enable", "true");
+          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("unclean");
+          Rest.configure(cluster, Rest.TOPIC, "unclean.leader.election.enable", "false");
           assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("2 partitions");
           for (int twice = 0; twice < 2; twice++) {
             if (twice > 0) {

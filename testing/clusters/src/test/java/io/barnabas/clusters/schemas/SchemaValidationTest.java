@@ -178,6 +178,7 @@ class SchemaValidationTest {
         case 6 ->
             new Part(
                 framed(id), List.of(new RecordHeader(header.replace("id", "ID"), noise)), true);
+        case 7 -> new Part(framed(id), List.of(new RecordHeader(header, null)), true);
         default -> new Part(framed(id), List.of(new RecordHeader("trace", null)), true);
       };
     }

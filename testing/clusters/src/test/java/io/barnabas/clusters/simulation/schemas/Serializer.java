@@ -30,11 +30,14 @@ final class Serializer implements Runnable {
   private final RegistryClient registry;
   private final Set<String> topics = new HashSet<>();
   private long registeredNanos = Long.MIN_VALUE;
+  private final boolean forgesIds;
   private int sent;
 
   Serializer(Simulation run, SchemaIds ids, String name) {
     this.run = run;
     this.ids = ids;
+    // Not in each seed, because the warning about its refusals takes long to end.
+    forgesIds = run.plan().has("unknown schema IDs", 25);
     client = new Client(run, name);
     registry = RegistryClient.patient(client);
   }
@@ -102,6 +105,12 @@ final class Serializer implements Runnable {
     Optional<Kept> version = registerFresh(subject, text).map(id -> new Kept(subject, text, id));
     if (version.isPresent()) {
       ids.keep(version.get());
+      Kept unknown = new Kept(subject, text, Integer.MAX_VALUE);
+      if (forgesIds
+          && !run.nodes().isHealed()
+          && send(RegistryFeature.CHECKED, unknown) == Errors.NONE) {
+        throw new AssertionError("an unknown schema ID is accepted: by " + name());
+      }
       write(
           run.below(2) == 0 ? RegistryFeature.CHECKED : run.anyOf(run.shared()).name(),
           version.get());
@@ -110,15 +119,7 @@ final class Serializer implements Runnable {
 
   /** The partition's leader may not have read the version yet, and must not refuse it for good. */
   private void write(String topic, Kept version) {
-    String name = name() + "-" + sent++;
-    run.history().announce(name);
-    run.history().add(new History.Unique(name));
-    Errors error =
-        run.leader(topic, 0)
-            .flatMap(node -> client.ask(node, ApiKeys.PRODUCE, 12, request(topic, name, version)))
-            .map(response -> ((ProduceResponseData) response).responses().iterator().next())
-            .map(result -> Errors.forCode(result.partitionResponses().getFirst().errorCode()))
-            .orElse(Errors.REQUEST_TIMED_OUT);
+    Errors error = send(topic, version);
     if (error == Errors.INVALID_RECORD) {
       throw new AssertionError(
           "a registered schema is refused: %s by %s".formatted(version, topic));
@@ -126,6 +127,17 @@ final class Serializer implements Runnable {
       topics.add(topic);
       run.count("records with checked schema IDs", topic.equals(RegistryFeature.CHECKED) ? 1 : 0);
     }
+  }
+
+  private Errors send(String topic, Kept version) {
+    String name = name() + "-" + sent++;
+    run.history().announce(name);
+    run.history().add(new History.Unique(name));
+    return run.leader(topic, 0)
+        .flatMap(node -> client.ask(node, ApiKeys.PRODUCE, 12, request(topic, name, version)))
+        .map(response -> ((ProduceResponseData) response).responses().iterator().next())
+        .map(result -> Errors.forCode(result.partitionResponses().getFirst().errorCode()))
+        .orElse(Errors.REQUEST_TIMED_OUT);
   }
 
   private ProduceRequestData request(String topic, String name, Kept version) {
