@@ -68,19 +68,24 @@ final class FieldCheck {
     }
     int magic = length > 0 ? bytes.next() : -1;
     hasHeader = true;
-    headerHead =
-        magic == 0 && length >= RecordCheck.HEAD_BYTES
-            ? number(Integer.BYTES, bytes)
-            : RecordCheck.SHORT;
+    headerHead = magic == 0 && length >= RecordCheck.HEAD_BYTES ? id(bytes) : RecordCheck.SHORT;
     headerGuid =
-        magic == 1 && length >= GUID_BYTES
-            ? new UUID(number(Long.BYTES, bytes), number(Long.BYTES, bytes))
-            : null;
+        magic == 1 && length >= GUID_BYTES ? guid(bytes.nextLong(), bytes.nextLong()) : null;
   }
 
-  private static long number(int length, RecordCheck.Bytes bytes) throws IOException {
+  /** Most records have the GUID of the one before, and then allocate nothing. */
+  private UUID guid(long high, long low) {
+    UUID last = judgedGuid;
+    return last != null
+            && last.getMostSignificantBits() == high
+            && last.getLeastSignificantBits() == low
+        ? last
+        : new UUID(high, low);
+  }
+
+  private static long id(RecordCheck.Bytes bytes) throws IOException {
     long number = 0;
-    for (int i = 0; i < length; i++) {
+    for (int i = 0; i < Integer.BYTES; i++) {
       number = (number << Byte.SIZE) | (bytes.next() & 0xff);
     }
     return number;

@@ -1,5 +1,7 @@
 package io.barnabas.schemas.validation;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.barnabas.api.ProduceChecks;
 import io.barnabas.metadata.settings.SchemaValidation;
 import io.barnabas.net.Call;
@@ -9,6 +11,8 @@ import io.barnabas.reports.schemas.SchemaStats;
 import io.barnabas.schemas.rest.RestException;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
@@ -23,11 +27,32 @@ import org.jspecify.annotations.Nullable;
  * record is not decoded. For one thread.
  */
 public final class SchemaIdCheck implements ProduceChecks.Batch {
-  private static final String KEY_HEADER = "__key_schema_id";
-  private static final String VALUE_HEADER = "__value_schema_id";
+  private static final HeaderName KEY_HEADER = HeaderName.of("__key_schema_id");
+  private static final HeaderName VALUE_HEADER = HeaderName.of("__value_schema_id");
 
   /** No head is this. */
   private static final long NONE_PASSED = Long.MIN_VALUE;
+
+  /** A name of at least eight ASCII characters, which are compared eight at a time. */
+  private record HeaderName(String text, long first, long second) {
+    static HeaderName of(String text) {
+      ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(text.getBytes(US_ASCII), 2 * Long.BYTES));
+      return new HeaderName(text, bytes.getLong(), bytes.getLong());
+    }
+
+    /** Reads nothing if the lengths differ. */
+    boolean isNext(int length, Bytes bytes) throws IOException {
+      boolean hasSecond = length >= 2 * Long.BYTES;
+      boolean isEqual =
+          length == text.length()
+              && bytes.nextLong() == first
+              && (!hasSecond || bytes.nextLong() == second);
+      for (int i = hasSecond ? 2 * Long.BYTES : Long.BYTES; isEqual && i < length; i++) {
+        isEqual = bytes.next() == text.charAt(i);
+      }
+      return isEqual;
+    }
+  }
 
   private final World world;
   private final Optional<KnownSchemas> known;
@@ -79,7 +104,9 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
   @Override
   public void headerName(int length, Bytes bytes) throws IOException {
     ofHeader =
-        is(KEY_HEADER, length, bytes) ? keys : is(VALUE_HEADER, length, bytes) ? values : null;
+        KEY_HEADER.isNext(length, bytes)
+            ? keys
+            : VALUE_HEADER.isNext(length, bytes) ? values : null;
   }
 
   @Override
@@ -88,15 +115,6 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
       ofHeader.readHeader(length, bytes);
       passedValueHead = NONE_PASSED;
     }
-  }
-
-  /** Reads nothing if the lengths differ. */
-  private static boolean is(String name, int length, Bytes bytes) throws IOException {
-    boolean isEqual = length == name.length();
-    for (int i = 0; isEqual && i < length; i++) {
-      isEqual = bytes.next() == name.charAt(i);
-    }
-    return isEqual;
   }
 
   /** A record that begins as the one before it costs two comparisons. */

@@ -20,6 +20,9 @@ public interface RecordCheck {
   /** The bytes of the present header's name or value. */
   interface Bytes {
     int next() throws IOException;
+
+    /** The next eight, big-endian. */
+    long nextLong() throws IOException;
   }
 
   /** Reads as much of a header's name as it needs, and at most so many bytes. */

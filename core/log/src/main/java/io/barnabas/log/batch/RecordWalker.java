@@ -29,8 +29,11 @@ abstract class RecordWalker implements RecordCheck.Bytes {
 
   abstract boolean atEnd() throws IOException;
 
-  /** The head of the bytes that follow, which stay unread; negative unless eight are at hand. */
-  protected abstract long peekHead();
+  /** Whether the next eight bytes are at hand. */
+  protected abstract boolean canPeek();
+
+  /** Those bytes, which stay unread. */
+  protected abstract long peek();
 
   /** Shows the fields of all further records to a check. */
   void showTo(RecordCheck reader) {
@@ -40,6 +43,16 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   @Override
   public int next() throws IOException {
     return take();
+  }
+
+  @Override
+  public long nextLong() throws IOException {
+    if (!canPeek()) {
+      return takeNumber(Long.BYTES);
+    }
+    long number = peek();
+    skipTo(consumed + Long.BYTES);
+    return number;
   }
 
   boolean hasKey() {
@@ -97,16 +110,15 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   }
 
   private long head() throws IOException {
-    long head = peekHead();
-    return head >= 0 ? head : takeHead();
+    return canPeek() ? peek() >>> BITS_AFTER_HEAD : takeNumber(RecordCheck.HEAD_BYTES);
   }
 
-  private long takeHead() throws IOException {
-    long head = 0;
-    for (int i = 0; i < RecordCheck.HEAD_BYTES; i++) {
-      head = (head << Byte.SIZE) | (take() & 0xff);
+  private long takeNumber(int bytes) throws IOException {
+    long number = 0;
+    for (int i = 0; i < bytes; i++) {
+      number = (number << Byte.SIZE) | (take() & 0xff);
     }
-    return head;
+    return number;
   }
 
   private void skipOfHeader(boolean isName, long end) throws IOException {
@@ -201,8 +213,13 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     }
 
     @Override
-    protected long peekHead() {
-      return end - at < Long.BYTES ? -1 : buffer.getLong(at) >>> BITS_AFTER_HEAD;
+    protected boolean canPeek() {
+      return end - at >= Long.BYTES;
+    }
+
+    @Override
+    protected long peek() {
+      return buffer.getLong(at);
     }
 
     @Override
@@ -261,8 +278,13 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     }
 
     @Override
-    protected long peekHead() {
-      return limit - at < Long.BYTES ? -1 : (long) LONGS.get(chunk, at) >>> BITS_AFTER_HEAD;
+    protected boolean canPeek() {
+      return limit - at >= Long.BYTES;
+    }
+
+    @Override
+    protected long peek() {
+      return (long) LONGS.get(chunk, at);
     }
 
     @Override
