@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.CharBuffer;
 import java.util.Map;
 import java.util.Optional;
 
@@ -28,29 +29,36 @@ final class RegistryClient implements AutoCloseable {
     return Map.of("schema.registry.listener", "http://127.0.0.1:" + port);
   }
 
-  /** Returns the status. Both bodies must be ASCII. */
-  int send(String line, String body) throws IOException {
+  record Response(int status, String body) {}
+
+  /** Both bodies must be ASCII. */
+  Response send(String line, String body) throws IOException {
     socket
         .getOutputStream()
         .write(
             (line + " HTTP/1.1\r\n" + LENGTH + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));
     int status = Integer.parseInt(line().split(" ", 3)[1]);
-    long length = 0;
+    int length = 0;
     for (String header = line(); !header.isEmpty(); header = line()) {
       length =
-          header.startsWith(LENGTH) ? Long.parseLong(header.substring(LENGTH.length())) : length;
+          header.startsWith(LENGTH) ? Integer.parseInt(header.substring(LENGTH.length())) : length;
     }
-    if (in.skip(length) != length) {
-      throw new EOFException("the response is incomplete");
+    CharBuffer text = CharBuffer.allocate(length);
+    while (text.hasRemaining()) {
+      if (in.read(text) < 0) {
+        throw new EOFException("the response is incomplete");
+      }
     }
-    return status;
+    return new Response(status, text.flip().toString());
   }
 
-  void expectSuccess(String line, String body) throws IOException {
-    int status = send(line, body);
-    if (status != 200) {
-      throw new IOException(line + " got " + status);
+  /** Returns the response's body. */
+  String expectSuccess(String line, String body) throws IOException {
+    Response response = send(line, body);
+    if (response.status() != 200) {
+      throw new IOException(line + " got " + response.status());
     }
+    return response.body();
   }
 
   private String line() throws IOException {

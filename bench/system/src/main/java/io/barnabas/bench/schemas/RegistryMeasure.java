@@ -141,7 +141,7 @@ public final class RegistryMeasure implements FreshMeasure {
         "the registry has loaded",
         () -> {
           try (RegistryClient client = new RegistryClient(port)) {
-            return client.send("GET /schemas/ids/" + count, "") == 200;
+            return client.send("GET /schemas/ids/" + count, "").status() == 200;
           }
         });
     String figure = count + " schemas: ";

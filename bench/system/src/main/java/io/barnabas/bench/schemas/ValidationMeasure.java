@@ -19,11 +19,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -52,6 +56,21 @@ public final class ValidationMeasure implements FreshMeasure {
 
   private record Turn(double recordsPerSecond, double cpuNanosPerRecord) {}
 
+  /** How records name their schemas: by so many IDs in turn, unless a header has a GUID. */
+  private record Naming(String name, int ids, Optional<UUID> guid) {
+    Header[] headers() {
+      return guid.stream()
+          .map(
+              it ->
+                  ByteBuffer.allocate(1 + 2 * Long.BYTES)
+                      .put((byte) 1)
+                      .putLong(it.getMostSignificantBits())
+                      .putLong(it.getLeastSignificantBits()))
+          .map(bytes -> new RecordHeader("__value_schema_id", bytes.array()))
+          .toArray(Header[]::new);
+    }
+  }
+
   @Override
   public String name() {
     return "schema-validation";
@@ -66,12 +85,7 @@ public final class ValidationMeasure implements FreshMeasure {
   public void take(ContenderTurn turn) throws Exception {
     int port = FreePorts.one();
     try (Trial trial = Trial.start(turn, "node", RegistryClient.nodeSettings(port))) {
-      try (RegistryClient client = new RegistryClient(port)) {
-        String body = "{\"schema\":\"\\\"bytes\\\"\"}";
-        Until.holds(
-            "the schema is registered",
-            () -> client.send("POST /subjects/refuse-value/versions", body) == 200);
-      }
+      UUID guid = register(port);
       for (String topic : TOPICS) {
         Map<String, String> configs =
             Map.of(
@@ -85,15 +99,32 @@ public final class ValidationMeasure implements FreshMeasure {
             .createTopic(new NewTopic(topic, PARTITIONS, (short) 1).configs(configs));
         FirstRecord.awaitLeaders(trial.client(), topic, PARTITIONS);
       }
-      compare(trial, 1_000, Compression.NONE);
-      compare(trial, 100, Compression.NONE);
-      compare(trial, 100, Compression.lz4().build());
+      Naming oneId = new Naming("one ID", 1, Optional.empty());
+      compare(trial, 1_000, Compression.NONE, oneId);
+      compare(trial, 100, Compression.NONE, oneId);
+      compare(trial, 100, Compression.lz4().build(), oneId);
+      compare(trial, 100, Compression.NONE, new Naming("two IDs in turn", 2, Optional.empty()));
+      compare(trial, 100, Compression.NONE, new Naming("a GUID in a header", 1, Optional.of(guid)));
     }
   }
 
-  private static void compare(Trial trial, int recordBytes, Compression codec) throws IOException {
+  /** Registers the IDs 1 and 2, and returns the GUID of the first. */
+  private static UUID register(int port) throws IOException, InterruptedException {
+    try (RegistryClient client = new RegistryClient(port)) {
+      String versions = "POST /subjects/refuse-value/versions";
+      Until.holds(
+          "the schema is registered",
+          () -> client.send(versions, "{\"schema\":\"\\\"bytes\\\"\"}").status() == 200);
+      var _ = client.expectSuccess(versions, "{\"schema\":\"\\\"string\\\"\"}");
+      String first = client.expectSuccess("GET /subjects/refuse-value/versions/1", "");
+      return UUID.fromString(first.replaceFirst(".*\"guid\":\"([^\"]*).*", "$1"));
+    }
+  }
+
+  private static void compare(Trial trial, int recordBytes, Compression codec, Naming naming)
+      throws IOException {
     Map<String, PipelinedProducer.Requests> requests = new HashMap<>();
-    TOPICS.forEach(topic -> requests.put(topic, requests(topic, recordBytes, codec)));
+    TOPICS.forEach(topic -> requests.put(topic, requests(topic, recordBytes, codec, naming)));
     Map<String, List<Turn>> turns = new HashMap<>();
     List<String> order = new ArrayList<>(TOPICS);
     Random random = new Random(0);
@@ -111,7 +142,8 @@ public final class ValidationMeasure implements FreshMeasure {
       }
     }
     String figure =
-        "schema validation, %s-byte records, compression %s: ".formatted(recordBytes, codec.type());
+        "schema validation, %s-byte records, %s, compression %s: "
+            .formatted(recordBytes, naming.name(), codec.type());
     List<Double> rates = percents(turns, CHECKED, Turn::recordsPerSecond);
     trial.add(figure + "rate, % of that without", Results.median(rates));
     trial.add(figure + "rate, margin of error in %", margin(rates));
@@ -151,17 +183,19 @@ public final class ValidationMeasure implements FreshMeasure {
     return new Turn(outcome.recordsPerSecond(), usedNanos / (double) outcome.records());
   }
 
-  /** Each value has the schema ID 1, and then random letters. */
+  /** Each value has a schema ID, and then random letters. */
   private static PipelinedProducer.Requests requests(
-      String topic, int recordBytes, Compression codec) {
+      String topic, int recordBytes, Compression codec, Naming naming) {
     var load =
         new PipelinedProducer.Load(topic, PARTITIONS, recordBytes, BATCH_BYTES, (short) -1, 5);
     Random random = new Random(0);
     SimpleRecord[] records = new SimpleRecord[(int) load.recordsPerRequest() / PARTITIONS];
     for (int i = 0; i < records.length; i++) {
-      ByteBuffer value = ByteBuffer.allocate(recordBytes).put((byte) 0).putInt(1);
+      ByteBuffer value =
+          ByteBuffer.allocate(recordBytes).put((byte) 0).putInt(1 + i % naming.ids());
       random.ints(value.remaining(), 'A', 'I').forEach(letter -> value.put((byte) letter));
-      records[i] = new SimpleRecord(System.currentTimeMillis(), value.array());
+      records[i] =
+          new SimpleRecord(System.currentTimeMillis(), null, value.array(), naming.headers());
     }
     ProduceRequestData request = PipelinedProducer.request(load);
     request
