@@ -664,6 +664,18 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
         </plugin>
+        <!-- The bill of materials, for packaging/release. The modules that only tests use are left out, with their libraries. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType>
+            <includeProvidedScope>false</includeProvidedScope>
+            <excludeArtifactId>barnabas-world-simulated,barnabas-quorum-simulated,barnabas-api-simulated,barnabas-release</excludeArtifactId>
+            <outputReactorProjects>false</outputReactorProjects>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -3,6 +3,7 @@ name: CI
 on:
   push:
     branches: [main]
+    tags: ['v[0-9]*']
   pull_request:
   schedule:
     - cron: '17 1 * * *'
@@ -41,3 +42,27 @@ jobs:
             **/target/surefire-reports/
             **/target/*.log
             **/target/subjects/**/*.log
+
+  release:
+    if: github.ref_type == 'tag'
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq debootstrap debian-archive-keyring podman
+      - run: packaging/release "${GITHUB_REF_NAME#v}"
+        env:
+          BARNABAS_URL: ${{ github.server_url }}/${{ github.repository }}
+      # A maintainer adds the notes, and publishes the draft.
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Barnabas ${GITHUB_REF_NAME#v}" --notes '' target/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
