@@ -77,6 +77,7 @@
     <selenium.version>4.55.0</selenium.version>
     <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
+    <!-- Raise these three only together with the sources: later versions warn of more, and format differently. -->
     <errorprone.version>2.48.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
@@ -664,7 +665,7 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
         </plugin>
-        <!-- The bill of materials, for packaging/release. The modules that only tests use are left out, with their libraries. -->
+        <!-- The bill of materials, for packaging/release. Modules that do not ship are left out, with their libraries. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -672,7 +673,7 @@
           <configuration>
             <projectType>application</projectType>
             <includeProvidedScope>false</includeProvidedScope>
-            <excludeArtifactId>barnabas-world-simulated,barnabas-quorum-simulated,barnabas-api-simulated,barnabas-release</excludeArtifactId>
+            <excludeArtifactId>barnabas-world-simulated,barnabas-quorum-simulated,barnabas-api-simulated,barnabas-release,barnabas-testkit-parent</excludeArtifactId>
             <outputReactorProjects>false</outputReactorProjects>
           </configuration>
         </plugin>
