@@ -60,14 +60,16 @@ public final class ValidationMeasure implements FreshMeasure {
   private record Naming(String name, int ids, Optional<UUID> guid) {
     Header[] headers() {
       return guid.stream()
-          .map(
-              it ->
-                  ByteBuffer.allocate(1 + 2 * Long.BYTES)
-                      .put((byte) 1)
-                      .putLong(it.getMostSignificantBits())
-                      .putLong(it.getLeastSignificantBits()))
-          .map(bytes -> new RecordHeader("__value_schema_id", bytes.array()))
+          .map(it -> new RecordHeader("__value_schema_id", bytes(it)))
           .toArray(Header[]::new);
+    }
+
+    private static byte[] bytes(UUID guid) {
+      return ByteBuffer.allocate(1 + 2 * Long.BYTES)
+          .put((byte) 1)
+          .putLong(guid.getMostSignificantBits())
+          .putLong(guid.getLeastSignificantBits())
+          .array();
     }
   }
 
