@@ -58,7 +58,8 @@ public record Outcome(
    */
   public record Work(
       int nodeId, int replicas, long linkedBytes, long rewrittenBytes, long pauseMs) {
-    private static final long START_MS = 3_000;
+    // These two are fitted to the chaos scenario takeover-pause.
+    private static final long START_MS = 1_500;
     private static final long REPLICA_MS = 4;
     private static final long READ_BYTES_PER_MS = 200_000;
     private static final long REWRITTEN_BYTES_PER_MS = 20_000;
