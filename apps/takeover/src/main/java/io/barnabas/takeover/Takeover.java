@@ -70,7 +70,8 @@ public final class Takeover {
     boolean isRunning = DirectoryLocks.isAnyHeld(disk, file.directories());
     Optional<Plan> plan = read(sources, false);
     return outcome(
-        plan, plan.isEmpty() ? Optional.empty() : Optional.of(survey(plan.get(), isRunning)));
+        plan,
+        plan.isEmpty() ? Optional.empty() : Optional.of(survey(plan.get(), isRunning, false)));
   }
 
   /** Reads the metadata of a cluster that has stopped. Changes nothing. */
@@ -90,8 +91,13 @@ public final class Takeover {
 
   /** Takes over this node's directories, or goes on with that after an interruption. */
   public Outcome apply(Plan plan) throws IOException {
+    return apply(plan, false);
+  }
+
+  /** The same, perhaps although replicas of an ISR are missing or corrupt on this node. */
+  public Outcome apply(Plan plan, boolean acceptsMissing) throws IOException {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
-      return apply(plan, locks);
+      return apply(plan, locks, acceptsMissing);
     }
   }
 
@@ -100,7 +106,7 @@ public final class Takeover {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
       for (DirectorySwap directory : directories()) {
         if (directory.stage().isHalfDone()) {
-          return apply(directory.plan(), locks);
+          return apply(directory.plan(), locks, false);
         }
       }
       Optional<Plan> plan = read(sources, true);
@@ -114,15 +120,16 @@ public final class Takeover {
             "The cluster has other nodes, which need the same plan. See 'barnabas takeover"
                 + " --help'.");
       }
-      return apply(plan.get(), locks);
+      return apply(plan.get(), locks, false);
     }
   }
 
-  private Outcome apply(Plan plan, DirectoryLocks locks) throws IOException {
+  private Outcome apply(Plan plan, DirectoryLocks locks, boolean acceptsMissing)
+      throws IOException {
     if (!isDue(plan)) {
       return outcome(Optional.of(plan), Optional.empty());
     }
-    Surveyed node = survey(plan, false);
+    Surveyed node = survey(plan, false, acceptsMissing);
     if (!findings.hasObstacles()) {
       new NodeBuilder(world, file, plan, node).run(locks);
     }
@@ -186,8 +193,12 @@ public final class Takeover {
     if (!sources.zooKeepers().isEmpty()) {
       Set<Path> servers = new TreeSet<>();
       sources.zooKeepers().forEach(path -> servers.add(path.toAbsolutePath().normalize()));
-      return ZooKeeperMetadata.read(
-          disk, servers, file.text("zookeeper.connect").orElse(""), needsMajority, findings);
+      ZooKeeperMetadata zooKeeper =
+          new ZooKeeperMetadata(disk, servers, file.text("zookeeper.connect").orElse(""), findings);
+      if (needsMajority) {
+        zooKeeper.checkCurrent(storedTopics());
+      }
+      return zooKeeper.read();
     }
     Path own = file.settings().metadataLogDir();
     Optional<KafkaIdentity> identity = KafkaDirectory.at(disk, own).identity();
@@ -205,15 +216,33 @@ public final class Takeover {
         .read(namedVoters(), needsMajority && file.refusals().isEmpty());
   }
 
+  private Set<String> storedTopics() throws IOException {
+    Set<String> topics = new TreeSet<>();
+    for (Path path : file.directories()) {
+      topics.addAll(KafkaDirectory.at(disk, path).topics());
+    }
+    return topics;
+  }
+
   private Set<Integer> namedVoters() {
     return file.settings().cluster().voters().stream()
         .map(ClusterSettings.Voter::nodeId)
         .collect(Collectors.toSet());
   }
 
-  private Surveyed survey(Plan plan, boolean isRunning) throws IOException {
+  private Surveyed survey(Plan plan, boolean isRunning, boolean acceptsMissing) throws IOException {
     file.check(plan, findings);
     Surveyed node = new NodeSurvey(world, file, plan, isRunning, findings).run();
+    for (String what : node.missing()) {
+      if (acceptsMissing) {
+        findings.note(what + ". The longest of the other logs replaces it.");
+      } else {
+        // The other members of the ISR may lack the same disk.
+        findings.obstacle(
+            what
+                + ". Check log.dirs. If the files are gone for good, apply with --accept-missing.");
+      }
+    }
     for (Content content : node.contents()) {
       KafkaDirectory directory = content.directory();
       Outcome.Work work = Outcome.Work.of(file.settings().nodeId(), content.replicas());

@@ -156,9 +156,17 @@ public final class TakeoverCommand extends CommandGroup {
         description = "The file that plan wrote. Default: ${DEFAULT-VALUE}.")
     private Path plan = Path.of("takeover.plan");
 
+    @Option(
+        names = "--accept-missing",
+        description =
+            "Go on although replicas are missing or corrupt here. Records that no other broker has"
+                + " are lost.")
+    private boolean acceptsMissing;
+
     @Override
     boolean run(World world, NodeFile node, Output out) throws IOException {
-      Outcome outcome = new Takeover(world, node).apply(Plan.read(world.disk(), plan));
+      Outcome outcome =
+          new Takeover(world, node).apply(Plan.read(world.disk(), plan), acceptsMissing);
       OutcomeText.show(
           out,
           outcome,

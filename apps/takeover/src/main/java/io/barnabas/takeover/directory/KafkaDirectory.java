@@ -90,6 +90,14 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     };
   }
 
+  /** The topics that have a partition's folder here, each perhaps several times. */
+  public List<String> topics() throws IOException {
+    return names().stream()
+        .flatMap(name -> partitionOf(name).stream())
+        .map(TopicPartition::topic)
+        .toList();
+  }
+
   /** Where one of Kafka's folders or files is now. */
   Path resolve(String name) throws IOException {
     boolean isInPlace =

@@ -49,8 +49,9 @@ public final class NodeSurvey {
    *
    * @param contents the metadata directory first
    * @param mayLackRecords whether a replica may lack records that Kafka has acknowledged
+   * @param missing the replicas of an ISR that are missing or corrupt here, and have others
    */
-  public record Surveyed(List<Content> contents, boolean mayLackRecords) {}
+  public record Surveyed(List<Content> contents, boolean mayLackRecords, List<String> missing) {}
 
   private final World world;
   private final Disk disk;
@@ -60,6 +61,7 @@ public final class NodeSurvey {
   private final boolean isRunning;
   private final Findings findings;
   private final Set<TopicPartition> found = new HashSet<>();
+  private final Queue<String> missing = new ConcurrentLinkedQueue<>();
   private volatile boolean mayLackRecords;
 
   /**
@@ -88,7 +90,7 @@ public final class NodeSurvey {
       checkFutures(directories);
       checkMissing();
     }
-    return new Surveyed(contents, mayLackRecords);
+    return new Surveyed(contents, mayLackRecords, List.copyOf(missing));
   }
 
   private Content survey(KafkaDirectory directory) throws IOException {
@@ -213,7 +215,7 @@ public final class NodeSurvey {
                   starts.getOrDefault(name, 0L),
                   points.getOrDefault(name, 0L),
                   hasCrashed,
-                  isOnlyCompleteReplica(planned(id).orElseThrow()) ? Long.MAX_VALUE : cleanedBelow);
+                  planned(id).orElseThrow().replicas().size() == 1 ? Long.MAX_VALUE : cleanedBelow);
           try {
             Replica replica = new Replica(id, LogScan.of(disk, folder, known));
             judge(replica, folder, cleanedBelow);
@@ -232,10 +234,6 @@ public final class NodeSurvey {
     return !plan.position().isOfZooKeeper()
         && stopped.isPresent()
         && stopped.getAsLong() != plan.brokerEpochs().getOrDefault(nodeId, -1L);
-  }
-
-  private boolean isOnlyCompleteReplica(PartitionImage planned) {
-    return planned.isr().equals(List.of(nodeId));
   }
 
   private void judge(Replica replica, Path folder, long cleanedBelow) throws IOException {
@@ -268,12 +266,9 @@ public final class NodeSurvey {
           what
               + ", and there is no other replica. Check log.dirs, or start Kafka and stop it"
               + " cleanly, or delete the topic.");
-    } else if (isOnlyCompleteReplica(planned)) {
-      findings.obstacle(
-          what
-              + ", and no other replica is in the ISR. Check log.dirs. If the files are gone, make"
-              + " the plan with -o unclean.leader.election.enable=true, and the longest of the"
-              + " other logs leads.");
+    } else if (planned.isr().contains(nodeId)) {
+      mayLackRecords = true;
+      missing.add(what);
     } else {
       mayLackRecords = true;
       findings.note(what + ". The replica is copied from the others.");

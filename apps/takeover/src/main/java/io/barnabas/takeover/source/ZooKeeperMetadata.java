@@ -27,47 +27,56 @@ public final class ZooKeeperMetadata {
   private final Findings findings;
   private final Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
 
-  private ZooKeeperMetadata(Znodes znodes, Findings findings) {
-    this.znodes = znodes;
-    this.findings = findings;
-  }
+  private final List<ZooKeeperTree> trees = new ArrayList<>();
+  private final int namedServers;
 
   /**
-   * Reads it.
+   * Reads the znodes.
    *
    * @param directories one for each server
    * @param connect the value of zookeeper.connect, which may end in a chroot
-   * @param needsMajority false for a forecast, to which a somewhat older state does no harm
    */
-  public static KafkaMetadata read(
-      Disk disk, Set<Path> directories, String connect, boolean needsMajority, Findings findings)
+  public ZooKeeperMetadata(Disk disk, Set<Path> directories, String connect, Findings findings)
       throws IOException {
-    List<ZooKeeperTree> trees = new ArrayList<>();
+    this.findings = findings;
     for (Path directory : directories) {
       trees.add(new ZooKeeperTree(disk, directory));
     }
-    ZooKeeperTree newest = Collections.max(trees, Comparator.comparingLong(ZooKeeperTree::zxid));
-    String chroot = connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", "");
-    ZooKeeperMetadata metadata = new ZooKeeperMetadata(new Znodes(newest, chroot), findings);
-    if (needsMajority) {
-      metadata.checkMajority(trees.size(), connect.split(",", -1).length);
-      metadata.checkStopped();
-    }
-    return metadata.read();
+    namedServers = connect.split(",", -1).length;
+    znodes =
+        new Znodes(
+            Collections.max(trees, Comparator.comparingLong(ZooKeeperTree::zxid)),
+            connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", ""));
   }
 
   /**
-   * An ensemble's files may lack its members, which ZooKeeper notes without a transaction.
+   * Finds signs that the files are not the newest, which does no harm to a mere forecast.
    *
-   * @param named how many servers zookeeper.connect has
+   * @param storedTopics those that have folders on this broker
    */
-  private void checkMajority(int present, int named) {
+  public void checkCurrent(Set<String> storedTopics) {
+    checkMajority();
+    checkStopped();
+    List<String> unknown =
+        storedTopics.stream().filter(topic -> !znodes.has(TOPICS + "/" + topic)).toList();
+    if (!unknown.isEmpty()) {
+      findings.obstacle(
+          ("ZooKeeper's files lack the topics %s, which have folders here. Use its files from after"
+                  + " Kafka's last run. If the topics were deleted, move their folders elsewhere.")
+              .formatted(unknown));
+    }
+  }
+
+  /** An ensemble's files may lack its members, which ZooKeeper notes without a transaction. */
+  private void checkMajority() {
+    long present = trees.stream().map(ZooKeeperTree::server).distinct().count();
     long voters = znodes.tree().voters();
-    if (voters == 0 && znodes.tree().isOfEnsemble() && 2 * present <= Math.max(2, named)) {
+    if (voters == 0 && znodes.tree().isOfEnsemble() && 2 * present <= Math.max(2, namedServers)) {
       findings.obstacle(
           "ZooKeeper's files do not say how many servers it has. Name the files of a majority, each"
-              + " with --zookeeper-data DIR. If it has only one, name two copies.");
-    } else if (2L * present <= voters) {
+              + " with --zookeeper-data DIR. If it has only one, name two copies without its"
+              + " myid.");
+    } else if (2 * present <= voters) {
       findings.obstacle(
           "ZooKeeper has %s servers. Name the files of a majority, each with --zookeeper-data DIR."
               .formatted(voters));
@@ -86,7 +95,7 @@ public final class ZooKeeperMetadata {
     }
   }
 
-  private KafkaMetadata read() throws IOException {
+  public KafkaMetadata read() throws IOException {
     String clusterId =
         znodes
             .read("/cluster/id", Znodes.ClusterId.class, 1)

@@ -1,5 +1,6 @@
 package io.barnabas.takeover.source;
 
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ final class ZooKeeperTree {
 
   private final DataTree tree = new DataTree();
   private final boolean isOfEnsemble;
+  private final String server;
   private long zxid;
 
   /**
@@ -43,6 +45,8 @@ final class ZooKeeperTree {
               .formatted(directory, FOLDER));
     }
     isOfEnsemble = !having(disk, folders, "currentEpoch").isEmpty();
+    Path id = (snapshots.isEmpty() ? logs : snapshots).getFirst().resolveSibling("myid");
+    server = disk.exists(id) ? AtomicFiles.readText(disk, id).strip() : id.toString();
     refuseEmptyLogs(disk, logs.getFirst());
     if (!snapshots.isEmpty()) {
       zxid =
@@ -104,6 +108,11 @@ final class ZooKeeperTree {
 
   long zxid() {
     return zxid;
+  }
+
+  /** Tells servers apart: the ID, or the directory if it has none. */
+  String server() {
+    return server;
   }
 
   /** Whether the server was not a standalone one. */

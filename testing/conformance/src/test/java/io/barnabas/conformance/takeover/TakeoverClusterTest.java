@@ -82,7 +82,9 @@ class TakeoverClusterTest {
       succeeded(cluster.takeover("apply", 1));
       succeeded(cluster.takeover("apply", 2));
       assertAForgottenNodeHoldsTheClusterUp(cluster);
-      succeeded(cluster.takeover("apply", 3));
+      assertThat(succeeded(cluster.takeover("apply", 3)).contains("recreated-0 is left out"))
+          .as("the stale folder, which only KRaft leaves")
+          .isEqualTo(!release.hasZooKeeper());
       cluster.launchBarnabas(3);
       cluster.awaitReady(ALL);
 
@@ -205,7 +207,7 @@ class TakeoverClusterTest {
     Path folder = cluster.data(1).resolve(MOVING + "-0");
     Path elsewhere = Files.move(folder, cluster.home(1).resolve("elsewhere"));
     assertThat(cluster.takeover("apply", 1).output())
-        .contains("no other replica is in the ISR", "Nothing was changed");
+        .contains("apply with --accept-missing", "Nothing was changed");
     Files.createSymbolicLink(folder, Path.of("../elsewhere"));
     assertThat(cluster.takeover("apply", 1).output())
         .contains("is a symbolic link", "Nothing was changed");
@@ -219,6 +221,9 @@ class TakeoverClusterTest {
       Path empty = Files.createFile(files.resolve("log.ffffff"));
       assertThat(cluster.takeover("check", 1).output()).contains("log.ffffff is empty");
       Files.delete(empty);
+      Path newer = Files.createDirectory(cluster.data(1).resolve("newer-0"));
+      assertThat(cluster.takeover("plan", 1).output()).contains("lack the topics [newer]");
+      Files.delete(newer);
     }
   }
 
