@@ -28,6 +28,7 @@ import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.quorum.ratis.transport.PortTraffic;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.quorum.ratis.transport.RatisGlobals;
+import io.barnabas.quorum.ratis.transport.Recipient;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -147,10 +148,12 @@ public final class RatisQuorum implements Quorum {
             self,
             traffic.counting(
                 MembershipRpc.service(
-                    PeerNames.peerId(self),
+                    new Recipient(
+                        PeerNames.peerId(self),
+                        () -> node().votes(),
+                        index -> node().isPast(index)),
                     new MembershipRpc.Responses(this::respond, this::respondToReadIndex),
-                    gate,
-                    () -> node().votes())),
+                    gate)),
             gate,
             check,
             () -> existingGroup().newStateMachine());

@@ -381,6 +381,14 @@ public final class RaftNode {
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
 
+  /** Whether this node has committed an index, and has entries behind it. */
+  public boolean isPast(long index) {
+    RaftServer.Division current = division;
+    return current != null
+        && current.getRaftLog().getLastCommittedIndex() >= index
+        && current.getRaftLog().getNextIndex() > index + 1;
+  }
+
   public @Nullable RaftConfiguration configuration() {
     RaftServer.Division current = division;
     return current == null ? null : current.getRaftConf();

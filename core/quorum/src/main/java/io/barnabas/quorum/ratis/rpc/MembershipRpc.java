@@ -6,6 +6,7 @@ import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.transport.CheckedTransport;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
+import io.barnabas.quorum.ratis.transport.Recipient;
 import io.barnabas.quorum.ratis.transport.RecipientCheck;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
@@ -22,10 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -122,14 +121,12 @@ public final class MembershipRpc implements Closeable {
   /**
    * Lets a server handle requests, and only these and Raft's between servers.
    *
-   * @param self the member that handles Raft's requests here
    * @param gate open while Raft runs here; else its requests would be met by exceptions
-   * @param votes whether this node has a vote, as far as it knows
    */
   public static GrpcServices.Customizer service(
-      RaftPeerId self, Responses responses, RaftRequestAdmission gate, BooleanSupplier votes) {
+      Recipient self, Responses responses, RaftRequestAdmission gate) {
     return (NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) ->
-        builder.addService(definition(responses)).intercept(new OnlyServers(self, gate, votes));
+        builder.addService(definition(responses)).intercept(new OnlyServers(self, gate));
   }
 
   private static ServerServiceDefinition definition(Responses responses) {
@@ -204,7 +201,7 @@ public final class MembershipRpc implements Closeable {
             });
   }
 
-  private record OnlyServers(RaftPeerId self, RaftRequestAdmission gate, BooleanSupplier votes)
+  private record OnlyServers(Recipient self, RaftRequestAdmission gate)
       implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -214,7 +211,7 @@ public final class MembershipRpc implements Closeable {
         return next.startCall(call, headers);
       }
       if (RAFT_SERVICE.equals(service) && gate.isOpen()) {
-        return new RecipientCheck<>(self, gate, votes, call, next.startCall(call, headers));
+        return new RecipientCheck<>(self, gate, call, next.startCall(call, headers));
       }
       Status refusal =
           RAFT_SERVICE.equals(service)

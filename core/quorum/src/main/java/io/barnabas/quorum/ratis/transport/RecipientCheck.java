@@ -2,7 +2,6 @@ package io.barnabas.quorum.ratis.transport;
 
 import io.barnabas.quorum.QuorumLogger;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -29,22 +28,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     implements RaftRequestAdmission.Call {
-  private final RaftPeerId self;
+  private final Recipient self;
   private final RaftRequestAdmission gate;
-  private final BooleanSupplier votes;
   private final ServerCall<Q, A> call;
   private final ServerCall.Listener<Q> next;
   private final AtomicBoolean refused = new AtomicBoolean();
 
   public RecipientCheck(
-      RaftPeerId self,
+      Recipient self,
       RaftRequestAdmission gate,
-      BooleanSupplier votes,
       ServerCall<Q, A> call,
       ServerCall.Listener<Q> next) {
     this.self = self;
     this.gate = gate;
-    this.votes = votes;
     this.call = call;
     this.next = next;
     gate.began(this);
@@ -58,9 +54,9 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   @Override
   public void onMessage(Q message) {
     RaftRpcRequestProto request = request(message);
-    if (request != null && !RaftPeerId.valueOf(request.getReplyId()).equals(self)) {
+    if (request != null && !RaftPeerId.valueOf(request.getReplyId()).equals(self.id())) {
       refuse("That member is here no longer");
-    } else if (message instanceof RequestVoteRequestProto && !votes.getAsBoolean()) {
+    } else if (message instanceof RequestVoteRequestProto && !self.votes().getAsBoolean()) {
       refuse("No voter yet");
     } else {
       tellGate(message);
@@ -71,7 +67,8 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   }
 
   private void passOn(Q message) {
-    Runnable request = () -> super.onMessage(committingOnlyWhatMatches(message));
+    Runnable request =
+        () -> super.onMessage(withoutStaleMembers(committingOnlyWhatMatches(message)));
     boolean hasPassed = true;
     if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
       long firstIndex = append.getEntries(0).getIndex();
@@ -85,6 +82,19 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     if (!hasPassed) {
       refuse("Not running any more");
     }
+  }
+
+  /**
+   * A leader repeats a slow snapshot, so one may arrive after later entries. Ratis would go back to
+   * the members that it names, and write their file while it applies those entries.
+   */
+  @SuppressWarnings("unchecked") // It is of the same class as before.
+  private Q withoutStaleMembers(Q message) {
+    if (message instanceof InstallSnapshotRequestProto snapshot
+        && self.isPast().test(snapshot.getSnapshotChunk().getTermIndex().getIndex())) {
+      return (Q) snapshot.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+    }
+    return message;
   }
 
   private void tellGate(Q message) {

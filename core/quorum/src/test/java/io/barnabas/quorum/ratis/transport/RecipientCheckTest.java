@@ -30,6 +30,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecipientCheckTest {
+  private static final long LAST_COMMITTED = 7;
+  private static final Recipient SELF =
+      new Recipient(RaftPeerId.valueOf("1"), () -> true, index -> index <= LAST_COMMITTED);
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   @ParameterizedTest
@@ -96,11 +99,7 @@ class RecipientCheckTest {
           for (int i = 0; i < 3; i++) {
             world.threads().sleep(SECOND_NANOS);
             new RecipientCheck<>(
-                    RaftPeerId.valueOf("1"),
-                    gate,
-                    () -> true,
-                    new EndedCall<>(),
-                    new ServerCall.Listener<Object>() {})
+                    SELF, gate, new EndedCall<>(), new ServerCall.Listener<Object>() {})
                 .onMessage(entriesFor("former"));
           }
           assertThat(gate.entries().refusedNanos(0)).isZero();
@@ -134,7 +133,7 @@ class RecipientCheckTest {
                   passedNanos.set(world.clock().nanoTime());
                 }
               };
-          new RecipientCheck<>(RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), ratis)
+          new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis)
               .onMessage(
                   entriesFor("1").toBuilder()
                       .addEntries(LogEntryProto.newBuilder().setIndex(1).setTerm(2))
@@ -186,16 +185,38 @@ class RecipientCheckTest {
           RaftRequestAdmission gate = new RaftRequestAdmission(world);
           gate.open();
           Runnable call =
-              () ->
-                  new RecipientCheck<>(
-                          RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), ratis)
-                      .onMessage(snapshot);
+              () -> new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis).onMessage(snapshot);
           WorldThread other = world.threads().startVirtual("call", call);
           call.run();
           other.join();
         });
 
     assertThat(events).containsExactly("begins", "ends", "begins", "ends");
+  }
+
+  @Test
+  void aSnapshotThatComesAfterLaterEntriesNamesNoMembers() {
+    List<Boolean> namesMembers = new ArrayList<>();
+    ServerCall.Listener<InstallSnapshotRequestProto> ratis =
+        new ServerCall.Listener<>() {
+          @Override
+          public void onMessage(InstallSnapshotRequestProto message) {
+            namesMembers.add(message.hasLastRaftConfigurationLogEntryProto());
+          }
+        };
+    RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
+    gate.open();
+
+    for (long index : List.of(LAST_COMMITTED, LAST_COMMITTED + 1)) {
+      var snapshot =
+          InstallSnapshotRequestProto.newBuilder()
+              .setServerRequest(entriesFor("1").getServerRequest())
+              .setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder().setIndex(1));
+      snapshot.getSnapshotChunkBuilder().getTermIndexBuilder().setIndex(index);
+      new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis).onMessage(snapshot.build());
+    }
+
+    assertThat(namesMembers).containsExactly(false, true);
   }
 
   @Test
@@ -215,8 +236,7 @@ class RecipientCheckTest {
 
   private static RecipientCheck<RequestVoteRequestProto, RequestVoteReplyProto> request(
       RaftRequestAdmission gate, ServerCall.Listener<RequestVoteRequestProto> listener) {
-    return new RecipientCheck<>(
-        RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), listener);
+    return new RecipientCheck<>(SELF, gate, new EndedCall<>(), listener);
   }
 
   /** As gRPC does, it refuses to end twice. */
