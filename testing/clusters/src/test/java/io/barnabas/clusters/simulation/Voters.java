@@ -18,6 +18,9 @@ public final class Voters {
 
   private final Set<Integer> withoutVote = new HashSet<>();
 
+  /** A removal that a fault has held up can take effect after a later addition was confirmed. */
+  private final Set<Integer> everRemoved = new HashSet<>();
+
   public Voters(ClusterRun run) {
     this.run = run;
   }
@@ -35,6 +38,8 @@ public final class Voters {
 
   /** Gives all votes back. Returns whether none was missing. */
   public boolean restore(Operator operator) {
+    withoutVote.addAll(everRemoved);
+    everRemoved.clear();
     List<Integer> missing = List.copyOf(withoutVote);
     missing.forEach(node -> add(operator, node));
     return missing.isEmpty();
@@ -64,6 +69,7 @@ public final class Voters {
 
   private boolean remove(Operator operator, int node) {
     withoutVote.add(node);
+    everRemoved.add(node);
     run.nodes().injected(Fault.VOTE_REMOVAL, node);
     var request =
         new RemoveRaftVoterRequestData()

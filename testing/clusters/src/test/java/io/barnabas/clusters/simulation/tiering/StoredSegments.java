@@ -9,6 +9,7 @@ import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.Namespaces;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,19 @@ public final class StoredSegments {
         .flatMap(key -> SegmentId.parse(key).stream());
   }
 
+  /** The sweep keeps an upload of records that an unclean election has replaced. */
+  private boolean hasDueObjects() {
+    Map<TopicPartition, Long> due = dueCounts();
+    Map<TopicPartition, Long> found = new HashMap<>(objectCounts());
+    found.replaceAll(
+        (partition, count) ->
+            run.mayLack(partition.topic())
+                ? Math.min(count, due.getOrDefault(partition, 0L))
+                : count);
+    found.values().removeIf(count -> count == 0);
+    return found.equals(due);
+  }
+
   private Map<TopicPartition, Long> dueCounts() {
     return states().stream()
         .filter(it -> it.remoteSegments() > 0)
@@ -91,7 +105,7 @@ public final class StoredSegments {
   public void awaitNoOrphans() {
     run.await(
         "no orphan stays and no object is lost",
-        () -> objectCounts().equals(dueCounts()),
+        this::hasDueObjects,
         () -> states() + " " + segments().distinct().toList());
   }
 }
