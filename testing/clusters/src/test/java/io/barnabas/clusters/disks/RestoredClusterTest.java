@@ -249,7 +249,7 @@ public class RestoredClusterTest {
   }
 
   /** Copies the nodes one after the other, restores all of them, and lets nodes die meanwhile. */
-  public static void run(long seed) {
+  private static void run(long seed) {
     Random random = new Random(seed);
     List<Integer> order = new ArrayList<>(nodes());
     Collections.shuffle(order, random);

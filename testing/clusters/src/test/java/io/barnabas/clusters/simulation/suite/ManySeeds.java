@@ -111,7 +111,7 @@ final class ManySeeds {
   private static SafetyRule search(MutatedClasses classes, SafetyRule rule, List<String> options)
       throws ReflectiveOperationException {
     if (!rule.guard().className().equals(Features.class.getName())) {
-      return rule.lastFoundBy(0);
+      return rule;
     }
     String hints = rule.guard().argument();
     boolean isHinted = options.contains("hints");
@@ -119,6 +119,6 @@ final class ManySeeds {
         isHinted ? _ -> true : (LongPredicate) classes.call(Features.class, "seedsLike", hints);
     SafetyRule.Guard guard =
         SimulatedBugs.guard((isHinted ? hints + ";" : "") + String.join(";", options));
-    return new SafetyRule(rule.text(), guard, seeds, rule.signs(), rule.bug(), 0);
+    return new SafetyRule(rule.text(), guard, seeds, rule.signs(), rule.bug());
   }
 }

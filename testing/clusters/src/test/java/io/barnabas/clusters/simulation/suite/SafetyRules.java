@@ -133,7 +133,12 @@ final class SafetyRules {
                 "acknowledgedEnd",
                 code ->
                     code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
-                        .invokevirtual(VIEW, "logEndOffset", TO_LONG))),
+                        .invokevirtual(VIEW, "logEndOffset", TO_LONG)),
+            "one replica",
+            "producer with one ack",
+            "slow fsyncs",
+            "crash behind",
+            "crash behind again"),
         rule(
             "A follower tells its leader only of what is on its disk",
             "fetch",
@@ -225,8 +230,7 @@ final class SafetyRules {
             seed -> true,
             "expected: OFFSET_OUT_OF_RANGE",
             Mutation.body(
-                REPLICA + "isr.LeaderState", "deletedTo", code -> code.lload(1).lreturn()),
-            0));
+                REPLICA + "isr.LeaderState", "deletedTo", code -> code.lload(1).lreturn())));
   }
 
   // --- in-sync replicas
@@ -279,20 +283,18 @@ final class SafetyRules {
   private static List<SafetyRule> restore() {
     ClassDesc stream = ClassDesc.of("java.util.stream.Stream");
     return List.of(
-        new SafetyRule(
-                "After a restore the replica with the newest records leads",
-                RestoredClusterTest.class,
-                seed -> true,
-                "to contain sequence",
-                Mutation.call(
-                    "io.barnabas.control.membership.ReplicaEndOffsets$Partition",
-                    "newest",
-                    stream,
-                    "max",
-                    code ->
-                        code.pop()
-                            .invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL))))
-            .lastFoundBy(36));
+        SafetyRule.ofTest(
+            "After a restore the replica with the newest records leads",
+            RestoredClusterTest.class,
+            "aNodeThatWasNotRestoredIsComparedToo",
+            "to contain exactly",
+            Mutation.call(
+                "io.barnabas.control.membership.ReplicaEndOffsets$Partition",
+                "newest",
+                stream,
+                "max",
+                code ->
+                    code.pop().invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL)))));
   }
 
   // --- groups
@@ -313,8 +315,7 @@ final class SafetyRules {
                 "aCoordinatorCannotReadItsState"),
             seed -> true,
             "task=COORDINATOR_LOADS, [^,]*, failedAttempts=1, failures=\\[]",
-            coordinatorThatGivesUp(),
-            0),
+            coordinatorThatGivesUp()),
         ofGroups(
             "A member commits only in the present generation of its group",
             "commit, ",

@@ -29,7 +29,7 @@ final class SimulatedBugs {
         Arrays.stream(hints)
             .map(hint -> hint.startsWith("!") ? "without=" + hint.substring(1) : "with=" + hint)
             .collect(Collectors.joining(";"));
-    return new SafetyRule(text, guard(options), _ -> true, signs, bug, 0);
+    return new SafetyRule(text, guard(options), _ -> true, signs, bug);
   }
 
   /** Hints for seeds with one feature, and no other unless a further hint names it. */

@@ -65,15 +65,12 @@ class MutatedClassesTest {
   }
 
   @Test
-  void theSearchBeginsWithTheLikelySeedAndLeavesNoneOut() throws Exception {
-    SafetyRule found = rule(call("addExact")).lastFoundBy(6);
-    MutatedClasses classes = new MutatedClasses(List.of(found));
-    assertThat(classes.failure(found, 1, 10).orElseThrow()).contains("run 1", "seed 6");
-    // The only seed that suits the bug is below the likely one.
-    SafetyRule elsewhere =
-        new SafetyRule(found.text(), Sum.class, seed -> seed == 2, "seed", found.bug())
-            .lastFoundBy(6);
-    assertThat(classes.failure(elsewhere, 1, 10).orElseThrow()).contains("run 1", "seed 2");
+  void theSearchGoesOnAfterAFailureWithOtherSigns() throws Exception {
+    SafetyRule rule =
+        new SafetyRule("any", Sum.class, _ -> true, "Error: seed 3", call("addExact"));
+    MutatedClasses classes = new MutatedClasses(List.of(rule));
+    assertThat(classes.failure(rule, 1, 10).orElseThrow()).startsWith("run 3, seed 3");
+    assertThat(classes.failure(rule, 4, 10).orElseThrow()).startsWith("run 1, seed 4");
   }
 
   @Test

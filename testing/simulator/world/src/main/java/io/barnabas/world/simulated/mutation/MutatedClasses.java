@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Loads all classes of the program and its tests anew, with planted bugs. One at a time is active.
@@ -29,12 +30,11 @@ public final class MutatedClasses extends ClassLoader {
   }
 
   /**
-   * Breaks a rule, and runs its guard until a seed fails. Then runs that seed without the bug. A
-   * test that takes no seed runs once.
+   * Breaks a rule, and runs its guard until a seed fails with the rule's signs. Each seed that
+   * fails also runs without the bug. A test that takes no seed runs once.
    *
-   * @param count of the seeds from the first one on; those that do not suit the bug are left out,
-   *     and those below the rule's likely one come last
-   * @return what the guard says; empty if it does not find the bug
+   * @param count of the seeds from the first one on; those that do not suit the bug are left out
+   * @return that failure; otherwise the first one with other signs, and empty if no seed fails
    * @throws IllegalStateException if the program no longer has the code that the bug changes, or if
    *     the seed also fails without the bug
    */
@@ -46,19 +46,22 @@ public final class MutatedClasses extends ClassLoader {
     int bug = 1 + mutations.indexOf(rule.bug());
     int seeds = guard.getParameterCount() == 0 ? 1 : count;
     int runs = 0;
-    long likely = Math.max(0, rule.likelySeed() - first) % seeds;
-    for (int i = 0; i < seeds; i++) {
-      long seed = first + (likely + i) % seeds;
+    Optional<String> other = Optional.empty();
+    for (long seed = first; seed < first + seeds; seed++) {
       if (rule.seeds().test(seed)) {
         runs++;
         Optional<Throwable> failure = run(guard, seed, rule.guard().argument(), bug);
         if (failure.isPresent()) {
           requirePassWithoutBug(guard, seed, rule.guard().argument());
-          return Optional.of("run %s, seed %s: %s".formatted(runs, seed, failure.get()));
+          String text = "run %s, seed %s: %s".formatted(runs, seed, failure.get());
+          if (Pattern.compile(rule.signs()).matcher(text).find()) {
+            return Optional.of(text);
+          }
+          other = other.or(() -> Optional.of(text));
         }
       }
     }
-    return Optional.empty();
+    return other;
   }
 
   /** Loads the classes that a bug changes, which fails if they no longer have that code. */

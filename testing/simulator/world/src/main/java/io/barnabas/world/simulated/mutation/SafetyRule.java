@@ -9,10 +9,9 @@ import java.util.function.LongPredicate;
  * @param guard finds the bug
  * @param seeds the seeds whose faults suit the bug
  * @param signs a regular expression for the text of the bug's failure
- * @param likelySeed the search begins with it
  */
 public record SafetyRule(
-    String text, Guard guard, LongPredicate seeds, String signs, Mutation bug, long likelySeed) {
+    String text, Guard guard, LongPredicate seeds, String signs, Mutation bug) {
 
   /**
    * A method that throws an {@link AssertionError} for a broken rule. It takes a seed as a {@code
@@ -37,17 +36,12 @@ public record SafetyRule(
    */
   public SafetyRule(
       String text, Class<?> simulation, LongPredicate seeds, String signs, Mutation bug) {
-    this(text, new Guard(simulation.getName(), "run"), seeds, signs, bug, 0);
+    this(text, new Guard(simulation.getName(), "run"), seeds, signs, bug);
   }
 
   /** A rule that matters too rarely for a simulation. A test of its own finds its bug. */
   public static SafetyRule ofTest(
       String text, Class<?> test, String method, String signs, Mutation bug) {
-    return new SafetyRule(text, new Guard(test.getName(), method), seed -> true, signs, bug, 0);
-  }
-
-  /** The same rule with the seed that found its bug last time, as few seeds do. */
-  public SafetyRule lastFoundBy(long seed) {
-    return new SafetyRule(text, guard, seeds, signs, bug, seed);
+    return new SafetyRule(text, new Guard(test.getName(), method), seed -> true, signs, bug);
   }
 }
