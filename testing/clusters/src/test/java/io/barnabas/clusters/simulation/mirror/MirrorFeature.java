@@ -46,6 +46,10 @@ public final class MirrorFeature implements SimulatedFeature {
   private Optional<String> taken = Optional.empty();
   private boolean holdsFirstFetch;
   private int trims;
+
+  /** How many of them keep the mirror cut off now. */
+  private int missedLosses;
+
   private boolean isOver;
 
   public MirrorFeature(Simulation source) {
@@ -56,7 +60,7 @@ public final class MirrorFeature implements SimulatedFeature {
     holdsFirstFetch = source.plan().has(EARLY_TRIM, EARLY_TRIM_PERCENT);
     target.nodes().onEntry(this::holdFirstFetch);
     if (source.shared(SharedTopic.SPARSE).isLossy()
-        && source.plan().has("the mirror misses a loss", 60)) {
+        && source.plan().has("the mirror misses a loss", 80)) {
       source.nodes().onEntry((_, _, events) -> events.forEach(this::missLoss));
     }
   }
@@ -196,6 +200,7 @@ public final class MirrorFeature implements SimulatedFeature {
       long copied = target.logEnd(partition).orElse(0);
       target.tell("is cut off from the source");
       target.connect(false);
+      missedLosses++;
       Predicate<Replica> hasPassed =
           it ->
               (source.has("tiering") ? it.log().view().logStartOffset() : it.highWatermark())
@@ -212,6 +217,7 @@ public final class MirrorFeature implements SimulatedFeature {
                             .filter(Replica::isLeader)
                             .anyMatch(hasPassed));
                 target.connect(true);
+                missedLosses--;
               });
     }
   }
@@ -223,6 +229,8 @@ public final class MirrorFeature implements SimulatedFeature {
 
   @Override
   public void heal() {
+    // An unclean election is often the last fault, and the mirror must stay cut off after it.
+    source.await("the mirror has missed its losses", () -> missedLosses == 0);
     target.heal();
   }
 

@@ -204,6 +204,29 @@ public class QueueFailoverTest {
     }.carryOut();
   }
 
+  /** Its fetch stops waiting for the state write after a second, and must not acquire then. */
+  @Test
+  void aDeposedLeaderThatReachesNoShareCoordinatorDeliversNothing() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        confirm(old, ACCEPT, take(old, 1).getFirst().position().offset());
+        int coordinator = separateFromShareCoordinator(old.node());
+        world().heal(Nodes.machine(old.node()), Nodes.machine(coordinator));
+        deposeUnnoticed(old.node());
+        ShareSessionClient next = join("w2");
+        assertThat(offsets(take(next, 1))).containsExactly(1L);
+        confirm(next, ACCEPT, 1);
+        world().cut(Nodes.machine(old.node()), Nodes.machine(coordinator));
+
+        Reply late = old.fetch(PARTITION, 1, 2_000, List.of());
+        assertThat(late.acquired()).as("delivered after its end").isEmpty();
+        nodes().heal(List.of());
+      }
+    }.carryOut();
+  }
+
   @Test
   void anAcceptWhoseWriteFailedIsStoredWithTheNextOne() {
     new Script(0) {

@@ -9,6 +9,7 @@ import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.simulated.WorldEvent.Sent;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -35,8 +36,11 @@ final class QueueFaults {
   private final ClusterRun run;
   private final Nodes nodes;
   private final QueueOperator operator;
+  private final QueueWorker worker;
 
-  QueueFaults(ClusterRun run, QueueOperator operator) {
+  /** With a worker that rarely looks for new leaders. */
+  QueueFaults(ClusterRun run, QueueOperator operator, QueueWorker worker) {
+    this.worker = worker;
     this.run = run;
     this.operator = operator;
     nodes = run.nodes();
@@ -48,6 +52,8 @@ final class QueueFaults {
         Action.fault("isolate a queue's leader", 15, this::isolate),
         Action.fault("hold up a queue's writes", 35, this::holdUpWrites),
         Action.fault("depose a queue's leader", 35, this::depose),
+        Action.fault("stall a worker", 10, this::stall),
+        Action.fault("depose a stalled worker's leader", 10, this::deposeDuringStall),
         Action.ofOperator("drop a follower", 20, this::dropFollower));
   }
 
@@ -139,20 +145,39 @@ final class QueueFaults {
   /** The node reaches all others, but does not learn that it has a successor. */
   private boolean depose() {
     String topic = run.below(2) == 0 ? QueueCluster.JOBS : run.anyOf(TARGETS);
-    int node = leader(topic);
-    operator.preferAnother(topic, 0);
+    depose(topic, 0, 500 + run.below(500));
+    return true;
+  }
+
+  /** It acknowledges its records when other workers have them. */
+  private boolean stall() {
+    boolean hasStalled = worker.stall(/* forgets= */ false).isPresent();
+    run.sleep(QueueWorker.STALL_MS + 200);
+    return hasStalled;
+  }
+
+  /** Other workers finish its records at the new leader. Then it asks the old one for more. */
+  private boolean deposeDuringStall() {
+    Optional<Integer> partition = worker.stall(/* forgets= */ true);
+    partition.ifPresent(it -> depose(QueueCluster.JOBS, it, QueueWorker.STALL_MS + 200));
+    run.sleep(QueueWorker.STALL_MS);
+    return partition.isPresent();
+  }
+
+  private void depose(String topic, int partition, int forMs) {
+    int node = run.leader(topic, partition).orElseGet(operator.client()::anyNode);
+    operator.preferAnother(topic, partition);
     if (nodes.quorum().leader().equals(OptionalInt.of(node))) {
       nodes.quorum().elect(node % nodes.voters().size() + 1);
       run.sleep(100);
     }
     nodes.injected(Fault.LATE_METADATA, node);
     nodes.quorum().hang(node);
-    nodes.later(500 + run.below(500), () -> nodes.quorum().heal(node));
+    nodes.later(forMs, () -> nodes.quorum().heal(node));
     if (run.below(2) == 0) {
-      delayStateResponses(node, 900);
+      delayStateResponses(node, Math.max(900, forMs));
     }
     operator.electPreferred(topic);
-    return true;
   }
 
   /** Keeps a node from learning that the share coordinator has fenced it. */

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -34,6 +35,8 @@ import org.apache.kafka.common.protocol.Errors;
  * metadata. Once the faults are over, it accepts every record.
  */
 final class QueueWorker implements Runnable {
+  static final int STALL_MS = QueueSettings.LOCK_MS + 400;
+
   /** Kafka's consumer goes on after these errors of a fetch. */
   private static final Set<Errors> PASSING =
       EnumSet.of(
@@ -49,6 +52,8 @@ final class QueueWorker implements Runnable {
   /** A record, and when the work on it is done. */
   private record Work(QueueDelivery delivery, long doneNanos) {}
 
+  private record Stall(boolean forgets, CompletableFuture<Integer> partition) {}
+
   private record Link(ShareSessionClient session, Map<Position, Work> held) {}
 
   private final Simulation run;
@@ -60,6 +65,7 @@ final class QueueWorker implements Runnable {
   private final Map<Integer, Integer> leaders = new TreeMap<>();
   private final int maxRecords;
   private final int refreshOneIn;
+  private Optional<Stall> stall = Optional.empty();
 
   QueueWorker(Simulation run, QueuesFeature feature, String name, boolean followsLeaders) {
     this.run = run;
@@ -86,6 +92,7 @@ final class QueueWorker implements Runnable {
         }
       }
       leaders.values().forEach(node -> links.computeIfAbsent(node, this::link));
+      stallIfAsked();
       for (Link link : links.values()) {
         List<Integer> wanted =
             assigned.stream()
@@ -100,6 +107,34 @@ final class QueueWorker implements Runnable {
           run.nodes().isHealed()
               && links.values().stream().anyMatch(link -> !link.held().isEmpty());
       client.sleep(hurries ? 0 : 5 + run.below(100));
+    }
+  }
+
+  /**
+   * As soon as it holds records, it leaves the group and does nothing until their locks have
+   * expired. Then it goes on with the partitions and leaders that it had.
+   *
+   * @param forgets whether it never acknowledges those records
+   * @return the partition of one of them; empty if it gets none soon
+   */
+  Optional<Integer> stall(boolean forgets) {
+    Stall asked = new Stall(forgets, new CompletableFuture<>());
+    stall = Optional.of(asked);
+    run.awaitBriefly(QueueSettings.LOCK_MS, asked.partition()::isDone);
+    stall = Optional.empty();
+    return Optional.ofNullable(asked.partition().getNow(null));
+  }
+
+  private void stallIfAsked() {
+    Optional<Position> held =
+        links.values().stream().flatMap(link -> link.held().keySet().stream()).findFirst();
+    if (stall.isPresent() && held.isPresent()) {
+      if (stall.get().forgets()) {
+        links.values().forEach(link -> link.held().clear());
+      }
+      stall.get().partition().complete(held.get().partition());
+      member.leave();
+      client.sleep(STALL_MS);
     }
   }
 

@@ -37,6 +37,7 @@ public final class QueuesFeature implements SimulatedFeature {
   private final QueueProducer producer;
   private final Redrives redrives;
   private final List<WorldThread> workers = new ArrayList<>();
+  private final List<QueueWorker> members = new ArrayList<>();
 
   /** By partition, the epochs in which a leadership began. */
   private final Map<Integer, TreeSet<Integer>> leaderships = new HashMap<>();
@@ -94,8 +95,9 @@ public final class QueuesFeature implements SimulatedFeature {
   public void start() {
     for (int i = 2 + simulation.below(3); i > 0; i--) {
       String name = "w" + i;
-      workers.add(
-          simulation.startBackground(name, new QueueWorker(simulation, this, name, i % 2 == 0)));
+      QueueWorker worker = new QueueWorker(simulation, this, name, i % 2 == 0);
+      workers.add(simulation.startBackground(name, worker));
+      members.add(worker);
     }
     simulation.startClient(PRODUCER, this::produce);
   }
@@ -115,7 +117,8 @@ public final class QueuesFeature implements SimulatedFeature {
 
   @Override
   public List<Action> actions() {
-    List<Action> all = new ArrayList<>(new QueueFaults(simulation, operator).actions());
+    List<Action> all =
+        new ArrayList<>(new QueueFaults(simulation, operator, members.getLast()).actions());
     all.add(Action.ofOperator("redrive", 20, _ -> redrives.attempt()));
     return all;
   }

@@ -78,6 +78,8 @@ public final class WeakTopic implements SimulatedFeature {
 
   /** A follower misses records, and returns when its leader is gone. */
   private boolean electBehind(Operator operator) {
+    // A mirror must have begun, or it gets none of the records that are lost.
+    run.sleep(run.has("mirror") ? PATIENCE_MS : 0);
     int leader = run.leader(PARTITION.topic(), 0).orElse(-1);
     List<Integer> followers = run.assigned(PARTITION).stream().filter(id -> id != leader).toList();
     if (leader < 0 || followers.size() != 1) {
@@ -85,6 +87,8 @@ public final class WeakTopic implements SimulatedFeature {
     }
     run.nodes().kill(followers.getFirst(), CrashMode.KEEP_ALL);
     run.awaitBriefly(PATIENCE_MS, () -> has(state -> state.isr().size() == 1));
+    long end = run.logEnd(PARTITION).orElse(0);
+    run.awaitBriefly(300, () -> run.logEnd(PARTITION).orElse(0) > end);
     run.sleep(run.below(200));
     run.nodes().crash(leader, Faults.anyMode(run), PATIENCE_MS + run.below(PATIENCE_MS));
     run.nodes().start(followers.getFirst());

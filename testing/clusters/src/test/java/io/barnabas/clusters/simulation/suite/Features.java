@@ -84,7 +84,7 @@ public final class Features {
           new Kind("mirror", 12, MirrorFeature::new),
           new Kind(RegistryFeature.NAME, 8, RegistryFeature::new),
           new Kind("verdict", 100, VerdictFeature::new),
-          new Kind("tiering", 20, TieringFeature::new),
+          new Kind("tiering", 20, TieringFeature::new, Set.of(), Map.of("mirror", 35)),
           new Kind("nodes", 100, NodeActions::new),
           new Kind("rest", 100, Rest::new));
 

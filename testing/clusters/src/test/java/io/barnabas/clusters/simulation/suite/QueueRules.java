@@ -22,8 +22,6 @@ final class QueueRules {
   private static final String UNDONE =
       "delivered after its end|finished twice|delivery not counted|dead letter despite accept";
 
-  private static final String DEPOSED = "depose a queue's leader";
-
   private QueueRules() {}
 
   static List<SafetyRule> all() {
@@ -83,19 +81,20 @@ final class QueueRules {
                 ClassDesc.of(STATE + "SharePartitionState"),
                 "leaderEpoch",
                 code -> code.pop().iconst_0()),
-            DEPOSED,
-            DEPOSED + " again"),
-        rule(
+            "depose a stalled worker's leader",
+            "!depose a queue's leader",
+            "!slow fsyncs"),
+        SafetyRule.ofTest(
             "A fetch gets records only after a state write has confirmed its leader",
-            UNDONE + "|held twice",
+            QueueFailoverTest.class,
+            "aDeposedLeaderThatReachesNoShareCoordinatorDeliversNothing",
+            "delivered after its end",
             Mutation.call(
                 PARTITION + "FetchClaim",
                 "acquire",
                 WRITER,
                 "isConfirmed",
-                code -> code.pop2().pop().iconst_1()),
-            DEPOSED,
-            DEPOSED + " again"));
+                code -> code.pop2().pop().iconst_1())));
   }
 
   private static List<SafetyRule> deadLetters() {
@@ -174,7 +173,8 @@ final class QueueRules {
         rule(
             "Only the holder of a record acknowledges it",
             "held twice|" + UNDONE,
-            Mutation.body(WINDOW + "DeliveryWindow", "check", CodeBuilder::return_)),
+            Mutation.body(WINDOW + "DeliveryWindow", "check", CodeBuilder::return_),
+            "stall a worker"),
         rule(
             "A partition has no more locks than its group allows",
             "too many locks",
