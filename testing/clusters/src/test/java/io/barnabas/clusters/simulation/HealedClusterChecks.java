@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -46,16 +45,15 @@ public final class HealedClusterChecks {
         && run.topics().stream().allMatch(topic -> newest.topicByName(topic).isPresent())
         && run.nodes().ids().stream()
             .allMatch(id -> newest.broker(id).filter(BrokerImage::isActive).isPresent())
-        && newest.topics().values().stream().allMatch(HealedClusterChecks::isWhole);
+        && newest.topics().values().stream()
+            .flatMap(topic -> topic.partitions().values().stream())
+            .allMatch(HealedClusterChecks::isWhole);
   }
 
-  private static boolean isWhole(TopicImage topic) {
-    return topic.partitions().values().stream()
-        .allMatch(
-            partition ->
-                partition.leader() >= 0
-                    && !partition.isReassigning()
-                    && partition.isr().size() == partition.replicas().size());
+  private static boolean isWhole(PartitionImage partition) {
+    return partition.leader() >= 0
+        && !partition.isReassigning()
+        && partition.isr().size() == partition.replicas().size();
   }
 
   /** Whether all replicas of each partition have the same bytes, and all nodes the same image. */
@@ -68,12 +66,13 @@ public final class HealedClusterChecks {
   }
 
   private boolean isTheSame(TopicImage topic) {
-    return topic.partitions().keySet().stream()
-        .allMatch(
-            number ->
-                run.isCompacted(topic.name())
-                    ? endsAlike(topic, number)
-                    : bytes(topic, number).isPresent());
+    return topic.partitions().keySet().stream().allMatch(number -> isTheSame(topic, number));
+  }
+
+  private boolean isTheSame(TopicImage topic, int number) {
+    return run.isCompacted(topic.name())
+        ? endsAlike(topic, number)
+        : bytes(topic, number).isPresent();
   }
 
   /** Replicas compact in their own time, so only their ends and last values can be compared. */
@@ -137,6 +136,11 @@ public final class HealedClusterChecks {
       return last;
     }
 
+    @Override
+    public String toString() {
+      return "%s bytes from %s to %s".formatted(batches.limit(), start, end());
+    }
+
     /** The batches from an offset on, that one's batch included. */
     ByteBuffer from(long offset) {
       int at = 0;
@@ -169,14 +173,31 @@ public final class HealedClusterChecks {
     }
   }
 
+  /** The partitions that are not whole, or whose replicas differ. */
+  private List<String> unsettled(TopicImage topic) {
+    List<String> found = new ArrayList<>();
+    topic
+        .partitions()
+        .forEach(
+            (number, partition) -> {
+              if (!isWhole(partition) || !isTheSame(topic, number)) {
+                var logs = partition.replicas().stream().map(id -> stored(id, topic, number));
+                found.add(
+                    "%s-%s %s has %s".formatted(topic.name(), number, partition, logs.toList()));
+              }
+            });
+    return found;
+  }
+
   @Override
   public String toString() {
     ClusterImage image = run.nodes().newest();
-    return image.topics().values().stream()
-            .map(topic -> topic.name() + " " + topic.partitions())
-            .collect(Collectors.joining("; "))
-        + "; "
-        + image.brokers()
+    return image.topics().values().stream().flatMap(topic -> unsettled(topic).stream()).toList()
+        + "; active brokers "
+        + image.brokers().values().stream()
+            .filter(BrokerImage::isActive)
+            .map(BrokerImage::id)
+            .toList()
         + "; images "
         + run.nodes().ids().stream()
             .map(id -> id + "@" + run.nodes().image(id).map(ClusterImage::version))
