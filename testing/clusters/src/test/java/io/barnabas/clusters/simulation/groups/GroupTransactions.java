@@ -70,6 +70,8 @@ public final class GroupTransactions implements SimulatedFeature {
   public GroupTransactions(Simulation run) {
     this.run = run;
     client = new Client(run, "markers");
+    // The records are old, so a replica that copies them later closes their segment.
+    run.expectCompaction(OFFSETS);
   }
 
   @Override
