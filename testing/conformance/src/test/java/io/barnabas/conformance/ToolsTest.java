@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.conformance.Subject.Topic;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.JavaProcess;
+import io.barnabas.harness.Reads;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +16,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,7 +136,7 @@ class ToolsTest {
     assertThat(tool(tool, plus(ofTopic, "--reset-offsets", "--shift-by", "3", "--execute")))
         .containsPattern(topic.name() + "\\s+0\\s+7");
     assertThat(tool(tool, plus(ofGroup, "--describe", "--state"))).contains("Empty");
-    assertThat(recordsOfGroups()).anyMatch(line -> line.contains(group));
+    assertThat(recordsOf(group)).anyMatch(line -> line.contains(group));
     tool(tool, plus(ofTopic, "--delete-offsets"));
     assertThat(tool(tool, plus(ofTopic, "--reset-offsets", "--to-earliest", "--execute")))
         .containsPattern(topic.name() + "\\s+0\\s+0");
@@ -168,15 +171,24 @@ class ToolsTest {
   }
 
   /** As Kafka's own formatter reads them. */
-  private Stream<String> recordsOfGroups() throws Exception {
+  private Stream<String> recordsOf(String group) throws Exception {
+    List<ConsumerRecord<byte[], byte[]>> all = new ArrayList<>();
+    int partition;
+    try (var consumer = subject.broker().clients().consumer(Map.of())) {
+      Reads.topic(consumer, "__consumer_offsets", all::add);
+      partition = Utils.abs(group.hashCode()) % consumer.assignment().size();
+    }
     return tool(
             "org.apache.kafka.tools.consumer.ConsoleConsumer",
             List.of(
                 "--topic",
                 "__consumer_offsets",
-                "--from-beginning",
-                "--timeout-ms",
-                "5000",
+                "--partition",
+                "" + partition,
+                "--offset",
+                "earliest",
+                "--max-messages",
+                "" + all.stream().filter(record -> record.partition() == partition).count(),
                 "--formatter",
                 "org.apache.kafka.tools.consumer.OffsetsMessageFormatter"))
         .lines()
