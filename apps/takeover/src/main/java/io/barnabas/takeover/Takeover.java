@@ -69,9 +69,12 @@ public final class Takeover {
   public Outcome check(Sources sources) throws IOException {
     boolean isRunning = DirectoryLocks.isAnyHeld(disk, file.directories());
     Optional<Plan> plan = read(sources, false);
-    return outcome(
-        plan,
-        plan.isEmpty() ? Optional.empty() : Optional.of(survey(plan.get(), isRunning, false)));
+    if (plan.isEmpty()) {
+      return outcome(plan, Optional.empty());
+    }
+    Surveyed node = survey(plan.get(), isRunning, false);
+    checkSpace(node, false);
+    return outcome(plan, Optional.of(node));
   }
 
   /** Reads the metadata of a cluster that has stopped. Changes nothing. */
@@ -130,6 +133,7 @@ public final class Takeover {
       return outcome(Optional.of(plan), Optional.empty());
     }
     Surveyed node = survey(plan, false, acceptsMissing);
+    checkSpace(node, true);
     if (!findings.hasObstacles()) {
       new NodeBuilder(world, file, plan, node).run(locks);
     }
@@ -243,19 +247,36 @@ public final class Takeover {
                 + ". Check log.dirs. If the files are gone for good, apply with --accept-missing.");
       }
     }
+    return node;
+  }
+
+  /**
+   * Finds the directories that lack space.
+   *
+   * @param mayWrite whether hard links may be tried; otherwise they are expected to work
+   */
+  private void checkSpace(Surveyed node, boolean mayWrite) throws IOException {
     for (Content content : node.contents()) {
-      KafkaDirectory directory = content.directory();
-      Outcome.Work work = Outcome.Work.of(file.settings().nodeId(), content.replicas());
-      long neededBytes = work.rewrittenBytes() + FOLDER_BYTES * work.replicas() + SPARE_BYTES;
       // The files of an interrupted attempt make way, so its directory may have more space.
-      if (directory.stage() == TakeoverStage.KAFKAS
-          && disk.usableBytes(directory.path()) < neededBytes) {
+      if (content.directory().stage() != TakeoverStage.KAFKAS) {
+        continue;
+      }
+      Path path = content.directory().path();
+      Outcome.Work work = Outcome.Work.of(file.settings().nodeId(), content.replicas());
+      long usableBytes = disk.usableBytes(path);
+      long neededBytes = work.rewrittenBytes() + FOLDER_BYTES * work.replicas() + SPARE_BYTES;
+      long withCopiesBytes = neededBytes + work.linkedBytes();
+      if (mayWrite
+          && usableBytes < withCopiesBytes
+          && !disk.canHardLink(path.resolve(KafkaIdentity.FILE))) {
         findings.obstacle(
-            "%s needs %s MiB of free disk space."
-                .formatted(directory.path(), (neededBytes >> 20) + 1));
+            "%s needs %s MiB of free disk space: without hard links, all segments are copied."
+                .formatted(path, (withCopiesBytes >> 20) + 1));
+      } else if (usableBytes < neededBytes) {
+        findings.obstacle(
+            "%s needs %s MiB of free disk space.".formatted(path, (neededBytes >> 20) + 1));
       }
     }
-    return node;
   }
 
   private Outcome outcome(Optional<Plan> plan, Optional<Surveyed> node) {

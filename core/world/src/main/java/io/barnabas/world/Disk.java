@@ -67,6 +67,9 @@ public interface Disk {
    */
   void link(Path existing, Path link) throws IOException;
 
+  /** Whether {@link #link} would not copy a file. Tries that beside it, and removes the link. */
+  boolean canHardLink(Path existing) throws IOException;
+
   /** Removes a file or an empty directory, if it exists. */
   void delete(Path path) throws IOException;
 

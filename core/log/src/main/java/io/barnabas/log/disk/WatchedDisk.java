@@ -153,6 +153,11 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public boolean canHardLink(Path existing) throws IOException {
+    return disk.canHardLink(existing);
+  }
+
+  @Override
   public boolean isWritable(Path path) throws IOException {
     return disk.isWritable(path);
   }

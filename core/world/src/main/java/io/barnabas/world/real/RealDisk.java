@@ -175,6 +175,11 @@ final class RealDisk implements Disk {
   }
 
   @Override
+  public boolean canHardLink(Path existing) throws IOException {
+    return carriers.run(() -> RealLinkedFile.isPossible(existing));
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     carriers.run(() -> Files.deleteIfExists(path));
   }

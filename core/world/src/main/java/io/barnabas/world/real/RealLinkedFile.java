@@ -37,6 +37,17 @@ record RealLinkedFile(Path path, Object key) {
     return link;
   }
 
+  /** Whether {@link #create} would link this file, and not copy it. */
+  static boolean isPossible(Path existing) throws IOException {
+    Path trial = existing.resolveSibling(existing.getFileName() + ".link.tmp");
+    Files.deleteIfExists(trial);
+    try {
+      return tryLink(existing, trial) && at(trial).isPresent();
+    } finally {
+      Files.deleteIfExists(trial);
+    }
+  }
+
   private static boolean tryLink(Path existing, Path link) throws IOException {
     try {
       Files.createLink(link, existing.toRealPath());

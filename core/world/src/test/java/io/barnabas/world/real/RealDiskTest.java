@@ -41,6 +41,8 @@ class RealDiskTest {
     FileTime changed = FileTime.fromMillis(1_000);
     Files.setLastModifiedTime(original, changed);
     Path link = directory.resolve("link");
+    assertThat(disk.canHardLink(original)).isTrue();
+    assertThat(directory).isDirectoryNotContaining("glob:**.tmp");
     disk.link(original, link);
     try (DiskFile file = disk.openForAppend(link)) {
       assertThat(text(file, 0, 100)).isEqualTo("onetwo");

@@ -309,6 +309,21 @@ class TakeoverStepsTest {
     assertRefused(TAKE_OVER, "of free disk space");
   }
 
+  /** The simulated disk has no hard links. */
+  @Test
+  void aDiskWithoutSpaceForTheCopiesIsRefused() throws Exception {
+    Path folder =
+        copy.disk.exists(data.resolve("other-0"))
+            ? data.resolve("other-0")
+            : data.resolveSibling("data2/other-0");
+    var large = new SimpleRecord(new byte[4 << 20]);
+    copy.append(
+        BatchFile.segmentsIn(copy.disk, folder).lastEntry().getValue(),
+        MemoryRecords.withRecords(4, Compression.NONE, 0, large).buffer());
+    copy.disk.resize(SimulatedCopy.DISK_BYTES - copy.disk.usableBytes(data) + (130 << 20));
+    assertRefused(TAKE_OVER, "needs 133 MiB of free disk space: without hard links");
+  }
+
   private void assertRefused(SimulatedCopy.Step<Outcome> step, String reason) throws Exception {
     Map<Path, ByteBuffer> before = copy.files();
     assertThat(copy.call(step).obstacles()).anyMatch(obstacle -> obstacle.contains(reason));

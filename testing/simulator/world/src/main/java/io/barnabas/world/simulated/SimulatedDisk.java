@@ -291,6 +291,11 @@ public final class SimulatedDisk implements Disk {
     change(DiskOperation.RENAME, from, () -> unlink(tree.rename(from, to)));
   }
 
+  @Override
+  public boolean canHardLink(Path existing) {
+    return false;
+  }
+
   /** As on a file system without hard links. */
   @Override
   public void link(Path existing, Path link) throws IOException {
