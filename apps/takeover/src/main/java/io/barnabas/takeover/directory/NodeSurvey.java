@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Compares a node's directories with a plan, and reads its replicas. Changes nothing, so the same
@@ -52,6 +53,9 @@ public final class NodeSurvey {
    * @param missing the replicas of an ISR that are missing or corrupt here, and have others
    */
   public record Surveyed(List<Content> contents, boolean mayLackRecords, List<String> missing) {}
+
+  private static final String POLICY = "cleanup.policy";
+  private static final String DEFAULT_POLICY = "log." + POLICY;
 
   private final World world;
   private final Disk disk;
@@ -210,12 +214,11 @@ public final class NodeSurvey {
           TopicPartition name = id.topicPartition();
           Path folder = directory.resolve(name.toString());
           long cleanedBelow = cleaned.getOrDefault(name, 0L);
-          var known =
-              new LogScan.Known(
-                  starts.getOrDefault(name, 0L),
-                  points.getOrDefault(name, 0L),
-                  hasCrashed,
-                  planned(id).orElseThrow().replicas().size() == 1 ? Long.MAX_VALUE : cleanedBelow);
+          long start = starts.getOrDefault(name, 0L);
+          long point = points.getOrDefault(name, 0L);
+          long gapsBelow =
+              gapsBelow(id, Math.max(start, cleanedBelow), hasCrashed ? point : Long.MAX_VALUE);
+          var known = new LogScan.Known(start, point, hasCrashed, gapsBelow);
           try {
             Replica replica = new Replica(id, LogScan.of(disk, folder, known));
             judge(replica, folder, cleanedBelow);
@@ -227,6 +230,34 @@ public final class NodeSurvey {
           }
         });
     return List.copyOf(replicas);
+  }
+
+  /**
+   * Up to where a gap between segments is no lost file. A follower of a compacted topic also gets
+   * gaps from its leader, but a power loss can take the end of one segment and leave the next.
+   *
+   * @param removedBelow how far this broker has deleted or compacted records
+   */
+  private long gapsBelow(TopicIdPartition id, long removedBelow, long flushedBelow) {
+    if (planned(id).orElseThrow().replicas().size() == 1) {
+      // No other replica has more.
+      return Long.MAX_VALUE;
+    }
+    return isCompacted(id.topic()) ? Math.max(removedBelow, flushedBelow) : removedBelow;
+  }
+
+  private boolean isCompacted(String topic) {
+    return setting(ConfigResource.Type.TOPIC, topic, POLICY)
+        .or(() -> setting(ConfigResource.Type.BROKER, Integer.toString(nodeId), DEFAULT_POLICY))
+        .or(() -> setting(ConfigResource.Type.BROKER, "", DEFAULT_POLICY))
+        .or(() -> file.text(DEFAULT_POLICY))
+        .filter(policy -> policy.contains("compact"))
+        .isPresent();
+  }
+
+  private Optional<String> setting(ConfigResource.Type type, String resource, String name) {
+    return Optional.ofNullable(
+        plan.image().configsOf(new ConfigResource(type, resource)).get(name));
   }
 
   /** The broker may have crashed, and then stopped again before the cluster knew of that. */

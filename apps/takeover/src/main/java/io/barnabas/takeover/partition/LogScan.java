@@ -29,7 +29,7 @@ public final class LogScan {
    * What the data directory and the metadata say of a log.
    *
    * @param hasCrashed whether anything from the recovery point's segment on may be torn
-   * @param gapsBelow a gap between segments below this offset stays, also after a crash
+   * @param gapsBelow a gap between segments up to this offset stays; at another one the log ends
    */
   public record Known(long startOffset, long recoveryPoint, boolean hasCrashed, long gapsBelow) {}
 
@@ -87,7 +87,7 @@ public final class LogScan {
     for (Map.Entry<Long, Path> each : files.entrySet()) {
       long base = each.getKey();
       long next = Objects.requireNonNullElse(files.higherKey(base), Long.MAX_VALUE);
-      isBroken |= base > endOffset && mayBeLostBelow(base);
+      isBroken |= base > Math.max(endOffset, known.gapsBelow());
       Part part = read(each.getValue(), base, next);
       if (isBroken) {
         rest.add(part);
@@ -107,11 +107,6 @@ public final class LogScan {
         Math.min(flushedBelow, endOffset),
         epochs,
         Math.max(lastNotedEpoch, epochs.latest()));
-  }
-
-  /** A power loss can take the end of one segment, and leave the next one. */
-  private boolean mayBeLostBelow(long base) {
-    return known.hasCrashed() && base > Math.max(known.recoveryPoint(), known.gapsBelow());
   }
 
   private void takeNotedEpochs(long base, long belowOffset) {

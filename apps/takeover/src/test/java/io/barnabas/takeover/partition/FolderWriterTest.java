@@ -59,6 +59,10 @@ class FolderWriterTest {
     write(0, batch(2, 0, 0));
     assertThat(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 2, false, 0)).hasLostRecords())
         .isTrue();
+    write(4, batch(2, 4, 0));
+    ScannedLog holed = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 5, false, 0));
+    assertThat(holed.hasLostRecords()).as("in the middle, after a clean stop").isTrue();
+    assertThat(holed.endOffset()).isEqualTo(1);
   }
 
   /** What cannot be read stays for the node, which sets it aside. */
