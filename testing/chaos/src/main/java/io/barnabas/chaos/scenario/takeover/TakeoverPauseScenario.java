@@ -5,7 +5,7 @@ import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.KafkaRelease;
-import io.barnabas.harness.Offsets;
+import io.barnabas.harness.Reads;
 import io.barnabas.harness.TakeoverCluster;
 import io.barnabas.harness.Until;
 import java.util.ArrayList;
@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -93,12 +92,13 @@ public final class TakeoverPauseScenario extends Scenario {
             () -> cluster.launchBarnabas(1, "--take-over"),
             report);
       }
-      try (Admin admin = cluster.clients().admin()) {
-        long found = Offsets.sum(admin, TOPIC, OffsetSpec.latest());
-        if (found != records + 3L * partitions) {
-          report.complain(
-              "the topic has %s records, not %s".formatted(found, records + 3L * partitions));
-        }
+      LongAdder found = new LongAdder();
+      try (var consumer = cluster.clients().consumer(Map.of())) {
+        Reads.topic(consumer, TOPIC, _ -> found.increment());
+      }
+      if (found.sum() != records + 3L * partitions) {
+        report.complain(
+            "the topic has %s records, not %s".formatted(found, records + 3L * partitions));
       }
     }
     return "All records are there.";
