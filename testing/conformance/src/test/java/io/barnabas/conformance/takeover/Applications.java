@@ -2,7 +2,6 @@ package io.barnabas.conformance.takeover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClientAccess;
@@ -23,46 +22,33 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that begin on Kafka and stay open through a takeover, and all that they leave in the
@@ -72,9 +58,13 @@ final class Applications implements AutoCloseable {
   static final String ORDERS = "orders";
   static final String PROFILES = "profiles";
   static final String LEGACY = "legacy";
-  private static final String PAYMENTS = "payments";
-  private static final String DENIED = "orders-denied";
-  private static final String USER = "alice";
+  static final String PAYMENTS = "payments";
+  static final String OFFSETS = "__consumer_offsets";
+  private static final String RECEIPTS = "receipts";
+  private static final String BUSY_GROUP = "busy";
+  private static final int SEGMENT_BYTES = 1 << 20;
+  private static final int COMMIT_BYTES = 30_000;
+  private static final int KAFKAS_ID_BLOCK = 1_000;
   private static final int PROFILE_BYTES = 200_000;
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -82,11 +72,12 @@ final class Applications implements AutoCloseable {
   private final KafkaRelease release;
   private final ClientAccess access;
   private final Admin admin;
+  private final Rights rights;
   private final KafkaProducer<byte[], byte[]> producer;
   private final KafkaProducer<byte[], byte[]> transactional;
   private final Map<String, KafkaConsumer<byte[], byte[]>> members = new TreeMap<>();
   private Optional<KafkaShareConsumer<byte[], byte[]>> worker = Optional.empty();
-  private Optional<DelegationToken> token = Optional.empty();
+  private Optional<LastBatch> lastBatch = Optional.empty();
   private int orders;
 
   Applications(TakeoverCluster cluster, KafkaRelease release) {
@@ -94,6 +85,7 @@ final class Applications implements AutoCloseable {
     this.release = release;
     access = cluster.clients();
     admin = access.admin();
+    rights = new Rights(cluster, release);
     // It keeps its metadata, so that it can send while no broker runs.
     producer =
         access.producer(
@@ -120,18 +112,12 @@ final class Applications implements AutoCloseable {
       KafkaRelease release, int size, Path directory, Map<String, String> more)
       throws IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>(more);
-    settings.put(
-        "authorizer.class.name",
-        release.hasZooKeeper()
-            ? "kafka.security.authorizer.AclAuthorizer"
-            : "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-    settings.put("super.users", "User:ANONYMOUS");
+    settings.putAll(Rights.settings(release));
     settings.put("auto.create.topics.enable", "false");
     settings.put("log.cleaner.backoff.ms", "100");
     settings.put("log.cleaner.dedupe.buffer.size", "8000000");
-    if (release != KafkaRelease.KRAFT_3_3) {
-      settings.put("delegation.token.secret.key", "a key of the tests");
-    }
+    settings.put("offsets.topic.segment.bytes", Integer.toString(SEGMENT_BYTES));
+    settings.put("offset.metadata.max.bytes", Integer.toString(COMMIT_BYTES));
     List<String> launcher =
         JavaProcess.command(
             List.of(
@@ -169,23 +155,33 @@ final class Applications implements AutoCloseable {
         "all brokers are there",
         () -> admin.describeCluster().nodes().get().size() == cluster.ids().size());
     createTopic(ORDERS, Map.of("retention.ms", "86400000", "segment.ms", "1"));
-    createTopic(PAYMENTS, Map.of());
-    createTopic(DENIED, Map.of());
+    for (String topic : List.of(PAYMENTS, RECEIPTS, Rights.ALLOWED, Rights.DENIED)) {
+      createTopic(topic, Map.of());
+    }
     createTopic(
         PROFILES,
         Map.of(
             "cleanup.policy",
             "compact",
             "segment.bytes",
-            "1048576",
+            Integer.toString(SEGMENT_BYTES),
+            "min.compaction.lag.ms",
+            "3600000",
             "min.cleanable.dirty.ratio",
             "0.01"));
-    secure();
+    rights.grant(admin);
+    Configs.set(admin, ConfigResource.Type.BROKER, "", Map.of("log.retention.ms", "172800000"));
     writeProfiles();
+    // Only now, because a second compaction would merge the empty segment away.
+    Configs.set(admin, ConfigResource.Type.TOPIC, PROFILES, Map.of("min.compaction.lag.ms", "0"));
     if (release == KafkaRelease.ZOOKEEPER_2_8) {
       writeLegacy();
     }
     joinGroups();
+    commitOften();
+    write(RECEIPTS, "first");
+    write(RECEIPTS, "last");
+    lastBatch = Optional.of(LastBatch.in(cluster, RECEIPTS));
     transactional.initTransactions();
     pay("committed").commitTransaction();
     pay("aborted").abortTransaction();
@@ -195,7 +191,12 @@ final class Applications implements AutoCloseable {
         .deleteRecords(Map.of(new TopicPartition(ORDERS, 0), RecordsToDelete.beforeOffset(2)))
         .all()
         .get();
-    Until.holds("Kafka has compacted", () -> read(PROFILES).size() < 12);
+    for (int id : cluster.ids()) {
+      Segments profiles = Segments.of(cluster, id, PROFILES);
+      Until.holds("Kafka has emptied a segment", profiles::hasEmptySecond);
+      Until.holds("Kafka has compacted the profiles", profiles::hasGap);
+      Until.holds("Kafka has compacted the offsets", Segments.of(cluster, id, OFFSETS)::hasGap);
+    }
   }
 
   void createTopic(String name, Map<String, String> settings) throws Exception {
@@ -214,65 +215,19 @@ final class Applications implements AutoCloseable {
                 .isEmpty());
   }
 
-  private void secure() throws Exception {
-    admin
-        .createAcls(
-            List.of(
-                acl("ord", PatternType.PREFIXED, AclPermissionType.ALLOW),
-                acl(DENIED, PatternType.LITERAL, AclPermissionType.DENY)))
-        .all()
-        .get();
-    Map<String, @Nullable String> anyClient =
-        new HashMap<>(Map.of(ClientQuotaEntity.USER, "CN=a b"));
-    anyClient.put(ClientQuotaEntity.CLIENT_ID, null);
-    var rate = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 5_000_000.0));
-    admin
-        .alterClientQuotas(
-            List.of(new ClientQuotaAlteration(new ClientQuotaEntity(anyClient), rate)))
-        .all()
-        .get();
-    Configs.set(admin, ConfigResource.Type.BROKER, "", Map.of("log.retention.ms", "172800000"));
-    if (release != KafkaRelease.KRAFT_3_3) {
-      var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
-      admin
-          .alterUserScramCredentials(
-              List.of(new UserScramCredentialUpsertion(USER, scram, ClientAccess.passwordOf(USER))))
-          .all()
-          .get();
-      Until.holds("the user has a token", this::createToken);
-    }
-  }
-
-  private boolean createToken() throws InterruptedException, ExecutionException {
-    try (Admin own = asUser().admin()) {
-      token = Optional.of(own.createDelegationToken().delegationToken().get());
-      return true;
-    }
-  }
-
-  private static AclBinding acl(String topic, PatternType pattern, AclPermissionType permission) {
-    return new AclBinding(
-        new ResourcePattern(ResourceType.TOPIC, topic, pattern),
-        new AccessControlEntry("User:" + USER, "*", AclOperation.WRITE, permission));
-  }
-
-  private ClientAccess asUser() {
-    return ClientAccess.withLogin(
-        cluster.saslServers(), ClientAccess.SCRAM, USER, ClientAccess.passwordOf(USER));
-  }
-
-  /** Each segment has five records, and keeps only its first, so compaction leaves gaps. */
-  private void writeProfiles() throws Exception {
+  /** Each segment has five records. Compaction leaves gaps, and nothing of the second. */
+  void writeProfiles() throws Exception {
     for (int i = 0; i < 16; i++) {
-      String key = i % 5 == 0 ? "cold-" + i : "hot";
+      String key = i % 5 == 0 && i != 5 ? "cold-" + i : "hot";
       producer
           .send(new ProducerRecord<>(PROFILES, key.getBytes(UTF_8), new byte[PROFILE_BYTES]))
           .get();
     }
   }
 
-  /** Batches of v0, v1 and v2 in one segment, compressed and not. */
+  /** Batches of v0, v1 and v2, compressed and not: in one segment, but in many on node 2. */
   private void writeLegacy() throws Exception {
+    rollOnNode2(Duration.ofMillis(1));
     createTopic(LEGACY, Map.of("message.format.version", "0.9.0"));
     for (String format : List.of("0.9.0", "0.10.2", "2.8")) {
       Configs.set(
@@ -298,6 +253,14 @@ final class Applications implements AutoCloseable {
         }
       }
     }
+    rollOnNode2(Duration.ofDays(7));
+  }
+
+  private void rollOnNode2(Duration age) throws Exception {
+    if (cluster.ids().contains(2)) {
+      Configs.set(
+          admin, ConfigResource.Type.BROKER, "2", Map.of("log.roll.ms", "" + age.toMillis()));
+    }
   }
 
   private void joinGroups() throws Exception {
@@ -317,6 +280,17 @@ final class Applications implements AutoCloseable {
     members.values().forEach(member -> member.subscribe(List.of(ORDERS)));
     order(5);
     assertGroupsRead(0);
+  }
+
+  /** Fills two segments of the offsets. */
+  private void commitOften() throws Exception {
+    for (int i = 0; i < 2 * SEGMENT_BYTES / COMMIT_BYTES + 3; i++) {
+      var offset = new OffsetAndMetadata(i, "x".repeat(COMMIT_BYTES));
+      admin
+          .alterConsumerGroupOffsets(BUSY_GROUP, Map.of(new TopicPartition(RECEIPTS, 0), offset))
+          .all()
+          .get();
+    }
   }
 
   /** Sends orders without waiting, as across a pause. */
@@ -400,7 +374,7 @@ final class Applications implements AutoCloseable {
     }
     seen.put("acls", Set.copyOf(admin.describeAcls(AclBindingFilter.ANY).values().get()));
     seen.put("quotas", admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
-    for (String group : members.keySet()) {
+    for (String group : Stream.concat(members.keySet().stream(), Stream.of(BUSY_GROUP)).toList()) {
       seen.put(
           "offsets of " + group,
           admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get());
@@ -437,9 +411,11 @@ final class Applications implements AutoCloseable {
     }
   }
 
-  /** The clients that ran on Kafka go on exactly, and users have the rights that they had. */
+  /** The clients that ran on Kafka go on exactly. */
   void assertTheyGoOn() throws Exception {
-    assertRights();
+    assertThat(values(RECEIPTS)).containsExactly("first", "last");
+    assertThat(lastBatch.orElseThrow().retry(access)).as("its offset in Kafka").isEqualTo(1);
+    assertThat(write(RECEIPTS, "next").offset()).as("behind no duplicate").isEqualTo(2);
     order(2);
     assertGroupsRead(5);
     assertThat(values(PAYMENTS)).containsExactly("committed");
@@ -452,6 +428,8 @@ final class Applications implements AutoCloseable {
     try (var newcomer = access.producer(Map.of())) {
       newcomer.send(record(ORDERS, "newcomer")).get();
     }
+    long kafkas = lastBatch.orElseThrow().batch().producerId();
+    long endOfBlock = (kafkas / KAFKAS_ID_BLOCK + 1) * KAFKAS_ID_BLOCK;
     TopicPartition partition = new TopicPartition(ORDERS, 0);
     assertThat(
             admin
@@ -459,29 +437,16 @@ final class Applications implements AutoCloseable {
                 .partitionResult(partition)
                 .get()
                 .activeProducers())
-        .as("the producer that ran on Kafka, and one with an ID of its own")
-        .hasSize(2);
+        .as("the producer that ran on Kafka, and one with an ID that Kafka had not reserved")
+        .extracting(ProducerState::producerId)
+        .satisfiesExactlyInAnyOrder(
+            id -> assertThat(id).isEqualTo(kafkas),
+            id -> assertThat(id).isGreaterThanOrEqualTo(endOfBlock));
   }
 
-  private void assertRights() throws Exception {
-    if (token.isEmpty()) {
-      return;
-    }
-    String jaas =
-        ("org.apache.kafka.common.security.scram.ScramLoginModule required"
-                + " username=\"%s\" password=\"%s\" tokenauth=true;")
-            .formatted(token.get().tokenInfo().tokenId(), token.get().hmacAsBase64String());
-    createTopic("ordinary", Map.of());
-    for (Map<String, String> login :
-        List.of(Map.<String, String>of(), Map.of("sasl.jaas.config", jaas))) {
-      try (var own = asUser().producer(login)) {
-        own.send(record("ordinary", "allowed by a prefix")).get();
-        for (String topic : List.of(DENIED, PAYMENTS)) {
-          assertThatThrownBy(() -> own.send(record(topic, "denied")).get())
-              .hasCauseInstanceOf(TopicAuthorizationException.class);
-        }
-      }
-    }
+  /** Waits for the nodes, so that these are among their first requests. */
+  void assertRights() throws Exception {
+    rights.assertEnforced();
   }
 
   @Override

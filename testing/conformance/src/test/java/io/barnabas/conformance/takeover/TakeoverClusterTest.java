@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Configs;
+import io.barnabas.harness.Directories;
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
 import io.barnabas.harness.Until;
+import io.barnabas.takeover.directory.KafkaDirectory;
 import io.barnabas.takeover.plan.Plan;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -60,7 +62,7 @@ class TakeoverClusterTest {
             "2000",
             "metadata.log.max.record.bytes.between.snapshots",
             "4000");
-    try (TakeoverCluster cluster = Applications.startKafka(release, 3, directory, settings);
+    try (TakeoverCluster cluster = startKafka(release, settings);
         Applications applications = new Applications(cluster, release)) {
       applications.begin();
       Map<String, Object> before = applications.describe();
@@ -81,11 +83,13 @@ class TakeoverClusterTest {
           CRASH_STRIDE);
       succeeded(cluster.takeover("apply", 1));
       succeeded(cluster.takeover("apply", 2));
+      TakenOverFiles.assertCompactionIsNoLoss(cluster, 1);
       assertAForgottenNodeHoldsTheClusterUp(cluster);
       assertThat(succeeded(cluster.takeover("apply", 3)).contains("recreated-0 is left out"))
           .as("the stale folder, which only KRaft leaves")
           .isEqualTo(!release.hasZooKeeper());
       cluster.launchBarnabas(3);
+      applications.assertRights();
       cluster.awaitReady(ALL);
 
       for (var sent : sentAcross) {
@@ -104,6 +108,8 @@ class TakeoverClusterTest {
       cluster.startBarnabas(ALL);
       assertThat(withoutOrders(applications.describe()))
           .containsEntry("records of profiles", before.get("records of profiles"));
+      TakenOverFiles.assertOldFormatsAgree(cluster, release);
+      TakenOverFiles.replaceLinkedSegments(cluster, applications);
       assertNoErrors(cluster);
 
       undo(cluster, kafkas);
@@ -114,6 +120,13 @@ class TakeoverClusterTest {
         assertThat(before).containsAllEntriesOf(restarted.describe());
       }
     }
+  }
+
+  private TakeoverCluster startKafka(KafkaRelease release, Map<String, String> more)
+      throws Exception {
+    Map<String, String> settings = new TreeMap<>(more);
+    settings.put("log.retention.check.interval.ms", "1000");
+    return Applications.startKafka(release, 3, directory, settings);
   }
 
   private static Map<String, Object> withoutOrders(Map<String, Object> described) {
@@ -213,6 +226,11 @@ class TakeoverClusterTest {
         .contains("is a symbolic link", "Nothing was changed");
     Files.delete(folder);
     Files.move(elsewhere, folder);
+    Path segment = Segments.of(cluster, 1, Applications.ORDERS).middle();
+    Files.move(segment, elsewhere);
+    assertThat(cluster.takeover("apply", 1).output())
+        .contains("orders-0 is corrupt from offset", "--accept-missing", "Nothing was changed");
+    Files.move(elsewhere, segment);
     if (release.hasZooKeeper()) {
       Path files = cluster.zooKeeperData().resolve("version-2");
       Path ofEnsemble = Files.writeString(files.resolve("currentEpoch"), "1");
@@ -274,53 +292,46 @@ class TakeoverClusterTest {
   }
 
   /**
-   * Node 1 has records of an old epoch that no other has. Node 2 has a torn end. Only node 3 has
-   * all records.
+   * Node 1 has records of an old epoch that no other has. Node 2 has a torn end, and lacks a folder
+   * and a segment. Only node 3 has all records, and it has lost its recovery points.
    */
   @ParameterizedTest
   @EnumSource
   void afterACrashTheNewestReplicaLeadsAndOnlyCopiesAreTruncated(KafkaRelease release)
       throws Exception {
-    try (TakeoverCluster cluster = Applications.startKafka(release, 3, directory, Map.of());
+    try (TakeoverCluster cluster = startKafka(release, Map.of());
         Applications applications = new Applications(cluster, release)) {
-      String topic = Applications.ORDERS;
-      Until.holds(
-          "all brokers are there",
-          () -> applications.admin().describeCluster().nodes().get().size() == 3);
+      String topic = "ledger";
+      List<String> mended = List.of(topic, Applications.ORDERS, Applications.PAYMENTS);
+      applications.begin();
+      Map<String, Object> before = applications.describe();
+      List<String> orders = applications.values(Applications.ORDERS);
       applications.createTopic(topic, Map.of());
       applications.write(topic, "first");
       diverge(cluster, topic);
-      Until.holds("another node leads", () -> isLedWithoutNode1(cluster, topic));
+      Until.holds("another node leads", () -> areLedWithoutNode1(cluster, mended));
       applications.write(topic, "second");
       applications.write(topic, "third");
       cluster.killAll();
-      try (FileChannel torn =
-          FileChannel.open(
-              cluster.data(2).resolve(topic + "-0/" + "0".repeat(20) + ".log"),
-              StandardOpenOption.WRITE)) {
-        torn.truncate(torn.size() - 5);
-      }
+      damage(cluster, topic);
       Map<Integer, Map<String, String>> kafkas = digests(cluster);
 
       assertAnotherPlanHoldsTheClusterUp(cluster);
       succeeded(cluster.takeover("apply", 3));
+      TakenOverFiles.assertCompactionIsNoLoss(cluster, 3);
       cluster.launchBarnabas(3);
       cluster.awaitReady(ALL);
       assertThat(applications.write(topic, "fourth").offset()).isEqualTo(3);
       assertThat(applications.values(topic)).containsExactly("first", "second", "third", "fourth");
-      Until.holds("all are in sync", () -> cluster.clients().areInSync(List.of(topic)));
-      for (int id : ALL) {
-        assertThat(
-                succeeded(
-                    cluster.command(
-                        List.of(
-                            "log",
-                            "dump",
-                            "--records",
-                            cluster.data(id).resolve(topic + "-0").toString()))))
-            .contains("first", "second", "third", "fourth")
-            .doesNotContain("diverged");
+      Until.holds("all are in sync", () -> cluster.clients().areInSync(mended));
+      assertThat(withoutOrders(applications.describe())).isEqualTo(withoutOrders(before));
+      // A Kafka that is killed may forget that it has deleted the first orders.
+      assertThat(applications.values(Applications.ORDERS)).endsWith(orders.toArray(String[]::new));
+      for (String each : mended) {
+        TakenOverFiles.assertReplicasAgree(cluster, each);
       }
+      applications.assertTheyGoOn();
+      assertThat(cluster.node(3).output()).doesNotContain("ERROR");
       if (!release.hasZooKeeper()) {
         assertAVoterCannotBeginTwice(cluster);
       }
@@ -328,13 +339,33 @@ class TakeoverClusterTest {
     }
   }
 
+  private static void damage(TakeoverCluster cluster, String tornTopic) throws IOException {
+    Path segment = Segments.of(cluster, 2, tornTopic).first();
+    try (FileChannel torn = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      torn.truncate(torn.size() - 5);
+    }
+    Directories.delete(Segments.of(cluster, 2, Applications.PAYMENTS).folder());
+    for (int id : List.of(1, 2)) {
+      Files.delete(Segments.of(cluster, id, Applications.ORDERS).middle());
+    }
+    // Kafka notes its recovery points only now and then. Node 2 has lost a segment below one.
+    long flushed = Segments.of(cluster, 2, Applications.ORDERS).files().lastKey();
+    Files.writeString(
+        cluster.data(2).resolve(KafkaDirectory.RECOVERY_POINTS),
+        "0\n1\n%s 0 %s\n".formatted(Applications.ORDERS, flushed));
+    Files.writeString(cluster.data(3).resolve(KafkaDirectory.RECOVERY_POINTS), "");
+  }
+
   /** Leaves nodes 1 and 2 waiting, and node 3 as Kafka's. */
   private static void assertAnotherPlanHoldsTheClusterUp(TakeoverCluster cluster) throws Exception {
     cluster.plan(1);
     Path other = Files.move(cluster.planFile(), cluster.planFile().resolveSibling("other.plan"));
     cluster.plan(1);
-    succeeded(cluster.takeover("apply", 1));
-    succeeded(cluster.takeover("apply", 2));
+    succeeded(cluster.takeover("apply", 1, "--accept-missing"));
+    assertThat(cluster.takeover("apply", 2).output())
+        .contains("no folder of its replica payments-0", "Nothing was changed");
+    assertThat(succeeded(cluster.takeover("apply", 2, "--accept-missing")))
+        .contains("payments-0. The longest of the other logs", "orders-0 is corrupt from offset");
     succeeded(
         cluster.command(
             List.of(
@@ -353,7 +384,7 @@ class TakeoverClusterTest {
   private static void assertAVoterCannotBeginTwice(TakeoverCluster cluster) throws Exception {
     cluster.node(1).stop();
     succeeded(cluster.takeover("undo", 1, "--accept-loss"));
-    succeeded(cluster.takeover("apply", 1));
+    succeeded(cluster.takeover("apply", 1, "--accept-missing"));
     assertThat(cluster.launchBarnabas(1).awaitEnd(120)).hasValue(1);
     assertThat(cluster.node(1).output()).contains("has been a voter of the cluster before");
   }
@@ -372,12 +403,11 @@ class TakeoverClusterTest {
     cluster.startKafka(List.of(2, 3));
   }
 
-  private static boolean isLedWithoutNode1(TakeoverCluster cluster, String topic) throws Exception {
-    return cluster.clients().partitions(List.of(topic)).getFirst().isr().stream()
-        .map(Node::id)
-        .sorted()
-        .toList()
-        .equals(List.of(2, 3));
+  private static boolean areLedWithoutNode1(TakeoverCluster cluster, List<String> topics)
+      throws Exception {
+    return cluster.clients().partitions(topics).stream()
+        .allMatch(
+            each -> each.isr().stream().map(Node::id).sorted().toList().equals(List.of(2, 3)));
   }
 
   private static Map<Integer, Map<String, String>> digests(TakeoverCluster cluster)

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
-import io.barnabas.takeover.partition.LogScan;
-import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -48,7 +46,9 @@ class TakeoverTest {
           release.hasZooKeeper()
               ? new String[] {"--take-over", "--zookeeper-data", cluster.zooKeeperData().toString()}
               : new String[] {"--take-over"};
-      cluster.launchBarnabas(1, options).awaitReady();
+      cluster.launchBarnabas(1, options);
+      applications.assertRights();
+      cluster.awaitReady(cluster.ids());
       assertThat(applications.describe()).isEqualTo(before);
       applications.assertTheyGoOn();
       assertThat(cluster.node(1).output())
@@ -71,14 +71,6 @@ class TakeoverTest {
     Path first = Path.of("payments-0", "0".repeat(20) + ".log");
     assertThat(Files.isSameFile(data.resolve(first), kept.resolve(first)))
         .as("a hard link")
-        .isTrue();
-    assertThat(
-            LogScan.of(
-                    RealWorld.create().disk(),
-                    kept.resolve("profiles-0"),
-                    new LogScan.Known(0, 0, false, 0))
-                .hasGapFrom(0))
-        .as("Kafka's compaction has left a gap")
         .isTrue();
     if (release == KafkaRelease.ZOOKEEPER_2_8) {
       assertThat(formats(kept.resolve("legacy-0"))).containsExactly(0, 1, 2);
