@@ -332,7 +332,7 @@ class TakeoverClusterTest {
       }
       applications.assertTheyGoOn();
       assertThat(cluster.node(3).output()).doesNotContain("ERROR");
-      if (!release.hasZooKeeper()) {
+      if (release == KafkaRelease.KRAFT_3_9 || release == KafkaRelease.KRAFT_4_4) {
         assertAVoterCannotBeginTwice(cluster);
       }
       undo(cluster, kafkas);
@@ -380,7 +380,10 @@ class TakeoverClusterTest {
     succeeded(cluster.takeover("undo", 3));
   }
 
-  /** It would have forgotten its votes. Without Kafka's directory ID it joins as a new member. */
+  /**
+   * It would have forgotten its votes. The other releases give a directory no ID, so such a node
+   * joins as a new member.
+   */
   private static void assertAVoterCannotBeginTwice(TakeoverCluster cluster) throws Exception {
     cluster.node(1).stop();
     succeeded(cluster.takeover("undo", 1, "--accept-loss"));
