@@ -15,6 +15,7 @@ import java.util.Optional;
 /** One connection to a registry, which costs far less than the JDK's client. */
 final class RegistryClient implements AutoCloseable {
   private static final String LENGTH = "Content-Length: ";
+  private static final String WANTS_GUIDS = "Confluent-Accept-Unknown-Properties: true\r\n";
 
   private final Socket socket;
   private final BufferedReader in;
@@ -36,7 +37,8 @@ final class RegistryClient implements AutoCloseable {
     socket
         .getOutputStream()
         .write(
-            (line + " HTTP/1.1\r\n" + LENGTH + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));
+            (line + " HTTP/1.1\r\n" + WANTS_GUIDS + LENGTH + body.length() + "\r\n\r\n" + body)
+                .getBytes(UTF_8));
     int status = Integer.parseInt(line().split(" ", 3)[1]);
     int length = 0;
     for (String header = line(); !header.isEmpty(); header = line()) {

@@ -9,6 +9,7 @@ import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.Until;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
@@ -22,10 +23,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -37,7 +43,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * The cost of {@code value.schema.validation=refuse}. The raw client writes to three topics of one
  * warm node in many short turns, so the broker sets the rate, and a slowdown of the machine affects
  * all alike. Two of the topics have no check: their difference shows what the measure can resolve.
- * No topic is fsynced, because waiting for the disk would hide the cost, and add noise.
+ * Kafka's Java producer repeats the dearest cases. Only the last is fsynced, because waiting for
+ * the disk would hide the cost, and add noise.
  */
 public final class ValidationMeasure implements FreshMeasure {
   private static final String BASE = "off";
@@ -55,6 +62,10 @@ public final class ValidationMeasure implements FreshMeasure {
   private static final int LIMIT_SECONDS = 20;
 
   private record Turn(double recordsPerSecond, double cpuNanosPerRecord) {}
+
+  private interface Writer {
+    Turn writeTo(String topic) throws Exception;
+  }
 
   /** How records name their schemas: by so many IDs in turn, unless a header has a GUID. */
   private record Naming(String name, int ids, Optional<UUID> guid) {
@@ -102,11 +113,25 @@ public final class ValidationMeasure implements FreshMeasure {
         FirstRecord.awaitLeaders(trial.client(), topic, PARTITIONS);
       }
       Naming oneId = new Naming("one ID", 1, Optional.empty());
-      compare(trial, 1_000, Compression.NONE, oneId);
-      compare(trial, 100, Compression.NONE, oneId);
-      compare(trial, 100, Compression.lz4().build(), oneId);
-      compare(trial, 100, Compression.NONE, new Naming("two IDs in turn", 2, Optional.empty()));
-      compare(trial, 100, Compression.NONE, new Naming("a GUID in a header", 1, Optional.of(guid)));
+      Naming twoIds = new Naming("two IDs in turn", 2, Optional.empty());
+      Naming header = new Naming("a GUID in a header", 1, Optional.of(guid));
+      compareRaw(trial, 1_000, Compression.NONE, oneId);
+      compareRaw(trial, 100, Compression.lz4().build(), oneId);
+      for (Naming naming : List.of(oneId, twoIds, header)) {
+        compareRaw(trial, 100, Compression.NONE, naming);
+      }
+      compareJava(trial, twoIds, "no fsync");
+      compareJava(trial, header, "no fsync");
+      fsyncEachRecord(trial);
+      compareJava(trial, header, "fsync");
+    }
+  }
+
+  private static void fsyncEachRecord(Trial trial) throws Exception {
+    try (Admin admin = trial.broker().clients().admin()) {
+      for (String topic : TOPICS) {
+        Configs.set(admin, ConfigResource.Type.TOPIC, topic, Map.of("flush.messages", "1"));
+      }
     }
   }
 
@@ -123,29 +148,62 @@ public final class ValidationMeasure implements FreshMeasure {
     }
   }
 
-  private static void compare(Trial trial, int recordBytes, Compression codec, Naming naming)
-      throws IOException {
+  private static void compareRaw(Trial trial, int recordBytes, Compression codec, Naming naming)
+      throws Exception {
     Map<String, PipelinedProducer.Requests> requests = new HashMap<>();
     TOPICS.forEach(topic -> requests.put(topic, requests(topic, recordBytes, codec, naming)));
+    try (RawConnection connection = new RawConnection(trial.client())) {
+      compare(
+          trial,
+          "%s-byte records, %s, compression %s".formatted(recordBytes, naming.name(), codec.type()),
+          topic -> turn(trial, connection, Objects.requireNonNull(requests.get(topic))));
+    }
+  }
+
+  private static void compareJava(Trial trial, Naming naming, String durability) throws Exception {
+    List<byte[]> values = values(100, naming.ids(), naming);
+    List<Header> headers = List.of(naming.headers());
+    long records = trial.sizes().rawRecords(100) / TURNS_PER_LOAD;
+    try (var producer = trial.broker().clients().producer(Map.of("linger.ms", 5))) {
+      compare(
+          trial,
+          "Java producer, 100-byte records, %s, %s".formatted(naming.name(), durability),
+          topic -> {
+            long cpuNanos = ProcessClock.cpuNanos(trial.broker().pid());
+            long beganNanos = System.nanoTime();
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            for (int i = 0; i < records; i++) {
+              byte[] value = values.get(i % values.size());
+              sent.add(
+                  producer.send(new ProducerRecord<>(topic, null, null, null, value, headers)));
+            }
+            producer.flush();
+            double seconds = (double) (System.nanoTime() - beganNanos) / 1e9;
+            double usedNanos = (double) (ProcessClock.cpuNanos(trial.broker().pid()) - cpuNanos);
+            for (Future<RecordMetadata> each : sent) {
+              each.get();
+            }
+            return new Turn((double) records / seconds, usedNanos / (double) records);
+          });
+    }
+  }
+
+  private static void compare(Trial trial, String load, Writer writer) throws Exception {
     Map<String, List<Turn>> turns = new HashMap<>();
     List<String> order = new ArrayList<>(TOPICS);
     Random random = new Random(0);
-    try (RawConnection connection = new RawConnection(trial.client())) {
-      for (int round = -WARM_ROUNDS;
-          round < Math.max(MIN_ROUNDS, trial.sizes().rawMiB() / 5);
-          round++) {
-        Collections.shuffle(order, random);
-        for (String topic : order) {
-          Turn turn = turn(trial, connection, Objects.requireNonNull(requests.get(topic)));
-          if (round >= 0) {
-            turns.computeIfAbsent(topic, _ -> new ArrayList<>()).add(turn);
-          }
+    for (int round = -WARM_ROUNDS;
+        round < Math.max(MIN_ROUNDS, trial.sizes().rawMiB() / 5);
+        round++) {
+      Collections.shuffle(order, random);
+      for (String topic : order) {
+        Turn turn = writer.writeTo(topic);
+        if (round >= 0) {
+          turns.computeIfAbsent(topic, _ -> new ArrayList<>()).add(turn);
         }
       }
     }
-    String figure =
-        "schema validation, %s-byte records, %s, compression %s: "
-            .formatted(recordBytes, naming.name(), codec.type());
+    String figure = "schema validation, " + load + ": ";
     List<Double> rates = percents(turns, CHECKED, Turn::recordsPerSecond);
     trial.add(figure + "rate, % of that without", Results.median(rates));
     trial.add(figure + "rate, margin of error in %", margin(rates));
@@ -185,20 +243,27 @@ public final class ValidationMeasure implements FreshMeasure {
     return new Turn(outcome.recordsPerSecond(), usedNanos / (double) outcome.records());
   }
 
-  /** Each value has a schema ID, and then random letters. */
+  /** Each has a schema ID, and then random letters. */
+  private static List<byte[]> values(int recordBytes, int count, Naming naming) {
+    Random random = new Random(0);
+    List<byte[]> values = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      ByteBuffer value =
+          ByteBuffer.allocate(recordBytes).put((byte) 0).putInt(1 + i % naming.ids());
+      random.ints(value.remaining(), 'A', 'I').forEach(letter -> value.put((byte) letter));
+      values.add(value.array());
+    }
+    return values;
+  }
+
   private static PipelinedProducer.Requests requests(
       String topic, int recordBytes, Compression codec, Naming naming) {
     var load =
         new PipelinedProducer.Load(topic, PARTITIONS, recordBytes, BATCH_BYTES, (short) -1, 5);
-    Random random = new Random(0);
-    SimpleRecord[] records = new SimpleRecord[(int) load.recordsPerRequest() / PARTITIONS];
-    for (int i = 0; i < records.length; i++) {
-      ByteBuffer value =
-          ByteBuffer.allocate(recordBytes).put((byte) 0).putInt(1 + i % naming.ids());
-      random.ints(value.remaining(), 'A', 'I').forEach(letter -> value.put((byte) letter));
-      records[i] =
-          new SimpleRecord(System.currentTimeMillis(), null, value.array(), naming.headers());
-    }
+    SimpleRecord[] records =
+        values(recordBytes, (int) load.recordsPerRequest() / PARTITIONS, naming).stream()
+            .map(it -> new SimpleRecord(System.currentTimeMillis(), null, it, naming.headers()))
+            .toArray(SimpleRecord[]::new);
     ProduceRequestData request = PipelinedProducer.request(load);
     request
         .topicData()
