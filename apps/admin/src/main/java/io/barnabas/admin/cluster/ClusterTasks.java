@@ -16,11 +16,10 @@ import java.util.TreeMap;
 /**
  * The background tasks of the nodes that report them.
  *
- * @param silent the brokers that responded to other requests, but not in time to this one
  * @param withKafkaFiles the brokers whose takeover from Kafka is not finished
  */
-public record ClusterTasks(List<OnNode> all, List<Integer> silent, List<Integer> withKafkaFiles) {
-  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of(), List.of());
+public record ClusterTasks(List<OnNode> all, List<Integer> withKafkaFiles) {
+  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of());
 
   /** One task of one node. */
   public record OnNode(int node, @Json.Inline Task task) {
@@ -43,12 +42,10 @@ public record ClusterTasks(List<OnNode> all, List<Integer> silent, List<Integer>
 
   public ClusterTasks {
     all = List.copyOf(all);
-    silent = List.copyOf(silent);
     withKafkaFiles = List.copyOf(withKafkaFiles);
   }
 
-  static ClusterTasks of(
-      Map<Integer, TasksReport> ofBrokers, QuorumView quorum, List<Integer> silent) {
+  static ClusterTasks of(Map<Integer, TasksReport> ofBrokers, QuorumView quorum) {
     Map<Integer, TasksReport> byNode = new TreeMap<>(ofBrokers);
     quorum.leader().ifPresent(id -> quorum.tasks().ifPresent(it -> byNode.putIfAbsent(id, it)));
     return new ClusterTasks(
@@ -56,7 +53,6 @@ public record ClusterTasks(List<OnNode> all, List<Integer> silent, List<Integer>
             .flatMap(
                 node -> node.getValue().tasks().stream().map(it -> new OnNode(node.getKey(), it)))
             .toList(),
-        silent,
         byNode.entrySet().stream()
             .filter(node -> node.getValue().keepsKafkaFiles())
             .map(Map.Entry::getKey)

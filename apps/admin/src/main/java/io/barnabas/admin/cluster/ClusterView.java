@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param reassigning how many partitions are on their way to other nodes; empty if no active
  *     controller has said so
  * @param copying how many partitions have only new replicas outside their ISR
- * @param late the brokers for which a wait ran out
+ * @param late the brokers that did not report all of their state in time
  */
 public record ClusterView(
     String clusterId,

@@ -13,7 +13,6 @@ import io.barnabas.reports.Query;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.TasksQuery;
-import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
@@ -22,10 +21,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -70,6 +71,7 @@ public final class NodeProbe implements Closeable {
   private final PortProtocol port;
   private final Deadline deadline;
   private final NodeClient client;
+  private final Set<Integer> withoutReport = new HashSet<>();
 
   /** Prepares a client for the node. The first request connects. */
   public NodeProbe(
@@ -238,16 +240,16 @@ public final class NodeProbe implements Closeable {
   }
 
   ClusterTasks tasks(Collection<Node> brokers, QuorumView quorum) {
-    Map<Integer, Optional<TasksReport>> responses = responses(brokers, new TasksQuery());
-    return ClusterTasks.of(
-        present(responses),
-        quorum,
-        brokers.stream().map(Node::id).filter(id -> !responses.containsKey(id)).sorted().toList());
+    return ClusterTasks.of(reports(brokers, new TasksQuery()), quorum);
   }
 
-  /** Those of the brokers for which any of this probe's waits has run out. */
+  /** Those of the brokers for which a wait has run out, or that broke off before a report. */
   List<Integer> late(Collection<Node> brokers) {
-    return brokers.stream().filter(client::wasLate).map(Node::id).sorted().toList();
+    return brokers.stream()
+        .filter(it -> client.wasLate(it) || withoutReport.contains(it.id()))
+        .map(Node::id)
+        .sorted()
+        .toList();
   }
 
   private <R> Map<Integer, R> reports(Collection<Node> nodes, Query<R> query) {
@@ -271,6 +273,10 @@ public final class NodeProbe implements Closeable {
                 responses.put(
                     id,
                     OperationFields.response(((DescribeClusterResponse) response).data(), query)));
+    nodes.stream()
+        .map(Node::id)
+        .filter(id -> !responses.containsKey(id))
+        .forEach(withoutReport::add);
     return responses;
   }
 

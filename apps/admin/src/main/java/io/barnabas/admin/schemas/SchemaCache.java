@@ -2,7 +2,7 @@ package io.barnabas.admin.schemas;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
-import io.barnabas.admin.world.AdminWorld;
+import io.barnabas.admin.units.Times;
 import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Referenced;
@@ -70,7 +70,7 @@ final class SchemaCache {
     if (known != null) {
       return known;
     }
-    if (AdminWorld.current().time().nanoseconds() - failedNanos > RETRY_NANOS) {
+    if (Times.nanos() - failedNanos > RETRY_NANOS) {
       failures.clear();
       general = Optional.empty();
     }
@@ -147,7 +147,7 @@ final class SchemaCache {
   private Failed fail(SchemaId id, @Nullable String sentence) {
     Failed failed = new Failed(String.valueOf(sentence));
     failures.put(id, failed);
-    failedNanos = AdminWorld.current().time().nanoseconds();
+    failedNanos = Times.nanos();
     return failed;
   }
 }

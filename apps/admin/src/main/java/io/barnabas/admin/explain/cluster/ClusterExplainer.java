@@ -2,6 +2,7 @@ package io.barnabas.admin.explain.cluster;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.cluster.BalancerView;
@@ -204,9 +205,15 @@ public final class ClusterExplainer {
 
   /** A node that gives no report may have any problem. */
   private void addGaps(ClusterView view, IntPredicate concerns) {
-    out.gaps(brokers.gaps(nodes.missing().stream().filter(it -> concerns.test(it.node())).toList()))
-        .cannotTell(
-            view.tasks().silent().stream().filter(concerns::test).map(TaskFindings::gap).toList());
+    List<MissingNode> missing =
+        nodes.missing().stream().filter(it -> concerns.test(it.node())).toList();
+    out.gaps(brokers.gaps(missing));
+    for (int id : view.late()) {
+      if (concerns.test(id) && missing.stream().noneMatch(it -> it.node() == id && it.isSilent())) {
+        out.cannotTell(
+            Unknown.Reason.NO_RESPONSE, "Node %s did not report its state in time.".formatted(id));
+      }
+    }
   }
 
   private List<Finding> longTransactions(Admin admin) {

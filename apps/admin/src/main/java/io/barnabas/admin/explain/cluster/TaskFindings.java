@@ -4,7 +4,6 @@ import io.barnabas.admin.cluster.ClusterTasks;
 import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
-import io.barnabas.admin.explain.Unknown;
 import io.barnabas.reports.node.TasksReport.Task;
 import java.util.List;
 import java.util.OptionalInt;
@@ -20,12 +19,6 @@ final class TaskFindings {
         .filter(each -> !each.task().failures().isEmpty())
         .map(each -> finding(each, nowMs))
         .toList();
-  }
-
-  static Unknown gap(int silentNode) {
-    return new Unknown(
-        Unknown.Reason.NO_RESPONSE,
-        "Node %s did not report its background tasks in time.".formatted(silentNode));
   }
 
   private static Finding finding(ClusterTasks.OnNode each, long nowMs) {
