@@ -91,7 +91,7 @@ public final class Chaos implements Callable<Integer> {
 
   @Option(
       names = "--rate",
-      description = "Records a second. Default: 900, or 100 with --everything.")
+      description = "Records a second. Default: 900, or 40 with --everything.")
   private Optional<Integer> givenRate = Optional.empty();
 
   @Option(
@@ -149,6 +149,10 @@ public final class Chaos implements Callable<Integer> {
           "--secured, --queues and --everything work with Barnabas only. Leave out --broker.");
       return CommandLine.ExitCode.USAGE;
     }
+    if (secured && everything) {
+      System.err.println("--everything does not work with --secured. Make a run for each.");
+      return CommandLine.ExitCode.USAGE;
+    }
     try {
       return run();
     } catch (StillShutDownException e) {
@@ -191,8 +195,10 @@ public final class Chaos implements Callable<Integer> {
                 launcher, directory, nodes(), id -> settings(id, setup, around), site::host);
         Closeable _ = site::release) {
       FaultRun run = new FaultRun(cluster, site, plan, setup);
-      return report(
-          around.isPresent() ? run.runWithEverything(around.get()) : run.run(), directory);
+      Outcome outcome = around.isPresent() ? run.runWithEverything(around.get()) : run.run();
+      // Their files must not change while they are copied.
+      around.ifPresent(Surroundings::close);
+      return report(outcome, directory);
     }
   }
 
@@ -201,7 +207,7 @@ public final class Chaos implements Callable<Integer> {
   }
 
   private int rate() {
-    return givenRate.orElse(everything ? 100 : 900);
+    return givenRate.orElse(everything ? 40 : 900);
   }
 
   private List<String> launcher() {

@@ -8,12 +8,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -52,6 +52,7 @@ public final class BrokerProcess implements Closeable {
   private final Thread atExit;
   private volatile Process process;
   private long launchedNanos;
+  private volatile OptionalLong pausedNanos = OptionalLong.empty();
   private int launches;
 
   /** Whether this JVM ends, so that nothing may be started any more. */
@@ -297,10 +298,11 @@ public final class BrokerProcess implements Closeable {
     while (process.isAlive() && !isFrozen()) {
       Thread.sleep(1);
     }
+    pausedNanos = OptionalLong.of(System.nanoTime());
   }
 
   /** Whether all threads stand still. */
-  private boolean isFrozen() throws IOException {
+  private boolean isFrozen() {
     Path threads = Path.of("/proc", Long.toString(pid()), "task");
     if (!Files.isDirectory(threads)) {
       return true;
@@ -313,20 +315,30 @@ public final class BrokerProcess implements Closeable {
         }
       }
       return true;
-    } catch (NoSuchFileException e) {
-      // A thread has just ended.
+    } catch (IOException e) {
+      // A thread has just ended, before or after its file was opened.
       return false;
     }
   }
 
   /** Lets the process go on after {@link #pause()}. */
   public void resume() throws IOException, InterruptedException {
+    pausedNanos = OptionalLong.empty();
     signal("-CONT");
+  }
+
+  /**
+   * A number that stays the same for as long as the process stays dead, or stays frozen. Empty
+   * while it runs. Any thread.
+   */
+  public OptionalLong outage() {
+    Process current = process;
+    return current.isAlive() ? pausedNanos : OptionalLong.of(current.pid());
   }
 
   private void signal(String signal) throws IOException, InterruptedException {
     int exitCode = new ProcessBuilder("kill", signal, Long.toString(pid())).start().waitFor();
-    if (exitCode != 0) {
+    if (exitCode != 0 && process.isAlive()) {
       throw new IOException("kill " + signal + " ended with " + exitCode);
     }
   }
@@ -392,6 +404,7 @@ public final class BrokerProcess implements Closeable {
       Files.move(outputFile().toPath(), directory.resolve("output-" + launches + ".log"));
     }
     launches++;
+    pausedNanos = OptionalLong.empty();
     launchedNanos = System.nanoTime();
     Process launched =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(outputFile()).start();

@@ -27,7 +27,7 @@ public enum AnomalyKind {
   /** A node ended by itself, or something did not come true again after all was healed. */
   NOT_WELL(true, "a node that ended by itself, or a cluster that does not recover"),
   /** The cluster's own verdict is wrong. */
-  FALSE_VERDICT(true, "cluster status: well while a node is down, or not well after the healing"),
+  FALSE_VERDICT(true, "status or explain: well while a node is down, or not after the healing"),
   /** Kafka's Java clients take such a refusal as final. */
   CUT_OFF(true, "a client with valid credentials and ACLs that was refused"),
   /** A node accepts a password that was replaced. */

@@ -27,9 +27,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * offset unless that rule allows its removal.
  */
 public final class ShrinkingTopic implements Runnable {
-  private static final int KEYS = 100;
+  private static final int KEYS = 30;
   private static final long RETENTION_MS = 90_000;
-  private static final long PAUSE_MS = 50;
+  private static final long PAUSE_MS = 150;
   private static final int DELIVERY_TIMEOUT_MS = 30_000;
 
   /** The topic's {@code cleanup.policy}. */
@@ -147,12 +147,14 @@ public final class ShrinkingTopic implements Runnable {
     }
   }
 
-  /** Reads the partition after its producer has ended, and returns how many records are gone. */
-  public long check() throws IOException {
+  /**
+   * Reads the partition or a copy after its producer has ended, and returns how many records are
+   * gone.
+   */
+  public long check(Clients at) throws IOException {
     NavigableMap<Long, Long> found = new TreeMap<>();
     try (var consumer =
-        work.clients()
-            .consumer(IsolationLevel.READ_UNCOMMITTED, Map.of("auto.offset.reset", "earliest"))) {
+        at.consumer(IsolationLevel.READ_UNCOMMITTED, Map.of("auto.offset.reset", "earliest"))) {
       Reads.topic(
           consumer, partition.topic(), record -> found.put(record.offset(), Reader.value(record)));
     }

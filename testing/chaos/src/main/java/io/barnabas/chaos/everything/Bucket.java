@@ -29,21 +29,30 @@ record Bucket(Surroundings around, Workload work, List<String> tiered) {
         "all tiered records are only in the store",
         () -> {
           Thread.sleep(PAUSE_MS);
-          return Offsets.of(admin, tiered, OffsetSpec.earliestLocal())
-              .equals(Offsets.of(admin, tiered, OffsetSpec.latest()));
+          var local = Offsets.of(admin, tiered, OffsetSpec.earliestLocal());
+          var ends = Offsets.of(admin, tiered, OffsetSpec.latest());
+          if (!local.equals(ends)) {
+            throw new IOException(
+                "the local logs begin at %s, and end at %s".formatted(local, ends));
+          }
+          return true;
         });
     Until.holds(
         "the objects of deleted topics are gone",
         () -> {
           Thread.sleep(PAUSE_MS);
-          return objectsOf(deletedIds) == 0;
+          List<String> left = objectsOf(deletedIds);
+          if (!left.isEmpty()) {
+            throw new IOException(left.size() + " are left, such as " + left.getFirst());
+          }
+          return true;
         });
   }
 
-  private long objectsOf(Set<String> topicIds) throws IOException {
+  List<String> objectsOf(Set<String> topicIds) throws IOException {
     return around.store().keys().stream()
         .filter(key -> topicIds.stream().anyMatch(key::contains))
-        .count();
+        .toList();
   }
 
   /** Restores the stopped cluster on a new node, which must show all tiered records. */
@@ -53,7 +62,7 @@ record Bucket(Surroundings around, Workload work, List<String> tiered) {
             around.launcher(),
             around.directory().resolve("restored"),
             around.store().nodeSettings())) {
-      new Shell(around, node.bootstrapServers(), List.of())
+      new Shell(around, node.bootstrapServers())
           .run("restore", "--from-bucket", "--adopt", "--execute");
       return work.at(node.bootstrapServers()).readCopy("the restored cluster", tiered);
     }

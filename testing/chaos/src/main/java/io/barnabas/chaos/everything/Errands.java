@@ -11,31 +11,23 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * An operator who works through the faults, and sometimes does a thing twice. A refusal leaves an
  * errand half done.
  */
 final class Errands implements Runnable {
-  /** A tiered topic that is extended, deleted and created again. */
-  static final String SCRATCH = "scratch";
-
   private static final int MOST_PAUSE_MS = 3_000;
   private static final int MOST_OUTAGE_MS = 6_000;
-  private static final int MOST_SCRATCH_PARTITIONS = 4;
 
   private enum Errand {
     CHANGE_SETTINGS,
@@ -48,14 +40,13 @@ final class Errands implements Runnable {
   }
 
   /** What the errands are about. */
-  record Subjects(Bucket bucket, Mirrors mirrors, ShrinkingTopic trimmed) {}
+  record Subjects(Bucket bucket, Mirrors mirrors, ShrinkingTopic trimmed, ScratchTopic scratch) {}
 
   private final Admin admin;
   private final Workload work;
   private final Subjects subjects;
   private final Tally tally;
   private final Random random;
-  private final Set<String> scratchIds = ConcurrentHashMap.newKeySet();
 
   Errands(Admin admin, Workload work, Subjects subjects, Tally tally) {
     this.admin = admin;
@@ -80,6 +71,7 @@ final class Errands implements Runnable {
           attempt(errand);
         }
         Thread.sleep(random.nextInt(MOST_PAUSE_MS));
+        subjects.scratch().settle();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -94,8 +86,8 @@ final class Errands implements Runnable {
     try {
       switch (errand) {
         case CHANGE_SETTINGS -> changeSettings();
-        case ADD_PARTITIONS -> addPartitions();
-        case RECREATE_TOPIC -> recreateTopic();
+        case ADD_PARTITIONS -> subjects.scratch().addPartitions(random);
+        case RECREATE_TOPIC -> subjects.scratch().recreate();
         case TRIM -> subjects.trimmed().trim(admin, random);
         case MOVE_BETWEEN_DISKS -> moveBetweenDisks();
         case PAUSE_MIRROR -> pauseMirror();
@@ -103,7 +95,8 @@ final class Errands implements Runnable {
       }
       tally.add(label, 1);
     } catch (ExecutionException e) {
-      tally.add(label + ", refused", 1);
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      tally.add(label + ", refused: " + cause.getClass().getSimpleName(), 1);
     }
   }
 
@@ -118,28 +111,6 @@ final class Errands implements Runnable {
             "remote.log.copy.disable", Boolean.toString(isOff),
             "local.retention.ms", isOff ? "-2" : Integer.toString(1_000 + random.nextInt(8_000)),
             "segment.ms", Integer.toString(4_000 + random.nextInt(12_000))));
-  }
-
-  private void addPartitions() throws InterruptedException, ExecutionException {
-    int count = 2 + random.nextInt(MOST_SCRATCH_PARTITIONS - 1);
-    admin.createPartitions(Map.of(SCRATCH, NewPartitions.increaseTo(count))).all().get();
-  }
-
-  private void recreateTopic() throws InterruptedException, ExecutionException {
-    deleteScratch();
-    NewTopic topic = new NewTopic(SCRATCH, 1, (short) 3).configs(Bucket.TIERED_SETTINGS);
-    scratchIds.add(admin.createTopics(List.of(topic)).topicId(SCRATCH).get().toString());
-    work.writeUnchecked(SCRATCH);
-  }
-
-  private void deleteScratch() throws InterruptedException, ExecutionException {
-    try {
-      admin.deleteTopics(List.of(SCRATCH)).all().get();
-    } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-        throw e;
-      }
-    }
   }
 
   private void moveBetweenDisks() throws InterruptedException, ExecutionException {
@@ -172,12 +143,12 @@ final class Errands implements Runnable {
     subjects.bucket().around().store().restart();
   }
 
-  /** After the faults: switches all uploads on, and returns the IDs of all deleted topics. */
-  Set<String> tidyUp() throws IOException, InterruptedException {
+  /** After the faults: deletes the scratch topic, and switches all uploads on. */
+  void tidyUp() throws IOException, InterruptedException {
     Until.holds(
         "the operator's changes are undone",
         () -> {
-          deleteScratch();
+          subjects.scratch().delete();
           for (String topic : subjects.bucket().tiered()) {
             Configs.set(
                 admin,
@@ -187,7 +158,6 @@ final class Errands implements Runnable {
           }
           return true;
         });
-    return Set.copyOf(scratchIds);
   }
 
   private <T> T any(List<T> choices) {

@@ -9,8 +9,10 @@ import io.barnabas.chaos.clients.Workload;
 import io.barnabas.chaos.clients.Writer;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Configs;
+import io.barnabas.harness.Directories;
 import io.barnabas.harness.Offsets;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +20,14 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The features beside a run with transactions and queues. The first and the last of the run's
  * topics are tiered, and all are mirrored. Further topics, which only the balancer moves, have an
- * idempotent producer and a consumer group, compaction, and retention. For one thread.
+ * idempotent producer and a consumer group, compaction and a mirror, and retention. For one thread.
  */
 public final class Everything {
   private static final String PLAIN = "plain";
@@ -34,15 +37,12 @@ public final class Everything {
   /** The further topics that the run must create. */
   public static final List<String> TOPICS = List.of(PLAIN, COMPACTED, TRIMMED);
 
-  /** The topics that come later, for which the clients need rights too. */
-  public static final List<String> LATER_TOPICS = List.of(Mirrors.INBOUND, Errands.SCRATCH);
-
-  private static final int PER_SECOND = 30;
+  private static final int PER_SECOND = 10;
   private static final int LONG_RUN_SECONDS = 900;
 
+  private final ClusterProcess cluster;
   private final Workload work;
   private final Admin admin;
-  private final Path clientConfig;
   private final Tally tally = new Tally();
   private final Workload plain;
   private final ConsumerGroup group;
@@ -50,21 +50,15 @@ public final class Everything {
   private final ShrinkingTopic trimmed;
   private final Bucket bucket;
   private final Mirrors mirrors;
+  private final ScratchTopic scratch;
   private final Errands errands;
   private final VerdictWatch verdicts;
 
-  /** How the operator reaches the cluster, by Kafka's client and by commands. */
-  public record Access(Admin admin, Path clientConfig) {}
-
-  public Everything(ClusterProcess cluster, Surroundings around, Workload work, Access operator) {
+  public Everything(ClusterProcess cluster, Surroundings around, Workload work, Admin admin) {
+    this.cluster = cluster;
     this.work = work;
-    admin = operator.admin();
-    clientConfig = operator.clientConfig();
-    Shell shell =
-        new Shell(
-            around,
-            cluster.bootstrapServers(),
-            List.of("--client-config", clientConfig.toString()));
+    this.admin = admin;
+    Shell shell = new Shell(around, cluster.bootstrapServers());
     plain = work.beside(PLAIN);
     group = new ConsumerGroup(plain);
     compacted = new ShrinkingTopic(work, COMPACTED, ShrinkingTopic.Policy.COMPACT);
@@ -72,7 +66,9 @@ public final class Everything {
     List<String> topics = work.parts().topics();
     bucket = new Bucket(around, work, List.of(topics.getFirst(), topics.getLast()));
     mirrors = new Mirrors(around, work, shell);
-    errands = new Errands(admin, work, new Errands.Subjects(bucket, mirrors, trimmed), tally);
+    scratch = new ScratchTopic(cluster, admin, bucket, tally);
+    var subjects = new Errands.Subjects(bucket, mirrors, trimmed, scratch);
+    errands = new Errands(admin, work, subjects, tally);
     verdicts = new VerdictWatch(cluster, shell, work, tally);
   }
 
@@ -84,18 +80,35 @@ public final class Everything {
     Configs.set(admin, ConfigResource.Type.TOPIC, TRIMMED, Bucket.TIERED_SETTINGS);
     compacted.configure(admin);
     trimmed.configure(admin);
-    mirrors.create(clientConfig);
+    mirrors.create(COMPACTED);
   }
 
   /** Starts the clients, the operator and the watch. */
   public void start(ClientThreads clients) {
     clients.start(compacted);
     clients.start(trimmed);
-    clients.start(new Writer(mirrors.atSource(), 0, PER_SECOND));
+    clients.start(new Writer(mirrors.atSecond(), 0, PER_SECOND));
     clients.start(new Writer(plain, 0, PER_SECOND));
     group.start();
     clients.start(errands);
     clients.start(verdicts);
+  }
+
+  /**
+   * Deletes the folders of replicas that were moved while their node was away, as the manual tells
+   * an operator to. They would fill the small disks. No fault may be at work.
+   */
+  public void betweenRounds() throws IOException {
+    for (int node : cluster.ids()) {
+      for (String directory : bucket.around().logDirectories(node)) {
+        try (var strays = Files.newDirectoryStream(Path.of(directory), "*-stray")) {
+          for (Path stray : strays) {
+            Directories.delete(stray);
+            tally.add("operator: delete stray folder", 1);
+          }
+        }
+      }
+    }
   }
 
   /** A check that waits for the cluster, and fails by an exception. */
@@ -109,15 +122,19 @@ public final class Everything {
    * @param ends the high watermarks of the run's topics
    */
   public void finish(Map<TopicPartition, Long> ends) throws InterruptedException {
+    // First, so that the last backup before the restore has these changes.
+    check(errands::tidyUp);
     check(this::finishPlain);
-    check(() -> tally.add("records removed by compaction", compacted.check()));
-    check(() -> tally.add("records removed by retention or trims", trimmed.check()));
+    check(() -> tally.add("records removed by compaction", compacted.check(work.clients())));
+    check(() -> tally.add("records removed by retention or trims", trimmed.check(work.clients())));
     check(() -> mirrors.promoteInbound(admin, tally));
     check(() -> mirrors.promoteStandby(ends, tally));
     check(
-        () -> {
-          bucket.awaitRest(admin, errands.tidyUp());
-        });
+        () ->
+            tally.add(
+                "records that the standby lacks by compaction",
+                compacted.check(mirrors.atSecond().clients())));
+    check(() -> bucket.awaitRest(admin, scratch.dueForSweep()));
     verdicts.awaitWell();
   }
 
@@ -145,7 +162,7 @@ public final class Everything {
   private void check(Check check) throws InterruptedException {
     try {
       check.run();
-    } catch (IOException | ExecutionException e) {
+    } catch (IOException | ExecutionException | KafkaException e) {
       work.findings().add(AnomalyKind.NOT_WELL, e.getMessage() + ": " + e.getCause());
     }
   }

@@ -6,7 +6,6 @@ import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -21,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  * has the faults. The cluster copies a topic of the second one, so there the copy has them.
  */
 final class Mirrors {
-  static final String INBOUND = "inbound";
+  private static final String INBOUND = "inbound";
   private static final String STANDBY = "standby";
   private static final long PAUSE_MS = 500;
 
@@ -35,16 +34,16 @@ final class Mirrors {
     this.work = work;
     this.atCluster = atCluster;
     second = around.second().clients();
-    atSecond = new Shell(around, second.bootstrapServers(), List.of());
+    atSecond = new Shell(around, second.bootstrapServers());
     inbound = work.beside(INBOUND);
   }
 
   /**
    * Creates both.
    *
-   * @param clientConfig with which the second cluster reaches the first
+   * @param further topic that the standby copies besides the run's
    */
-  void create(Path clientConfig) throws IOException, InterruptedException {
+  void create(String further) throws IOException, InterruptedException {
     second.createTopic(
         new NewTopic(INBOUND, inbound.parts().all().size(), (short) 1)
             .configs(Map.of("retention.ms", "-1")));
@@ -56,14 +55,12 @@ final class Mirrors {
         STANDBY,
         "--from",
         atCluster.bootstrapServers(),
-        "--from-config",
-        clientConfig.toString(),
         "--topics",
-        String.join("|", work.parts().topics()));
+        String.join("|", work.parts().topics()) + "|" + further);
   }
 
-  /** The work of the inbound topic's writer. */
-  Workload atSource() {
+  /** The work on the inbound topic at its source, the second cluster. */
+  Workload atSecond() {
     return inbound.at(second.bootstrapServers());
   }
 
@@ -92,7 +89,10 @@ final class Mirrors {
           "the standby catches up",
           () -> {
             Thread.sleep(PAUSE_MS);
-            return Offsets.of(admin, work.parts().topics(), OffsetSpec.latest()).equals(ends);
+            if (Offsets.of(admin, work.parts().topics(), OffsetSpec.latest()).equals(ends)) {
+              return true;
+            }
+            throw new IOException(atSecond.attempt("mirror", "status", STANDBY).output());
           });
     }
     atSecond.run("mirror", "promote", STANDBY, "--execute");

@@ -5,29 +5,23 @@ import io.barnabas.harness.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** Runs {@code barnabas} commands against one cluster. Any thread. */
-record Shell(Surroundings around, String bootstrapServers, List<String> options) {
+record Shell(Surroundings around, String bootstrapServers) {
 
   /** Whatever its exit code. */
   JavaProcess.Result attempt(String... arguments) throws IOException, InterruptedException {
-    return operator().attempt(withOptions(arguments));
+    return operator().attempt(arguments);
   }
 
   /** One that must succeed. */
   void run(String... arguments) throws IOException, InterruptedException {
-    var _ = operator().run(withOptions(arguments));
+    var _ = operator().run(arguments);
   }
 
   private Operator operator() throws IOException {
     Path outputs = Files.createDirectories(around.directory().resolve("commands"));
     return new Operator(
         around.launcher(), bootstrapServers, Files.createTempDirectory(outputs, "command"));
-  }
-
-  private String[] withOptions(String... arguments) {
-    return Stream.concat(Stream.of(arguments), options.stream()).toArray(String[]::new);
   }
 }

@@ -31,6 +31,17 @@ public record Surroundings(
           "balancer.heal.after.ms", "6000",
           "balancer.settle.ms", "10000");
 
+  /**
+   * A member that could not leave keeps its partitions for one session, which begins again at each
+   * new coordinator. With the default of 45 s, the faults would keep its group from reading.
+   */
+  private static final Map<String, String> SHORT_SESSIONS =
+      Map.of(
+          "group.consumer.min.session.timeout.ms", "10000",
+          "group.consumer.session.timeout.ms", "10000",
+          "group.consumer.min.heartbeat.interval.ms", "2000",
+          "group.consumer.heartbeat.interval.ms", "2000");
+
   private static final List<String> INTERNAL_PARTITIONS =
       List.of(
           "offsets.topic.num.partitions",
@@ -72,6 +83,7 @@ public record Surroundings(
     Map<String, String> settings = fewInternalPartitions();
     settings.putAll(store.nodeSettings());
     settings.putAll(INTERVALS);
+    settings.putAll(SHORT_SESSIONS);
     settings.put("mirror.remote.storage.enable", "true");
     settings.put("log.local.retention.ms", "5000");
     settings.put("log.dirs", String.join(",", logDirectories(node)));

@@ -2,26 +2,56 @@ package io.barnabas.chaos.everything;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.clients.Workload;
+import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
-/** Checks that {@code cluster status} is true: not well while a node is down, well in the end. */
+/**
+ * Checks that {@code cluster status} and {@code explain cluster} are true: not well while a node is
+ * dead, starting or frozen, and well in the end.
+ */
 record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally tally)
     implements Runnable {
-  private static final String JUDGED = "verdicts while a node was down";
+  private static final List<String> COMMANDS = List.of("cluster status", "explain cluster");
   private static final long PAUSE_MS = 200;
   private static final long REST_PAUSE_MS = 2_000;
+  private static final int NOT_WELL = 3;
+  private static final Pattern PROBLEM =
+      Pattern.compile("\"cause\":\"(\\w+)\",\"severity\":\"(?:WARNING|ERROR)\"");
+
+  /**
+   * These are true after the healing. They recall the faults for some minutes, or name what the run
+   * leaves: ended consumers, replicas that a node lost while it was away, and its small disks.
+   */
+  private static final Set<String> LASTING =
+      Set.of(
+          "NODE_FLAPPING",
+          "CONTROLLER_FLAPPING",
+          "KEEPS_REBALANCING",
+          "NO_MEMBERS",
+          "STRAY_FOLDERS",
+          "DISK_FILLING");
 
   @Override
   public void run() {
-    tally.expect(JUDGED);
+    COMMANDS.forEach(command -> tally.expect(label(command)));
+    Set<OptionalLong> judged = new HashSet<>();
     try {
       while (!work.stopped().get()) {
         for (int id : cluster.ids()) {
-          judgeIfDown(id);
+          OptionalLong outage = cluster.node(id).outage();
+          if (outage.isPresent() && judged.add(outage)) {
+            judge(COMMANDS.get(judged.size() % COMMANDS.size()), id, outage);
+          }
         }
         Thread.sleep(PAUSE_MS);
       }
@@ -32,21 +62,38 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
     }
   }
 
-  /** Only a command during all of which the node was down counts. */
-  private void judgeIfDown(int id) throws IOException, InterruptedException {
-    long pid = cluster.node(id).pid();
-    if (ProcessHandle.of(pid).isPresent()) {
-      return;
+  private static String label(String command) {
+    return command + " while a node was away";
+  }
+
+  /**
+   * Only a command that ends before the node is back counts. The first one may come before the
+   * cluster can know, so a second one must agree.
+   */
+  private void judge(String command, int id, OptionalLong outage)
+      throws IOException, InterruptedException {
+    BrokerProcess node = cluster.node(id);
+    boolean isDead = !node.isAlive();
+    BooleanSupplier lasts = () -> node.outage().equals(outage) || (isDead && isStarting(node));
+    JavaProcess.Result verdict = shell.attempt(command.split(" ", -1));
+    if (verdict.exitCode() == 0 && lasts.getAsBoolean()) {
+      tally.add(label(command) + ", well at first", 1);
+      verdict = shell.attempt(command.split(" ", -1));
     }
-    JavaProcess.Result status = shell.attempt("cluster", "status");
-    if (cluster.node(id).pid() == pid) {
-      tally.add(JUDGED, 1);
-      if (status.exitCode() == 0) {
-        work.findings()
-            .add(
-                AnomalyKind.FALSE_VERDICT,
-                "well, while node " + id + " was down: " + status.output());
+    if (lasts.getAsBoolean()) {
+      tally.add(label(command), 1);
+      if (verdict.exitCode() == 0) {
+        add("%s is well without node %s: %s".formatted(command, id, verdict.output()));
       }
+    }
+  }
+
+  private static boolean isStarting(BrokerProcess node) {
+    try {
+      return !node.isReady();
+    } catch (IOException e) {
+      // Its output is being renamed for a restart.
+      return true;
     }
   }
 
@@ -58,10 +105,26 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
           () -> {
             Thread.sleep(REST_PAUSE_MS);
             shell.run("cluster", "status");
+            requireNoWarning();
             return true;
           });
     } catch (IOException e) {
-      work.findings().add(AnomalyKind.FALSE_VERDICT, e.getMessage() + ": " + e.getCause());
+      add(e.getMessage() + ": " + e.getCause());
     }
+  }
+
+  private void requireNoWarning() throws IOException, InterruptedException {
+    JavaProcess.Result explained = shell.attempt("explain", "cluster", "--json");
+    List<String> causes =
+        PROBLEM.matcher(explained.output()).results().map(each -> each.group(1)).toList();
+    boolean isExcused =
+        explained.exitCode() == NOT_WELL && !causes.isEmpty() && LASTING.containsAll(causes);
+    if (explained.exitCode() != 0 && !isExcused) {
+      throw new IOException("explain cluster says " + causes + ": " + explained.output());
+    }
+  }
+
+  private void add(String what) {
+    work.findings().add(AnomalyKind.FALSE_VERDICT, what);
   }
 }

@@ -13,6 +13,13 @@ import io.barnabas.chaos.plan.Step;
  */
 public record FaultInterval(
     int round, Step step, String what, long fromMs, long toMs, long untilMs) {
+  static final String REFUSED = "refused: ";
+
+  /** Whether the cluster was in no state for this fault, which therefore did not fully strike. */
+  public boolean isRefused() {
+    return what.startsWith(REFUSED);
+  }
+
   /** The same with the end of its round. */
   FaultInterval until(long endMs) {
     return new FaultInterval(round, step, what, fromMs, toMs, endMs);

@@ -93,7 +93,13 @@ record FileFaults(ClusterProcess cluster, Admin admin) {
       awaitWhole();
       cluster.node(id).stop();
       cluster.changeSetting(id, "num.replica.fetchers", fetchers);
-      cluster.node(id).restart();
+      cluster.node(id).relaunch();
+      try {
+        cluster.node(id).awaitReady();
+      } catch (IOException e) {
+        // The node has ended, which the round's end reports as an anomaly.
+        throw new ExecutionException(e);
+      }
     }
     return ActiveFault.over("all nodes restarted in turn, with " + fetchers + " fetchers");
   }

@@ -124,7 +124,7 @@ public final class Nemesis {
     try {
       wound = strike(step);
     } catch (ExecutionException e) {
-      wound = ActiveFault.over("refused: " + e.getCause());
+      wound = ActiveFault.over(FaultInterval.REFUSED + e.getCause());
     }
     System.err.printf(
         Locale.ROOT, "%7.1f s  %s: %s%n", fromMs / 1_000.0, step.fault().label(), wound.what());

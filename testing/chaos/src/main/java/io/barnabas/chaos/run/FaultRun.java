@@ -30,10 +30,9 @@ import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import io.barnabas.harness.faults.Site;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -65,7 +64,6 @@ public final class FaultRun {
   private final Workload work;
   private final Optional<TransactionRun> transactions;
   private final Optional<QueueRun> queues;
-  private final Optional<SecuredSetup> setup;
 
   /**
    * A run that has not begun.
@@ -77,7 +75,6 @@ public final class FaultRun {
     this.cluster = cluster;
     this.site = site;
     this.plan = plan;
-    this.setup = setup;
     List<String> topics = IntStream.range(0, plan.topics()).mapToObj(i -> "chaos-" + i).toList();
     Parts parts = new Parts(topics, plan.partitions(), findings);
     AckTimes acks = new AckTimes(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
@@ -105,16 +102,11 @@ public final class FaultRun {
     }
   }
 
-  /** The same with all other features. The run must have transactions. */
+  /** The same with all other features. The run must have transactions, and no security. */
   public Outcome runWithEverything(Surroundings around)
       throws IOException, InterruptedException, ExecutionException {
-    Path clientConfig = around.directory().resolve("operator.properties");
-    Files.write(
-        clientConfig,
-        setup.map(SecuredSetup::operatorConfig).orElse(List.of("security.protocol=PLAINTEXT")));
     try (Admin admin = work.clients().admin(User.OPERATOR)) {
-      Everything everything =
-          new Everything(cluster, around, work, new Everything.Access(admin, clientConfig));
+      Everything everything = new Everything(cluster, around, work, admin);
       try {
         return run(admin, Optional.of(everything));
       } finally {
@@ -132,7 +124,7 @@ public final class FaultRun {
       long beginMs;
       try {
         everything.ifPresent(each -> each.start(clients));
-        beginMs = strikeAndHeal(nemesis);
+        beginMs = strikeAndHeal(nemesis, everything);
       } finally {
         clients.stop();
       }
@@ -158,7 +150,6 @@ public final class FaultRun {
     topics.removeIf(name -> name.startsWith("__"));
     topics.addAll(everything.isPresent() ? Everything.TOPICS : List.of());
     createTopics(admin, topics);
-    topics.addAll(everything.isPresent() ? Everything.LATER_TOPICS : List.of());
     if (secured.isPresent()) {
       secured.get().begin(admin, topics);
     }
@@ -196,13 +187,15 @@ public final class FaultRun {
       everything.get().restore();
       everything.get().requireCoverage(plan.seconds());
       checkPlain(everything.get().plain());
+      new ReplicaCheck(cluster, findings, REPLICAS).requireNoMoveBetweenDisks();
     }
     tell("comparing replicas");
     checkParts(ends, topic -> everything.isPresent() && everything.get().isTiered(topic));
   }
 
   /** Returns the time from which faults could strike. */
-  private long strikeAndHeal(Nemesis nemesis) throws IOException, InterruptedException {
+  private long strikeAndHeal(Nemesis nemesis, Optional<Everything> everything)
+      throws IOException, InterruptedException {
     nemesis.nurse(true);
     Thread.sleep(WARM_UP_MS);
     long beginMs = work.acks().nowMs();
@@ -210,6 +203,9 @@ public final class FaultRun {
     int done = 0;
     while (done < plan.leastRounds() || work.acks().nowMs() - beginMs < plan.seconds() * 1_000L) {
       nemesis.run(rounds.next());
+      if (everything.isPresent()) {
+        everything.get().betweenRounds();
+      }
       done++;
     }
     tell("healing");
@@ -234,8 +230,8 @@ public final class FaultRun {
     return topics.stream().distinct().toList();
   }
 
-  private static void tell(String what) {
-    System.err.println("          " + what);
+  private void tell(String what) {
+    System.err.printf(Locale.ROOT, "%7.1f s  %s%n", work.acks().nowMs() / 1_000.0, what);
   }
 
   private void createTopics(Admin admin, List<String> names)

@@ -28,6 +28,17 @@ record ReplicaCheck(ClusterProcess cluster, Findings findings, int replicas) {
     return batches.values().stream().findFirst().orElse(List.of());
   }
 
+  /** The folder of a move that has not ended is an anomaly. */
+  void requireNoMoveBetweenDisks() throws IOException {
+    for (int node : cluster.ids()) {
+      try (Stream<Path> paths = Files.walk(cluster.node(node).dataDirectory(), 2)) {
+        paths
+            .filter(path -> path.toString().endsWith("-future"))
+            .forEach(path -> findings.add(AnomalyKind.NOT_WELL, path + " is left over"));
+      }
+    }
+  }
+
   /** By node, in any of its log directories. Too few or too many are an anomaly. */
   Map<Integer, Path> folders(TopicPartition id) throws IOException {
     Map<Integer, Path> folders = new TreeMap<>();

@@ -95,6 +95,9 @@ public final class Summary {
         List.of("producers, one after the other", number(outcome.work().producers().get())),
         List.of("faults", number(outcome.bars().size())),
         List.of(
+            "of these refused",
+            number(outcome.bars().stream().filter(FaultInterval::isRefused).count())),
+        List.of(
             "longest time without any acknowledgement",
             number(acks.longestOfAll(outcome.beginMs(), outcome.endMs())) + " ms"),
         List.of(

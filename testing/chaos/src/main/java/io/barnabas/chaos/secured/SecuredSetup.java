@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -68,15 +67,6 @@ public final class SecuredSetup {
   private String jaas(User user) {
     return "%s required username=\"%s\" password=\"%s\";"
         .formatted(MODULE, user.label(), password(user).value());
-  }
-
-  /** The lines of the operator's client configuration file, for commands. */
-  public List<String> operatorConfig() {
-    Map<String, String> settings = new TreeMap<>(authority.trusting());
-    settings.put("security.protocol", "SASL_SSL");
-    settings.put("sasl.mechanism", MECHANISM);
-    settings.put("sasl.jaas.config", jaas(User.OPERATOR));
-    return settings.entrySet().stream().map(Object::toString).toList();
   }
 
   private String first(User user) {

@@ -148,12 +148,27 @@ public final class Disks implements Closeable {
       Ioctl.shutDown(mountOf(node));
     }
     for (int node : nodes) {
-      unmount(mountOf(node));
-      mount(node, mountOf(node));
-      checkBack(node, mountOf(node));
+      remount(node);
       if (!full.contains(node)) {
         // That its filler was deleted was not fsynced, either.
         free(node);
+      }
+    }
+  }
+
+  /** Each {@code ip -n} of a network fault holds all file systems for a moment. */
+  private void remount(int node) throws IOException, InterruptedException {
+    for (int i = 1; true; i++) {
+      unmount(mountOf(node));
+      mount(node, mountOf(node));
+      try {
+        checkBack(node, mountOf(node));
+        return;
+      } catch (StillShutDownException e) {
+        if (i == UNMOUNT_TRIES) {
+          throw e;
+        }
+        Thread.sleep(UNMOUNT_PAUSE_MS);
       }
     }
   }
