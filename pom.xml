@@ -94,6 +94,8 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- For longer runs. With less inlining, the optimizing compiler does less than half of its work. -->
     <test.jit.optimizing>-XX:FreqInlineSize=50 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=400</test.jit.optimizing>
+    <!-- Huge pages save page faults, but only Linux knows the option. -->
+    <test.pages/>
     <!-- Names the log files of the tests. -->
     <test.part>test</test.part>
     <!-- For each test, and for each test JVM. -->
@@ -535,21 +537,7 @@
         <tempDir>surefire-${test.part}</tempDir>
         <surefire.reportNameSuffix>${test.part}</surefire.reportNameSuffix>
         <excludedGroups>seeded,soak</excludedGroups>
-      </properties>
-    </profile>
-    <!-- Keeps a part from repeating the tests that the default tier has run in a module. -->
-    <profile>
-      <id>after-default-tier</id>
-      <activation>
-        <property>
-          <name>after.default.tier</name>
-        </property>
-        <file>
-          <exists>${basedir}/target/surefire-reports/default-tier</exists>
-        </file>
-      </activation>
-      <properties>
-        <groups>slow</groups>
+        <test.pages>-XX:+UseTransparentHugePages</test.pages>
       </properties>
     </profile>
     <!-- A part that runs at a low priority, so a test may wait for a processor for most of the run. -->
@@ -753,7 +741,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- The simulated world needs the first two options; its package-info says why. -->
-          <argLine>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.jit} -Duser.language=${test.language} -Djava.io.tmpdir=${test.tmpdir} ${test.jvm.args}</argLine>
+          <argLine>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.jit} ${test.pages} -Duser.language=${test.language} -Djava.io.tmpdir=${test.tmpdir} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkCount>${test.forks}</forkCount>

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and in order. There is no record that no client sent, and the responses about topics still hold.
  * Producers that repeat unacknowledged records leave each of them once.
  */
-@Tag("slow")
 @Tag("seeded")
+@Tag("soak")
 class NodePowerLossTest {
   private static final long DISK_BYTES = 1L << 30;
   private static final int SECOND_CUTS = 50;

@@ -91,8 +91,8 @@ class LogMoveTest {
 
   @ParameterizedTest
   @EnumSource(CrashMode.class)
-  @Tag("slow")
   @Tag("seeded")
+  @Tag("soak")
   void nothingIsLostWhereverThePowerFails(CrashMode mode) {
     for (long seed : Seeds.scaled(1)) {
       long operation = 0;

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bytes of a stopped broker's segment are turned over: what Apache Kafka does not promise. */
+@Tag("soak")
 class DamagedSegmentTest {
   private static final int RECORDS = 500;
   private static final int RECORD_BYTES = 1_000;

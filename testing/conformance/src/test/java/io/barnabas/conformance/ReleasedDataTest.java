@@ -37,6 +37,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -117,6 +118,7 @@ class ReleasedDataTest {
 
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs loopback addresses beside 127.0.0.1")
+  @Tag("soak")
   void ofThreeNodes() throws Exception {
     for (int id = 1; id <= NamedCluster.NODES; id++) {
       unpack("3c26858/three-nodes-" + id + ".zip", directory.resolve("node-" + id));
@@ -142,6 +144,7 @@ class ReleasedDataTest {
   /** The voters have other ports than when the archives were made. */
   @ParameterizedTest
   @ValueSource(strings = {"29b5937/three-nodes", "29b5937/three-nodes-killed"})
+  @Tag("soak")
   void ofThreeNodesAfterAStopOrAKill(String name) throws Exception {
     for (int id = 1; id <= 3; id++) {
       unpack(name + "-" + id + ".zip", directory.resolve("node-" + id));
@@ -152,13 +155,14 @@ class ReleasedDataTest {
     }
   }
 
+  @Test
+  void ofThreeKilledNodesWithATieredTopicAMirrorAndAQueue() throws Exception {
+    withATieredTopicAMirrorAndAQueue("d57331f8/three-nodes-killed", 3);
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "d57331f8/alone, 1",
-    "d57331f8/alone-killed, 1",
-    "d57331f8/three-nodes, 3",
-    "d57331f8/three-nodes-killed, 3"
-  })
+  @CsvSource({"d57331f8/alone, 1", "d57331f8/alone-killed, 1", "d57331f8/three-nodes, 3"})
+  @Tag("soak")
   void withATieredTopicAMirrorAndAQueue(String name, int size) throws Exception {
     for (int id = 1; id <= size; id++) {
       Path home = directory.resolve("node-" + id);

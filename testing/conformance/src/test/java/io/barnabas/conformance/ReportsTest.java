@@ -86,6 +86,7 @@ class ReportsTest {
   }
 
   @Test
+  @Tag("soak")
   void viewsShowWhatTheyCanWhileNodesFail() throws Exception {
     String classPath = ClassPaths.ofBuild().barnabas();
     List<String> launcher =

@@ -231,6 +231,7 @@ class TieredStorageTest {
   }
 
   @Test
+  @Tag("soak")
   void anEmptyClusterIsRestoredFromTheBucket() throws Exception {
     try (BrokerProcess second = start("second");
         Admin restored = Admin.create(config(second, Map.of()))) {

@@ -72,6 +72,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -79,6 +80,7 @@ import org.junit.jupiter.api.Test;
  * coordinator gets the same batches. It responds as Kafka did, and ends the transaction that is
  * still open.
  */
+@Tag("soak")
 class TransactionalOffsetsTest {
   private static final Path TARGET = Path.of("target");
   private static final String OFFSETS = "__consumer_offsets";

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes are killed and frozen under load, and nothing that was acknowledged is lost. */
+@Tag("soak")
 class FaultRunTest {
   @TempDir Path directory = Path.of("");
 

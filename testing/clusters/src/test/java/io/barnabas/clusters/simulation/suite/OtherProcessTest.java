@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * A seed gives the same run in another process. There the JDK's immutable sets and maps have
  * another order, and objects without a hash code of their own have other ones.
  */
-@Tag("slow")
+@Tag("soak")
 class OtherProcessTest {
   private static final int SEEDS = 4;
 
