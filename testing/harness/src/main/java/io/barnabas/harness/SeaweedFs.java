@@ -43,19 +43,22 @@ public final class SeaweedFs implements AutoCloseable {
   private final int s3Port = FreePorts.one();
   private final int filerPort = FreePorts.one();
   private final List<String> command = new ArrayList<>();
+  private final NodeHost host;
   private final String address;
   private final Path output;
   private ChildProcess process;
 
-  private SeaweedFs(Path directory, String address) throws IOException {
+  private SeaweedFs(Path directory, NodeHost host, String address) throws IOException {
+    this.host = host;
     this.address = address;
+    command.addAll(host.runner());
     command.addAll(
         List.of(
             PROGRAM,
             "-logtostderr",
             "server",
-            "-ip=127.0.0.1",
-            "-ip.bind=127.0.0.1",
+            "-ip=" + host.address(),
+            "-ip.bind=" + host.address(),
             "-master.telemetry=false",
             "-master.peers=none",
             "-dir=" + directory,
@@ -86,16 +89,28 @@ public final class SeaweedFs implements AutoCloseable {
    * Starts the server in an empty or absent directory, and waits until its bucket takes objects.
    */
   public static SeaweedFs start(Path directory) throws IOException, InterruptedException {
-    return start(directory, NodeHost.LOCAL.address());
+    return start(directory, NodeHost.LOCAL);
+  }
+
+  /** The same on another host, such as a network namespace. */
+  public static SeaweedFs start(Path directory, NodeHost host)
+      throws IOException, InterruptedException {
+    return start(directory, host, host.address());
   }
 
   /** The same at the address of a bridge to the nodes' network namespaces. */
   public static SeaweedFs start(Path directory, String address)
       throws IOException, InterruptedException {
+    return start(directory, NodeHost.LOCAL, address);
+  }
+
+  private static SeaweedFs start(Path directory, NodeHost host, String address)
+      throws IOException, InterruptedException {
     if (!isInstalled()) {
       throw new IOException("Install seaweedfs from conda-forge, and put its weed on the PATH.");
     }
-    SeaweedFs store = new SeaweedFs(Files.createDirectories(directory).toAbsolutePath(), address);
+    SeaweedFs store =
+        new SeaweedFs(Files.createDirectories(directory).toAbsolutePath(), host, address);
     try {
       store.awaitReady();
       return store;
@@ -107,7 +122,7 @@ public final class SeaweedFs implements AutoCloseable {
 
   /** The filer, on which the S3 gateway is built, creates the bucket with its first file. */
   private void awaitReady() throws IOException, InterruptedException {
-    String probe = "http://127.0.0.1:%s/buckets/%s/probe".formatted(filerPort, BUCKET);
+    String probe = "http://%s:%s/buckets/%s/probe".formatted(host.address(), filerPort, BUCKET);
     process.await(
         "SeaweedFS is ready",
         () -> {

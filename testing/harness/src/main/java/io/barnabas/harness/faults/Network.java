@@ -132,6 +132,13 @@ public final class Network implements Closeable {
             .formatted(space(node)));
   }
 
+  /** Lets a node send 1 Gbit/s, with the packets' headers. The queue has room for all senders. */
+  public void limitToGigabit(int node) throws IOException, InterruptedException {
+    Commands.run(
+        "tc -n %s qdisc add dev eth0 root tbf rate 1gbit burst 512kb latency 200ms"
+            .formatted(space(node)));
+  }
+
   /** Ends {@link #slow}. */
   public void fast(int node) throws IOException, InterruptedException {
     Commands.run("tc -n " + space(node) + " qdisc del dev eth0 root");

@@ -116,23 +116,20 @@ final class Archive {
   /**
    * Downloads the segments from the store itself, on as many threads as {@link #read} has.
    *
-   * @param hashes whether the threads compute SHA-256, as the consumers do
    * @return bytes per second
    */
-  static double downloadRate(SeaweedFs store, boolean hashes)
+  static double downloadRate(SeaweedFs store)
       throws IOException, InterruptedException, ExecutionException {
     List<String> keys = store.keys().stream().filter(key -> key.endsWith(".log")).toList();
     long beganNanos = System.nanoTime();
     List<Long> bytes =
         inParallel(
             first -> {
-              MessageDigest digest = sha256();
               byte[] buffer = new byte[1 << 20];
               long sum = 0;
               for (int i = first; i < keys.size(); i += PARTITIONS) {
                 try (InputStream object = store.read(keys.get(i))) {
                   for (int count = object.read(buffer); count >= 0; count = object.read(buffer)) {
-                    digest.update(buffer, 0, hashes ? count : 0);
                     sum += count;
                   }
                 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -46,7 +47,7 @@ final class TieringRun {
   private static final int STAGES = 10;
   private static final int POLL_MS = 200;
   private static final long IN_SYNC_LIMIT_MS = 10_000;
-  private static final double LEAST_READ_RATIO = 0.7;
+  private static final double LEAST_READ_RATIO = 0.9;
 
   private final SeaweedFs store;
   private final Archive archive;
@@ -101,7 +102,7 @@ final class TieringRun {
       admin.alterConsumerGroupOffsets(GROUP, COMMITTED).all().get();
       digests = writeUnderFaults(cluster, admin);
       awaitLocalRetention(cluster);
-      compareRates(readBack(cluster, digests));
+      compareRates(cluster, admin, digests);
       addBroker(cluster, admin);
       uploadTheRest(admin);
       LoggedErrors.check(cluster, report);
@@ -181,28 +182,44 @@ final class TieringRun {
     return sum;
   }
 
-  /** Returns bytes per second. */
-  private double readBack(ClusterProcess cluster, List<String> written)
+  private void readBack(ClusterProcess cluster, List<String> written)
       throws InterruptedException, ExecutionException {
-    long readNanos = System.nanoTime();
     List<String> read = Archive.read(cluster.clients());
-    double rate = bytes * 1e3 / Until.millisSince(readNanos);
-    step("all is read back at " + Math.round(rate / 1e6) + " MB/s");
+    step("all is read back");
     if (!read.equals(written)) {
       report.complain("the partitions have the SHA-256 " + read + " in place of " + written);
     }
-    return rate;
   }
 
-  private void compareRates(double consumed) throws Exception {
-    double hashed = Archive.downloadRate(store, /* hashes= */ true);
-    double bare = Archive.downloadRate(store, /* hashes= */ false);
-    report.tell(
-        "- that is %.2f of the store's %.0f MB/s with SHA-256, and %.2f of its %.0f MB/s without",
-        consumed / hashed, hashed / 1e6, consumed / bare, bare / 1e6);
-    if (consumed < LEAST_READ_RATIO * hashed) {
+  /** The records that are still on the leaders' disks do not cross the link, and do not count. */
+  private void compareRates(ClusterProcess cluster, Admin admin, List<String> written)
+      throws Exception {
+    double remoteBytes =
+        (double) Offsets.sum(admin, TOPIC, OffsetSpec.earliestLocal()) * Archive.RECORD_BYTES;
+    double cpuBeforeSeconds = cpuSeconds(cluster);
+    long readNanos = System.nanoTime();
+    readBack(cluster, written);
+    double consumed = remoteBytes * 1e3 / Until.millisSince(readNanos);
+    double cpuSeconds = cpuSeconds(cluster) - cpuBeforeSeconds;
+    double downloaded = Archive.downloadRate(store);
+    report.table("cold reads", "value");
+    report.row("a direct download, MB/s", downloaded / 1e6);
+    report.row("consumers, MB/s", consumed / 1e6);
+    report.row("ratio", String.format(Locale.ROOT, "%.2f", consumed / downloaded));
+    report.row("CPU of all nodes, s/GB", cpuSeconds * 1e9 / bytes);
+    report.tell("");
+    if (consumed < LEAST_READ_RATIO * downloaded) {
       report.complain("consumers read at less than " + LEAST_READ_RATIO + " of the store's rate");
     }
+  }
+
+  private static double cpuSeconds(ClusterProcess cluster) {
+    long millis = 0;
+    for (int id : cluster.ids()) {
+      ProcessHandle node = ProcessHandle.of(cluster.node(id).pid()).orElseThrow();
+      millis += node.info().totalCpuDuration().orElseThrow().toMillis();
+    }
+    return millis / 1e3;
   }
 
   private void addBroker(ClusterProcess cluster, Admin admin) throws Exception {
@@ -252,7 +269,7 @@ final class TieringRun {
       Operator operator = new Operator(bed.launcher(), cluster.bootstrapServers(), bed.directory());
       report.tell("%n%s", operator.run("restore", "--from-bucket", "--execute").indent(4));
       step("an empty cluster is restored from the bucket");
-      double _ = readBack(cluster, digests);
+      readBack(cluster, digests);
       for (Config config : admin.describeConfigs(List.of(CONFIG)).all().get().values()) {
         topicSettings().forEach((name, value) -> expect(name, value, config.get(name).value()));
       }
