@@ -1,22 +1,16 @@
 package io.barnabas.bench;
 
-import io.barnabas.bench.cluster.ClusterLibrdkafkaMeasure;
-import io.barnabas.bench.cluster.ClusterRestartMeasure;
 import io.barnabas.bench.cluster.FailoverMeasure;
 import io.barnabas.bench.cluster.GroupsMeasure;
-import io.barnabas.bench.limits.FloorMeasure;
 import io.barnabas.bench.limits.PausesMeasure;
 import io.barnabas.bench.mirror.MirrorMeasure;
 import io.barnabas.bench.mirror.MirrorPartitionsMeasure;
 import io.barnabas.bench.node.ColdReadersMeasure;
 import io.barnabas.bench.node.ConsumeMeasure;
 import io.barnabas.bench.node.CrashStartMeasure;
-import io.barnabas.bench.node.FsyncMeasure;
-import io.barnabas.bench.node.GrowthMeasure;
 import io.barnabas.bench.node.LatencyMeasure;
 import io.barnabas.bench.node.LibrdkafkaMeasure;
 import io.barnabas.bench.node.ManyPartitionsMeasure;
-import io.barnabas.bench.node.PartitionsMeasure;
 import io.barnabas.bench.node.ProduceMeasure;
 import io.barnabas.bench.node.ScrapeMeasure;
 import io.barnabas.bench.node.SearchMeasure;
@@ -45,6 +39,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,17 +78,10 @@ public final class Bench implements Runnable {
   @Option(
       names = "--measures",
       split = ",",
+      completionCandidates = MeasureNames.class,
       description =
-          "What to measure: warm, cluster-warm, writeback, overload-loops, overload-writers,"
-              + " overload-both, overload-quota, produce-100, produce-1000, librdkafka, floor,"
-              + " pauses, latency, partitions, many-partitions, fsync, growth, cold-readers,"
-              + " consume, start, crash-start, security, scrape, search, cluster-librdkafka,"
-              + " failover, cluster-restart, groups, transactions, cluster-transactions,"
-              + " transactional-ids, cluster-transactional-ids, queues, cluster-queues,"
-              + " queue-memory, mirror-100, mirror-1000, mirror-partitions, tiering,"
-              + " remote-segments, schemas, schema-validation."
-              + " By default all but security; tiering needs SeaweedFS's weed on"
-              + " the PATH.")
+          "What to measure: ${COMPLETION-CANDIDATES}. By default all but security; tiering needs"
+              + " SeaweedFS's weed on the PATH.")
   private List<String> measures = List.of();
 
   @Option(
@@ -118,7 +106,7 @@ public final class Bench implements Runnable {
   @Option(
       names = "--many-partitions",
       description =
-          "Most partitions of many-partitions, growth, crash-start, scrape and mirror-partitions."
+          "Most partitions of many-partitions, crash-start, scrape and mirror-partitions."
               + " remote-segments uploads as many segments, then ten times as many."
               + " schemas stores as many schemas.")
   private int manyPartitions;
@@ -142,6 +130,14 @@ public final class Bench implements Runnable {
 
   @Option(names = "--launcher", hidden = true, required = true)
   private Path launcher = Path.of("");
+
+  /** For the help. */
+  static final class MeasureNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return all().stream().map(Measure::name).iterator();
+    }
+  }
 
   /** See {@code --help}. */
   public static void main(String[] arguments) {
@@ -198,11 +194,9 @@ public final class Bench implements Runnable {
         toolMiB > 0 ? toolMiB : usual.toolMiB(),
         usual.rawSeconds(),
         usual.fixedRateSeconds(),
-        usual.endToEndRecords(),
         usual.idleSeconds(),
         usual.partitions(),
         manyPartitions > 0 ? manyPartitions : usual.veryManyPartitions(),
-        usual.fsyncSeconds(),
         coldMiB > 0 ? coldMiB : usual.coldMiB(),
         usual.steadySeconds(),
         usual.faultLimitSeconds(),
@@ -235,7 +229,7 @@ public final class Bench implements Runnable {
   }
 
   /** All there are, in the order of the table. */
-  private static List<Measure> all() {
+  static List<Measure> all() {
     return List.of(
         WarmMeasure.ofNode(),
         WarmMeasure.ofCluster(),
@@ -244,16 +238,11 @@ public final class Bench implements Runnable {
         new OverloadMeasure(Overload.WRITERS),
         new OverloadMeasure(Overload.BOTH),
         new OverloadMeasure(Overload.QUOTA),
-        new ProduceMeasure(100),
-        new ProduceMeasure(1_000),
+        new ProduceMeasure(),
         new LibrdkafkaMeasure(),
-        new FloorMeasure(),
         new PausesMeasure(),
         new LatencyMeasure(),
-        new PartitionsMeasure(),
         new ManyPartitionsMeasure(),
-        new FsyncMeasure(),
-        new GrowthMeasure(),
         new ColdReadersMeasure(),
         new ConsumeMeasure(),
         new StartMeasure(),
@@ -261,9 +250,7 @@ public final class Bench implements Runnable {
         new SecurityMeasure(),
         new ScrapeMeasure(),
         new SearchMeasure(),
-        new ClusterLibrdkafkaMeasure(),
         new FailoverMeasure(),
-        new ClusterRestartMeasure(),
         new GroupsMeasure(),
         TransactionMeasure.ofLoads("transactions", /* isCluster= */ false),
         TransactionMeasure.ofLoads("cluster-transactions", /* isCluster= */ true),
@@ -272,8 +259,7 @@ public final class Bench implements Runnable {
         QueueMeasure.ofLoads("queues", /* isCluster= */ false),
         QueueMeasure.ofLoads("cluster-queues", /* isCluster= */ true),
         QueueMeasure.ofMemory("queue-memory"),
-        new MirrorMeasure(100),
-        new MirrorMeasure(1_000),
+        new MirrorMeasure(),
         new MirrorPartitionsMeasure(),
         new TieringMeasure(),
         new RemoteSegmentsMeasure(),

@@ -1,6 +1,6 @@
 /**
  * The command line of {@code bench/run}, and the list of measures. Promises that all contenders get
- * the same requests in interleaved repetitions. Nothing here is asserted by a test.
+ * the same requests in interleaved repetitions. No test asserts a figure.
  */
 @NullMarked
 package io.barnabas.bench;

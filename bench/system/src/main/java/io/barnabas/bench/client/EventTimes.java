@@ -23,11 +23,6 @@ public final class EventTimes {
     return longest / 1e6;
   }
 
-  /** How long after a moment it happened for the first time; it must have. */
-  public synchronized double secondsUntilNext(long fromNanos) {
-    return (nanos.get(firstAfter(fromNanos)) - fromNanos) / 1e9;
-  }
-
   /** Whether it has happened since a moment, and never with a longer pause than this. */
   synchronized boolean flowsSince(long fromNanos, long pauseNanos) {
     long previous = fromNanos;

@@ -26,21 +26,9 @@ public record KafkaTools(Map<String, String> connection, ClassPaths classPaths, 
   private static final int LIMIT_SECONDS = 300;
   private static final Pattern RECORDS_PER_SECOND =
       Pattern.compile("records sent, ([0-9.]+) records/sec");
-  private static final Pattern MEDIAN_MS = Pattern.compile("([0-9.]+) ms 50th");
-  private static final Pattern P99_MS = Pattern.compile("([0-9.]+) ms 99th");
-  private static final Pattern AVERAGE_MS = Pattern.compile("Avg latency: ([0-9.]+) ms");
 
-  /** What ProducerPerformance says of a whole run; latencies in ms. */
-  public record Produced(double recordsPerSecond, double p50Ms, double p99Ms) {}
-
-  /** ProducerPerformance without a throttle. */
-  public Produced producerPerformance(String topic, long records, int recordBytes, String acks)
-      throws IOException, InterruptedException {
-    return producerPerformance(topic, records, recordBytes, acks, "none");
-  }
-
-  /** The same with a {@code compression.type}. */
-  public Produced producerPerformance(
+  /** Runs ProducerPerformance without a throttle, and returns the records per second. */
+  public double producerPerformance(
       String topic, long records, int recordBytes, String acks, String compression)
       throws IOException, InterruptedException {
     String output =
@@ -58,43 +46,10 @@ public record KafkaTools(Map<String, String> connection, ClassPaths classPaths, 
                 "--command-property",
                 "acks=" + acks,
                 "compression.type=" + compression));
-    return new Produced(
-        last(RECORDS_PER_SECOND, output), last(MEDIAN_MS, output), last(P99_MS, output));
-  }
-
-  /**
-   * EndToEndLatency with acks=all and records of 1,000 bytes; returns the average, ms.
-   *
-   * <p>When all is measured the program commits offsets, and fails where no group coordinator is
-   * served; its figures stand before that.
-   */
-  public double endToEndLatency(String topic, int records)
-      throws IOException, InterruptedException {
-    JavaProcess.Result result =
-        result(
-            "org.apache.kafka.tools.EndToEndLatency",
-            List.of(
-                "--topic",
-                topic,
-                "--num-records",
-                Integer.toString(records),
-                "--producer-acks",
-                "all",
-                "--record-size",
-                "1000"));
-    return last(AVERAGE_MS, result.output());
+    return last(RECORDS_PER_SECOND, output);
   }
 
   private String run(String mainClass, List<String> arguments)
-      throws IOException, InterruptedException {
-    JavaProcess.Result result = result(mainClass, arguments);
-    if (result.exitCode() != 0) {
-      throw new IOException(mainClass + " failed: " + result.output());
-    }
-    return result.output();
-  }
-
-  private JavaProcess.Result result(String mainClass, List<String> arguments)
       throws IOException, InterruptedException {
     Properties settings = new Properties();
     settings.putAll(connection);
@@ -105,10 +60,15 @@ public record KafkaTools(Map<String, String> connection, ClassPaths classPaths, 
     List<String> all = new ArrayList<>(arguments);
     all.addAll(List.of("--bootstrap-server", settings.getProperty("bootstrap.servers")));
     all.addAll(List.of("--command-config", file.toString()));
-    return JavaProcess.run(
-        JavaProcess.command(JVM, classPaths.kafkaTools(), mainClass, all),
-        LIMIT_SECONDS,
-        scratch.resolve("kafka-tool.log").toFile());
+    JavaProcess.Result result =
+        JavaProcess.run(
+            JavaProcess.command(JVM, classPaths.kafkaTools(), mainClass, all),
+            LIMIT_SECONDS,
+            scratch.resolve("kafka-tool.log").toFile());
+    if (result.exitCode() != 0) {
+      throw new IOException(mainClass + " failed: " + result.output());
+    }
+    return result.output();
   }
 
   private static double last(Pattern pattern, String output) throws IOException {

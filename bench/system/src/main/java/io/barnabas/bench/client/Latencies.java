@@ -2,52 +2,21 @@ package io.barnabas.bench.client;
 
 import io.barnabas.bench.meter.Figures;
 import java.util.Arrays;
-import java.util.List;
 
 /** Latencies of a known number of events, written by any one thread. */
 public final class Latencies {
-  private static final int FIRST_EVENTS = 1_024;
-
-  private final int mostEvents;
-  private long[] nanos;
+  private final long[] nanos;
   private int count;
 
   public Latencies(int events) {
-    this(events, events);
-  }
-
-  private Latencies(int mostEvents, int capacity) {
-    this.mostEvents = mostEvents;
-    nanos = new long[capacity];
-  }
-
-  /** For one of many clients, which may have far fewer events than so many. */
-  static Latencies growing(int mostEvents) {
-    return new Latencies(mostEvents, Math.min(mostEvents, FIRST_EVENTS));
-  }
-
-  /** Those of several producers. */
-  public static Latencies together(List<Latencies> all) {
-    Latencies together = new Latencies(all.stream().mapToInt(Latencies::count).sum());
-    for (Latencies one : all) {
-      System.arraycopy(one.nanos, 0, together.nanos, together.count, one.count);
-      together.count += one.count;
-    }
-    return together;
+    nanos = new long[events];
   }
 
   /** Notes one; those above the known number are left out. */
   public void add(long latencyNanos) {
-    if (count == nanos.length && count < mostEvents) {
-      nanos = Arrays.copyOf(nanos, Math.min(mostEvents, 2 * count));
-    }
     if (count < nanos.length) {
       nanos[count++] = latencyNanos;
     }
-  }
-
-  int count() {
-    return count;
   }
 
   /** The greatest latency, without the first events. */

@@ -2,11 +2,7 @@ package io.barnabas.bench.client;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,9 +25,6 @@ public final class PipelinedProducer {
   public static final short VERSION = 12;
   private static final int TIMEOUT_MS = 30_000;
 
-  /** Of more requests the rest is not noted. */
-  private static final int MAX_LATENCIES = 1 << 18;
-
   /** What to send. */
   public record Load(
       String topic, int partitions, int recordBytes, int batchBytes, short acks, int inFlight) {
@@ -50,17 +43,10 @@ public final class PipelinedProducer {
       return new Requests(
           load, List.of(RawConnection.frame(ApiKeys.PRODUCE, VERSION, request(load))));
     }
-
-    /** The same, beginning with another one. */
-    public Requests from(int first) {
-      List<ByteBuffer> turned = new ArrayList<>(frames);
-      Collections.rotate(turned, -first);
-      return new Requests(load, turned);
-    }
   }
 
   /** What came of it. */
-  public record Outcome(long records, long valueBytes, double seconds, Latencies latencies) {
+  public record Outcome(long records, long valueBytes, double seconds) {
     public double recordsPerSecond() {
       return records / seconds;
     }
@@ -79,18 +65,6 @@ public final class PipelinedProducer {
 
     public Errors error() {
       return error;
-    }
-  }
-
-  /** The requests that are on their way. */
-  private record InFlight(Semaphore permits, Queue<Long> sentNanos, Latencies latencies) {
-    void awaitPermit() {
-      permits.acquireUninterruptibly();
-    }
-
-    void responded() {
-      latencies.add(System.nanoTime() - sentNanos.remove());
-      permits.release();
     }
   }
 
@@ -122,22 +96,17 @@ public final class PipelinedProducer {
     long requests =
         Math.max(1, (records + load.recordsPerRequest() - 1) / load.recordsPerRequest());
     AtomicLong expected = new AtomicLong(requests);
-    InFlight inFlight =
-        new InFlight(
-            new Semaphore(load.inFlight()),
-            new ConcurrentLinkedQueue<>(),
-            Latencies.growing((int) Math.min(requests, MAX_LATENCIES)));
+    Semaphore inFlight = new Semaphore(load.inFlight());
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     long startNanos = System.nanoTime();
     Thread reader =
         Thread.ofPlatform().start(() -> readResponses(connection, expected, inFlight, failure));
     for (long sent = 0; sent < expected.get() && failure.get() == null; sent++) {
-      inFlight.awaitPermit();
+      inFlight.acquireUninterruptibly();
       if (System.nanoTime() - startNanos > limitSeconds * 1_000_000_000L) {
         // Said before the last request goes out, so that the reader cannot wait for one more.
         expected.set(sent + 1);
       }
-      inFlight.sentNanos.add(System.nanoTime());
       connection.send(prepared.frames().get((int) (sent % prepared.frames().size())));
     }
     join(reader);
@@ -150,22 +119,22 @@ public final class PipelinedProducer {
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     long sentRecords = expected.get() * load.recordsPerRequest();
-    return new Outcome(sentRecords, sentRecords * load.recordBytes(), seconds, inFlight.latencies);
+    return new Outcome(sentRecords, sentRecords * load.recordBytes(), seconds);
   }
 
   private static void readResponses(
       RawConnection connection,
       AtomicLong expected,
-      InFlight inFlight,
+      Semaphore inFlight,
       AtomicReference<@Nullable Throwable> failure) {
     try {
       for (long i = 0; i < expected.get(); i++) {
         check(connection.receive());
-        inFlight.responded();
+        inFlight.release();
       }
     } catch (IOException | RuntimeException e) {
       failure.set(e);
-      inFlight.permits.release();
+      inFlight.release();
     }
   }
 

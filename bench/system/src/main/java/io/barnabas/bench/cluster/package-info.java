@@ -1,4 +1,4 @@
-/** The measures of three nodes: replicated writes, failover, restart and consumer groups. */
+/** The measures of three nodes: the failover of a leader, and consumer groups. */
 @NullMarked
 package io.barnabas.bench.cluster;
 

@@ -1,6 +1,6 @@
 /**
- * What limits any broker on this machine, and a node on a larger one: the clients, and the garbage
- * collector. Start with {@link io.barnabas.bench.limits.FloorMeasure}.
+ * What limits a node on a larger machine: the pauses of the garbage collector. Start with {@link
+ * io.barnabas.bench.limits.PausesMeasure}.
  */
 @NullMarked
 package io.barnabas.bench.limits;

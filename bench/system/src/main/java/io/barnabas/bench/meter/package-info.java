@@ -1,6 +1,4 @@
-/**
- * Reads what a broker process costs (CPU, memory, metrics), and what the disk can do without one.
- */
+/** Reads what a broker process costs (CPU, memory, metrics). */
 @NullMarked
 package io.barnabas.bench.meter;
 

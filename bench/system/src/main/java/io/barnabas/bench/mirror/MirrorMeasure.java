@@ -26,7 +26,8 @@ import org.apache.kafka.clients.admin.OffsetSpec;
  * Copies a backlog from one Kafka broker: into Barnabas with a mirror, and into Kafka with
  * MirrorMaker 2. The clock starts when the first records have arrived, so start-up does not count.
  */
-public record MirrorMeasure(int recordBytes) implements FreshMeasure {
+public final class MirrorMeasure implements FreshMeasure {
+  private static final int RECORD_BYTES = 1_000;
   private static final String TOPIC = "backlog";
   private static final int PARTITIONS = 6;
   private static final int POLL_MS = 50;
@@ -56,7 +57,7 @@ public record MirrorMeasure(int recordBytes) implements FreshMeasure {
 
   @Override
   public String name() {
-    return "mirror-" + recordBytes;
+    return "mirror";
   }
 
   @Override
@@ -88,8 +89,8 @@ public record MirrorMeasure(int recordBytes) implements FreshMeasure {
     source.createTopic(TOPIC, PARTITIONS, Map.of());
     PipelinedProducer.run(
         source.client(),
-        new PipelinedProducer.Load(TOPIC, PARTITIONS, recordBytes, 65_536, (short) -1, 5),
-        source.sizes().rawRecords(recordBytes),
+        new PipelinedProducer.Load(TOPIC, PARTITIONS, RECORD_BYTES, 65_536, (short) -1, 5),
+        source.sizes().rawRecords(RECORD_BYTES),
         LIMIT_SECONDS);
     // The writeback of the backlog would take the disk from the copy.
     Commands.run(List.of("sync", "--file-system", source.broker().dataDirectory().toString()));
@@ -135,8 +136,8 @@ public record MirrorMeasure(int recordBytes) implements FreshMeasure {
       if (left == 0) {
         throw new IOException("The copy was too short to measure. Raise --raw-mib.");
       }
-      double megabytes = left * recordBytes / 1e6;
-      String figure = "mirror or MirrorMaker 2, " + recordBytes + " B: ";
+      double megabytes = left * RECORD_BYTES / 1e6;
+      String figure = "mirror or MirrorMaker 2, " + RECORD_BYTES + " B: ";
       target.add(figure + "MB/s", megabytes * 1e3 / tookMs);
       cpuSeconds(processes)
           .forEach(

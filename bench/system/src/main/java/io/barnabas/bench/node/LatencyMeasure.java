@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Latency of acknowledgements at 5,000 records of 1 KB a second, acks=all, six partitions: by the
  * Java client with no linger, and by the raw client with one record a request. A record's latency
- * counts from when it was due, so that a stall is felt by all who come into it. Then Kafka's own
- * EndToEndLatency.
+ * counts from when it was due, so that a stall is felt by all who come into it.
  */
 public final class LatencyMeasure implements NodeMeasure {
   private static final int PARTITIONS = 6;
@@ -48,11 +47,6 @@ public final class LatencyMeasure implements NodeMeasure {
     int records = warmUp + trial.sizes().fixedRateSeconds() * PER_SECOND;
     trial.metered("Java producer, 5000/s of 1000 B, acks=all", () -> java(trial, records, warmUp));
     trial.metered("raw producer, 5000/s of 1000 B, acks=all", () -> raw(trial, records, warmUp));
-    trial.createTopic("end-to-end", 1, Map.of());
-    int roundTrips = trial.sizes().endToEndRecords();
-    trial.add(
-        "EndToEndLatency, 1000 B, acks=all: average, ms",
-        trial.tools().endToEndLatency("end-to-end", roundTrips));
   }
 
   private static long java(Trial trial, int records, int warmUp) throws Exception {

@@ -11,15 +11,11 @@ import java.util.Map;
 
 /**
  * Very many partitions on one node, a record in each: how long they take to make, what they cost
- * when idle, how soon the last of them is served after a restart, and what it costs to write to a
- * thousand of them instead of six.
+ * when idle, and how soon the last of them is served after a restart.
  */
 public final class ManyPartitionsMeasure implements NodeMeasure {
   /** As many as Apache Kafka makes in one request. */
   private static final int PER_TOPIC = 1_000;
-
-  private static final int RECORD_BYTES = 1_000;
-  private static final int FEW = 6;
 
   /** Until nothing is closed or tidied up any more. */
   private static final int IDLE_SECONDS = 12;
@@ -33,7 +29,7 @@ public final class ManyPartitionsMeasure implements NodeMeasure {
 
   @Override
   public boolean dependsOnFlushing() {
-    return true;
+    return false;
   }
 
   @Override
@@ -56,8 +52,6 @@ public final class ManyPartitionsMeasure implements NodeMeasure {
     double cpuSeconds = idle(trial).cpuSeconds() - cpuBeforeSeconds;
     trial.add(kind + "CPU when idle, % of a processor", 100 * cpuSeconds / IDLE_SECONDS);
     restarts(trial, topics, kind);
-    double few = perSecond(trial, "few", FEW, kind);
-    trial.add(kind + "written to 1000 at once / to 6", perSecond(trial, "many-0", 0, kind) / few);
   }
 
   private static void restarts(Trial trial, int topics, String kind) throws Exception {
@@ -79,20 +73,6 @@ public final class ManyPartitionsMeasure implements NodeMeasure {
       Served.await(trial.client(), "many-" + i, PER_TOPIC);
     }
     trial.add(figure + " to the last one served, s", secondsSince(trial.broker().launchedNanos()));
-  }
-
-  /** Records a second by Kafka's own client, into a topic that is made if it is to be new. */
-  private static double perSecond(Trial trial, String topic, int create, String kind)
-      throws Exception {
-    if (create > 0) {
-      trial.createTopic(topic, create, Map.of());
-    }
-    long records = trial.sizes().toolRecords(RECORD_BYTES, trial.contender()) / 2;
-    double perSecond =
-        trial.tools().producerPerformance(topic, records, RECORD_BYTES, "all").recordsPerSecond();
-    String to = create > 0 ? Integer.toString(create) : "1000 at once";
-    trial.add(kind + "ProducerPerformance to " + to + ", acks=all: records/s", perSecond);
-    return perSecond;
   }
 
   private static ProcessUsage idle(Trial trial) throws Exception {

@@ -6,23 +6,20 @@ import io.barnabas.bench.trial.Trial;
 import java.util.Map;
 
 /**
- * Records per second and the broker's CPU, acks=1 and acks=all, by Kafka's ProducerPerformance and
- * by the raw client, into six partitions.
+ * Records per second and the broker's CPU, with acks=all, by Kafka's ProducerPerformance and by the
+ * raw client, into six partitions.
  */
 public final class ProduceMeasure implements NodeMeasure {
   private static final int PARTITIONS = 6;
   private static final int BATCH_BYTES = 16_384;
   private static final int IN_FLIGHT = 5;
-
-  private final int recordBytes;
-
-  public ProduceMeasure(int recordBytes) {
-    this.recordBytes = recordBytes;
-  }
+  private static final int RECORD_BYTES = 1_000;
+  private static final String RAW = "raw producer, 1000 B, acks=all";
+  private static final String TOOL = "ProducerPerformance, 1000 B, acks=all";
 
   @Override
   public String name() {
-    return "produce-" + recordBytes;
+    return "produce";
   }
 
   @Override
@@ -37,48 +34,38 @@ public final class ProduceMeasure implements NodeMeasure {
 
   @Override
   public void run(Trial trial) throws Exception {
+    long records = trial.sizes().rawRecords(RECORD_BYTES);
     trial.createTopic("warm-up", PARTITIONS, Map.of());
-    raw(trial, "warm-up", -1, trial.sizes().rawRecords(recordBytes) / 4);
+    raw(trial, "warm-up", records);
     trial.deleteTopic("warm-up");
-    for (String acks : new String[] {"1", "all"}) {
-      String load = recordBytes + " B, acks=" + acks;
-      String rawTopic = "raw-" + acks;
-      trial.createTopic(rawTopic, PARTITIONS, Map.of());
-      trial.metered(
-          "raw producer, " + load,
-          () -> {
-            PipelinedProducer.Outcome outcome =
-                raw(
-                    trial,
-                    rawTopic,
-                    acks.equals("1") ? 1 : -1,
-                    trial.sizes().rawRecords(recordBytes));
-            trial.add("raw producer, " + load + ": records/s", outcome.recordsPerSecond());
-            return outcome.valueBytes();
-          });
-      trial.deleteTopic(rawTopic);
-      String toolTopic = "tool-" + acks;
-      trial.createTopic(toolTopic, PARTITIONS, Map.of());
-      trial.metered("ProducerPerformance, " + load, () -> tool(trial, toolTopic, acks, load));
-      trial.deleteTopic(toolTopic);
-    }
+    trial.createTopic("raw", PARTITIONS, Map.of());
+    trial.metered(
+        RAW,
+        () -> {
+          PipelinedProducer.Outcome outcome = raw(trial, "raw", records);
+          trial.add(RAW + ": records/s", outcome.recordsPerSecond());
+          return outcome.valueBytes();
+        });
+    trial.deleteTopic("raw");
+    trial.createTopic("tool", PARTITIONS, Map.of());
+    trial.metered(TOOL, () -> tool(trial, "tool"));
   }
 
-  private PipelinedProducer.Outcome raw(Trial trial, String topic, int acks, long records)
+  private static PipelinedProducer.Outcome raw(Trial trial, String topic, long records)
       throws Exception {
     return PipelinedProducer.run(
         trial.client(),
         new PipelinedProducer.Load(
-            topic, PARTITIONS, recordBytes, BATCH_BYTES, (short) acks, IN_FLIGHT),
+            topic, PARTITIONS, RECORD_BYTES, BATCH_BYTES, (short) -1, IN_FLIGHT),
         records,
         trial.sizes().rawSeconds());
   }
 
-  private long tool(Trial trial, String topic, String acks, String load) throws Exception {
-    long records = trial.sizes().toolRecords(recordBytes, trial.contender());
-    double perSecond =
-        trial.tools().producerPerformance(topic, records, recordBytes, acks).recordsPerSecond();
-    trial.add("ProducerPerformance, " + load + ": records/s", perSecond);
-    return records * recordBytes;
+  private static long tool(Trial trial, String topic) throws Exception {
+    long records = trial.sizes().toolRecords(RECORD_BYTES);
+    trial.add(
+        TOOL + ": records/s",
+        trial.tools().producerPerformance(topic, records, RECORD_BYTES, "all", "none"));
+    return records * RECORD_BYTES;
   }
 }

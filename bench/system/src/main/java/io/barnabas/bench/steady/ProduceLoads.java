@@ -5,7 +5,6 @@ import io.barnabas.bench.client.Endpoint;
 import io.barnabas.bench.client.FirstRecord;
 import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.client.PacedProducer;
-import io.barnabas.bench.client.Served;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.BrokerProcess;
@@ -101,7 +100,7 @@ final class ProduceLoads {
 
   private void byTool(Figures figures, Load load, String topic) throws Exception {
     long records =
-        trial.sizes().toolRecords(load.recordBytes(), trial.turn().contender())
+        trial.sizes().toolRecords(load.recordBytes())
             / (load.equals(SMALL) || trial.isCluster() ? 2 : 1);
     KafkaTools tools =
         new KafkaTools(connection(), trial.turn().classPaths(), trial.turn().scratch());
@@ -110,10 +109,10 @@ final class ProduceLoads {
         pids(),
         figure,
         () -> {
-          KafkaTools.Produced produced =
+          figures.add(
+              figure + ": records/s",
               tools.producerPerformance(
-                  topic, records, load.recordBytes(), load.acks(), load.compression());
-          figures.add(figure + ": records/s", produced.recordsPerSecond());
+                  topic, records, load.recordBytes(), load.acks(), load.compression()));
           return records * load.recordBytes();
         });
   }
@@ -143,18 +142,5 @@ final class ProduceLoads {
 
   private List<Long> pids() {
     return trial.nodes().stream().map(BrokerProcess::pid).toList();
-  }
-
-  /** Kills the only node just after a load. It is not warm afterwards. */
-  void restartAfterKill() throws Exception {
-    var _ = BulkProducer.run(connection(), MANY, 1, Long.MAX_VALUE);
-    BrokerProcess node = trial.nodes().getFirst();
-    node.kill();
-    node.restart();
-    Served.await(endpoint(trial), MANY, MANY_PARTITIONS);
-    trial.add(
-        "1000 partitions: served again after SIGKILL, s",
-        (System.nanoTime() - node.launchedNanos()) / 1e9);
-    Commands.run("sync");
   }
 }

@@ -49,11 +49,6 @@ public record WarmMeasure(String name, boolean isCluster, int warmUpMinutes) imp
           each.trial().turn().saveResults();
         }
       }
-      for (int i = 0; i < repetitions && !isCluster; i++) {
-        for (ProduceLoads each : loads) {
-          each.restartAfterKill();
-        }
-      }
     } finally {
       trials.forEach(NodesTrial::close);
     }

@@ -1,6 +1,5 @@
 package io.barnabas.bench.trial;
 
-import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Until;
@@ -32,22 +31,6 @@ public record ClusterTrial(ClusterProcess cluster, ContenderTurn turn) implement
   @Override
   public void add(String figure, double value) {
     turn.add(figure, value);
-  }
-
-  /** Carries out a load and notes what it cost all nodes together. */
-  public void metered(String figure, Load load) throws Exception {
-    List<Long> pids = cluster.ids().stream().map(id -> cluster.node(id).pid()).toList();
-    metered(pids, figure, load);
-  }
-
-  /** The settings with which Kafka's clients connect. */
-  public Map<String, String> connection() {
-    return Map.of("bootstrap.servers", cluster.bootstrapServers());
-  }
-
-  /** Kafka's own programs, pointed at all nodes. */
-  public KafkaTools tools() {
-    return new KafkaTools(connection(), turn.classPaths(), turn.scratch());
   }
 
   /** Creates a topic and waits until all its replicas are in the ISR. */

@@ -33,7 +33,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record NodesTrial(List<BrokerProcess> nodes, Topics topics, ContenderTurn turn)
     implements Figures, AutoCloseable {
-  public static final int PARTITIONS = ClusterMeasure.PARTITIONS;
+  public static final int PARTITIONS = 6;
 
   /** Creates empty topics with a replica on each node, and waits for their leaders. */
   public interface Topics {

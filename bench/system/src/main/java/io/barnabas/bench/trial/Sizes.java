@@ -7,11 +7,9 @@ package io.barnabas.bench.trial;
  * @param toolMiB values of a load by Kafka's own client, MiB
  * @param rawSeconds when a load by the raw client stops early
  * @param fixedRateSeconds how long the fixed rate lasts, after a warm-up of a third of it
- * @param endToEndRecords records that go round one by one
  * @param idleSeconds how long a broker is left alone before its memory is read
  * @param partitions how many partitions are many
  * @param veryManyPartitions how many a node has that has very many
- * @param fsyncSeconds how long each load of the measure fsync lasts
  * @param coldMiB how much there is to read that is not in memory, MiB
  * @param steadySeconds how long clients are watched before a fault
  * @param faultLimitSeconds how long a fault lasts if nothing moves on in spite of it
@@ -28,11 +26,9 @@ public record Sizes(
     int toolMiB,
     int rawSeconds,
     int fixedRateSeconds,
-    int endToEndRecords,
     int idleSeconds,
     int partitions,
     int veryManyPartitions,
-    int fsyncSeconds,
     int coldMiB,
     int steadySeconds,
     int faultLimitSeconds,
@@ -46,19 +42,15 @@ public record Sizes(
 
   public static final Sizes FULL =
       new Sizes(
-          1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12, 70, 5, 600_000, 10_000, 4,
-          60, 3);
+          1024, 512, 20, 15, 10, 1_000, 10_000, 20_480, 1, 12, 70, 5, 600_000, 10_000, 4, 60, 3);
   public static final Sizes QUICK =
-      new Sizes(
-          128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12, 6, 1, 40_000, 1_000, 1, 15, 1);
+      new Sizes(128, 64, 4, 3, 2, 1_000, 2_000, 2_048, 1, 12, 6, 1, 40_000, 1_000, 1, 15, 1);
 
   public long rawRecords(int recordBytes) {
     return (long) rawMiB * (1 << 20) / recordBytes;
   }
 
-  /** Fewer for a contender so slow that the others' number would take minutes. */
-  public long toolRecords(int recordBytes, Contender contender) {
-    long records = (long) toolMiB * (1 << 20) / recordBytes;
-    return contender == Contender.KAFKA_FSYNC ? records / 20 : records;
+  public long toolRecords(int recordBytes) {
+    return (long) toolMiB * (1 << 20) / recordBytes;
   }
 }
