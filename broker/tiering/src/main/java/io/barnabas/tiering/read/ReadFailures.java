@@ -55,9 +55,14 @@ final class ReadFailures {
     runs.merge(id, latest, (earlier, _) -> latest.after(earlier));
   }
 
-  /** A read at another offset proves nothing: it may come from the cache, or another object. */
-  void succeeded(TopicIdPartition id, long offset) {
-    runs.computeIfPresent(id, (_, run) -> run.offset == offset ? null : run);
+  /** A read of other offsets proves nothing: it may come from the cache, or another object. */
+  void succeeded(TopicIdPartition id, long firstOffset, long lastOffset) {
+    runs.computeIfPresent(
+        id, (_, run) -> firstOffset <= run.offset && run.offset <= lastOffset ? null : run);
+  }
+
+  void forget(TopicIdPartition id) {
+    runs.remove(id);
   }
 
   Optional<Failure> lasting(TopicIdPartition id, long logStartOffset) {

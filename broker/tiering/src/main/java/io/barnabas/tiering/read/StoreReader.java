@@ -76,9 +76,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   public Optional<LogSlice> read(
       TopicIdPartition id, long offset, int maxBytes, boolean atLeastOneBatch, Runnable arrived) {
     try {
-      Optional<LogSlice> slice = cached(id, new Wanted(offset, maxBytes, atLeastOneBatch), arrived);
-      slice.ifPresent(_ -> failures.succeeded(id, offset));
-      return slice;
+      return cached(id, offset, new Wanted(offset, maxBytes, atLeastOneBatch), arrived);
     } catch (CorruptObjectException | NoSuchFileException e) {
       cache.forget(id);
       log(id, e);
@@ -93,8 +91,9 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
 
   private record Wanted(long offset, int maxBytes, boolean atLeastOneBatch) {}
 
-  private Optional<LogSlice> cached(TopicIdPartition id, Wanted wanted, Runnable arrived)
-      throws IOException {
+  /** Behind a gap, the wanted offset is above the one that was asked for. */
+  private Optional<LogSlice> cached(
+      TopicIdPartition id, long askedOffset, Wanted wanted, Runnable arrived) throws IOException {
     RemoteSegment segment = cache.segment(id, wanted.offset, arrived).orElse(null);
     if (segment != null && segment.baseOffset() > wanted.offset) {
       // The leader has yet to learn of a new log start. No consumer may skip records unawares.
@@ -107,7 +106,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     List<Chunk> chunks = index.chunksFrom(wanted.offset);
     if (chunks.isEmpty()) {
       Wanted afterGap = new Wanted(segment.endOffset(), wanted.maxBytes, wanted.atLeastOneBatch);
-      return cached(id, afterGap, arrived);
+      return cached(id, askedOffset, afterGap, arrived);
     }
     Chunk chunk = chunks.getFirst();
     var lease = cache.chunk(segment.id(), chunk, arrived);
@@ -115,6 +114,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
       return Optional.empty();
     }
     LogSlice slice = slice(lease.orElseThrow(), index, wanted);
+    failures.succeeded(id, askedOffset, chunk.lastOffset());
     // A look at a few records is not worth further downloads.
     if (slice.sizeBytes() > chunk.sizeBytes() / 32) {
       cache.readAhead(id, chunk.lastOffset() + 1);
@@ -226,6 +226,11 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   /** Drops the cached entries of a partition, whose segments may have been replaced. */
   public void forget(TopicIdPartition id) {
     cache.forget(id);
+  }
+
+  /** For a new leadership: another leader may have served the reads that failed here. */
+  public void forgetFailures(TopicIdPartition id) {
+    failures.forget(id);
   }
 
   /** Present once reads of records that the log still has have failed for a few seconds. */

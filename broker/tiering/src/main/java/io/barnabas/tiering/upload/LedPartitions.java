@@ -145,7 +145,10 @@ public final class LedPartitions implements RemoteLog {
               .isPresent()) {
         partitions.computeIfAbsent(
             LogKey.in(image, id.topicId(), id.partition()),
-            key -> new LedPartition(node.world().clock(), key, replica, epoch.getAsInt()));
+            key -> {
+              reader.forgetFailures(id);
+              return new LedPartition(node.world().clock(), key, replica, epoch.getAsInt());
+            });
       }
     }
   }

@@ -190,6 +190,61 @@ public class TieringStoreFaultsTest {
   }
 
   @Test
+  void aFailedReadIsOverWhenAFetchFromAnEarlierOffsetGetsItsRecords() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1), Map.of("segment.ms", "1000"));
+          cluster.write(2);
+          long second = cluster.producer().acknowledged().get(1).offset();
+          cluster.sleep(1_000);
+          cluster.write(1);
+          cluster.awaitState("both leave the disk", state -> state.localStartOffset() > second);
+          cluster.bucket().refuse(DOWNLOADS);
+          var _ = awaitFailure(cluster, second);
+          cluster.bucket().refuse(Requests.NONE);
+
+          cluster.await(
+              "one fetch has both",
+              () -> cluster.client().read(0).orElseThrow().values().containsKey(second));
+
+          assertThat(reported(cluster)).isEmpty();
+        });
+  }
+
+  @Test
+  void aLeaderThatReturnsDoesNotReportItsOldFailedReads() {
+    script(
+        2,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1, 2), Map.of());
+          writeUntilRemote(cluster);
+          cluster.bucket().refuse(DOWNLOADS);
+          var _ = awaitFailure(cluster, 0);
+          lead(cluster, List.of(2, 1));
+          cluster.bucket().refuse(Requests.NONE);
+          cluster.assertHasAllFrom(0);
+
+          lead(cluster, List.of(1, 2));
+
+          assertThat(reported(cluster)).isEmpty();
+        });
+  }
+
+  /** Returns when the first of these replicas takes records. */
+  private static void lead(TieringCluster cluster, List<Integer> replicas) {
+    cluster.await(
+        "the leadership moves",
+        () -> {
+          cluster.client().move(replicas);
+          return cluster.leader(TOPIC, 0).equals(Optional.of(replicas.getFirst()));
+        });
+    cluster.write(1);
+  }
+
+  @Test
   void aFetchReturnsLocalRecordsWhileADownloadHangs() {
     script(
         1,
