@@ -36,7 +36,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param lagRecords as far as it is known
  * @param behind the partitions that lag, have an open transaction, or do not know the source's end
  * @param completeUntilMs the topics have all that the source had at this time; empty if a leader
- *     has not heard from the source
+ *     has not heard from the source, or is behind and has copied nothing itself
  * @param unresolved the partitions that have stopped because a transaction's outcome is unknown
  * @param leftOut the mirror's notes, from after the promotion if it is executed
  */
@@ -116,7 +116,7 @@ public record Promotion(
         topics.stream().map(MirrorView.Topic::name).toList(),
         lagRecords(behind),
         behind,
-        completeUntilMs(askedMs, topics, reported),
+        completeUntilMs(askedMs, topics.stream().flatMap(Promotion::ids).toList(), reported),
         unresolved(view, topics, reported),
         view.leftOut());
   }
@@ -146,17 +146,25 @@ public record Promotion(
         .mapToObj(i -> new TopicPartition(topic.name(), i));
   }
 
-  private static Optional<Long> completeUntilMs(
-      long askedMs, List<MirrorView.Topic> topics, Map<TopicPartition, MirrorPartition> reported) {
+  static Optional<Long> completeUntilMs(
+      long askedMs, List<TopicPartition> partitions, Map<TopicPartition, MirrorPartition> reported) {
     long lagMs = 0;
-    for (TopicPartition id : topics.stream().flatMap(Promotion::ids).toList()) {
+    for (TopicPartition id : partitions) {
       MirrorPartition led = reported.get(id);
-      if (led == null || led.lagRecords().isEmpty()) {
+      if (led == null || !knowsLagMs(led)) {
         return Optional.empty();
       }
       lagMs = Math.max(lagMs, led.copy().orElseThrow().lagMs());
     }
     return Optional.of(askedMs - lagMs - FRESH_MS);
+  }
+
+  /** A leader that has taken over a copy which is behind counts its lag only from then on. */
+  private static boolean knowsLagMs(MirrorPartition led) {
+    return led.lagRecords().isPresent()
+        && led.copy()
+            .filter(it -> it.copiedBytes() > 0 || it.sourceEndOffset() == led.highWatermark())
+            .isPresent();
   }
 
   /** A leader knows of a stop before the metadata has it. */
