@@ -147,7 +147,9 @@ public record Promotion(
   }
 
   static Optional<Long> completeUntilMs(
-      long askedMs, List<TopicPartition> partitions, Map<TopicPartition, MirrorPartition> reported) {
+      long askedMs,
+      List<TopicPartition> partitions,
+      Map<TopicPartition, MirrorPartition> reported) {
     long lagMs = 0;
     for (TopicPartition id : partitions) {
       MirrorPartition led = reported.get(id);

@@ -15,8 +15,21 @@ class PromotionTest {
 
   /** Of a copy that ends at 100, and whose leader reports a lag of five seconds. */
   private static Optional<Long> completeUntilMs(long sourceEnd, long copiedBytes) {
-    var copy = new MirrorPartition.Copy(0, sourceEnd, 0, 5_000, copiedBytes, Optional.empty(), false, Optional.empty());
-    var led = new MirrorPartition(ID.topic(), Uuid.ONE_UUID, 0, 1, 0, 100, 100, false, Optional.empty(), Optional.of(copy));
+    var copy =
+        new MirrorPartition.Copy(
+            0, sourceEnd, 0, 5_000, copiedBytes, Optional.empty(), false, Optional.empty());
+    var led =
+        new MirrorPartition(
+            ID.topic(),
+            Uuid.ONE_UUID,
+            0,
+            1,
+            0,
+            100,
+            100,
+            false,
+            Optional.empty(),
+            Optional.of(copy));
     return Promotion.completeUntilMs(60_000, List.of(ID), Map.of(ID, led));
   }
 

@@ -17,6 +17,11 @@ import java.util.stream.Collectors;
  * @param shuffle chooses among other delays and orders of threads for the same plan
  */
 public record Plan(long seed, SortedSet<String> with, SortedSet<String> without, int shuffle) {
+  /** With this name, all that few seeds have is twice as likely: more meets in each. */
+  private static final String DENSE = "dense";
+
+  private static final int FEW_PERCENT = 25;
+
   public static Plan of(long seed) {
     return new Plan(seed, new TreeSet<>(), new TreeSet<>(), 0);
   }
@@ -46,7 +51,9 @@ public record Plan(long seed, SortedSet<String> with, SortedSet<String> without,
   }
 
   boolean has(String name, int percent) {
-    return !without.contains(name) && (with.contains(name) || random(name).nextInt(100) < percent);
+    int likelihood = with.contains(DENSE) && percent <= FEW_PERCENT ? 2 * percent : percent;
+    return !without.contains(name)
+        && (with.contains(name) || random(name).nextInt(100) < likelihood);
   }
 
   /** The random numbers of one name. Each call begins them anew. */

@@ -2,6 +2,8 @@ package io.barnabas.clusters.simulation;
 
 import io.barnabas.clusters.simulation.AimedFaults.Moment;
 import io.barnabas.clusters.simulation.History.Part;
+import io.barnabas.clusters.simulation.causes.InjectedFaults;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulationException;
@@ -77,6 +79,9 @@ public final class Simulation extends ClusterRun {
     this.choices = choices;
     nodes().set("num.replica.fetchers", choices.has("two fetchers", 30) ? "2" : "1");
     nodes().onFault(this::tell);
+    if (hasSlowFsyncs()) {
+      nodes().injected(Fault.SLOW_FSYNCS, InjectedFaults.OPERATOR);
+    }
     shared.forEach(topic -> topics.add(topic.name()));
   }
 

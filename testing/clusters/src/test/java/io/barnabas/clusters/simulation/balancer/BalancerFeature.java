@@ -72,7 +72,7 @@ public final class BalancerFeature implements SimulatedFeature {
     if (simulation.plan().has("many brokers", 10)) {
       IntStream.range(0, 1 + simulation.below(3)).forEach(_ -> nodes.addBroker());
     }
-    if (hasSpare) {
+    if (hasSpare && !simulation.has("racks")) {
       nodes.ids().forEach(this::label);
       nodes.set(further, "broker.rack", rack(nodes.voters().getFirst()));
     }
@@ -142,7 +142,7 @@ public final class BalancerFeature implements SimulatedFeature {
 
   private boolean addBroker() {
     int id = nodes.addBroker();
-    if (hasSpare || !unlabeled.isEmpty() || (hasRacks() && !simulation.has("racks"))) {
+    if (!simulation.has("racks") && (hasSpare || !unlabeled.isEmpty() || hasRacks())) {
       label(id);
     }
     joined.add(id);

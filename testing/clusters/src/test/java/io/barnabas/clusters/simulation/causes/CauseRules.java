@@ -110,8 +110,11 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);
       case SESSION_TIMEOUT ->
           faults.isDisturbed(node) || faults.isDisturbed(before.activeController().id());
+      // With slow fsyncs, a truncation takes longer than a follower may lag.
       case FOLLOWER_SILENT, FOLLOWER_SLOW ->
-          faults.isDisturbed(node) || faults.isDisturbed(leader(event));
+          faults.isDisturbed(node)
+              || faults.isDisturbed(leader(event))
+              || faults.hit(OPERATOR, Fault.SLOW_FSYNCS);
       case FOLLOWER_STUCK -> faults.hit(node, FULL_DISK, DISK_ERROR);
       case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);

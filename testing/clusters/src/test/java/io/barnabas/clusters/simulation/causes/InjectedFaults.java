@@ -29,6 +29,8 @@ public final class InjectedFaults {
     /** To the files of a stopped node. */
     DAMAGE,
     DISK_MOVE,
+    /** Of all disks, for the whole run. Nobody injects it: it is noted for the operator. */
+    SLOW_FSYNCS,
     CLOCK_JUMP,
     REASSIGNMENT,
     CANCELLATION,

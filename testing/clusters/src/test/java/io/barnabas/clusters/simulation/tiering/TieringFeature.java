@@ -145,7 +145,7 @@ public final class TieringFeature implements SimulatedFeature {
     IntPredicate knows = id -> nodes.image(id).filter(it -> it.version() >= version).isPresent();
     do {
       simulation.sleep(50);
-    } while (!nodes.ids().stream().allMatch(knows::test));
+    } while (!nodes.ids().stream().allMatch(knows::test) || !isOpenEverywhere(topic.name()));
     boolean isDeleted = nodes.newest().topicById(topic.id()).isEmpty();
     for (int number : topic.partitions().keySet()) {
       long localStart =
@@ -159,6 +159,12 @@ public final class TieringFeature implements SimulatedFeature {
               new History.Trim(
                   new Part(topic.id(), number), isDeleted ? Long.MAX_VALUE : localStart));
     }
+  }
+
+  /** A node that has just started knows the image before it has opened its logs. */
+  private boolean isOpenEverywhere(String topic) {
+    return simulation.partitions(topic).stream()
+        .allMatch(it -> simulation.replicas(it).keySet().containsAll(simulation.assigned(it)));
   }
 
   private boolean stopUploads(Operator operator) {
