@@ -143,6 +143,7 @@ public final class History {
 
   private final Set<String> aborted = new HashSet<>();
   private final Set<Uuid> deletedTopics = new HashSet<>();
+  private final List<Uuid> openTrims = new ArrayList<>();
 
   public void announce(String name) {
     add(new Announced(name));
@@ -171,6 +172,20 @@ public final class History {
     if (event instanceof Trim trim) {
       trimmed.merge(trim.part(), trim.offset(), Math::max);
     }
+  }
+
+  /** A command deletes records of a topic. Its {@link Trim}s follow once the offsets are known. */
+  public void openTrim(Uuid topic) {
+    openTrims.add(topic);
+  }
+
+  public void closeTrim(Uuid topic) {
+    openTrims.remove(topic);
+  }
+
+  /** Whether {@link #trimmedTo} may still be too low for a topic. */
+  public boolean hasOpenTrim(Uuid topic) {
+    return openTrims.contains(topic);
   }
 
   /** Below it there may be nothing any more. */

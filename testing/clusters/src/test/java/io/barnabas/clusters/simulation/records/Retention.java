@@ -73,7 +73,10 @@ public final class Retention implements SimulatedFeature {
     if (start <= run.history().trimmedTo(part)) {
       return;
     }
-    if (!isBySize && !run.nodes().hasInjected(Fault.CLOCK_JUMP) && !run.mayLack(topic)) {
+    if (!isBySize
+        && !run.nodes().hasInjected(Fault.CLOCK_JUMP)
+        && !run.mayLack(topic)
+        && !run.history().hasOpenTrim(id)) {
       // A record's timestamp is no earlier than the beginning of its first send.
       long youngNanos = run.now() - (limit - 1) * ClusterRun.MILLISECOND_NANOS;
       for (Event event : run.history().events()) {

@@ -134,9 +134,10 @@ public final class TieringFeature implements SimulatedFeature {
   private void noteSwitchOff(ClusterImage before, ClusterImage after) {
     for (String topic : topics) {
       if (isSet(before, topic, ENABLE) && !isSet(after, topic, ENABLE)) {
-        after
-            .topicByName(topic)
-            .ifPresent(it -> nodes.later(0, () -> acceptLoss(it, after.version())));
+        for (TopicImage image : after.topicByName(topic).stream().toList()) {
+          simulation.history().openTrim(image.id());
+          nodes.later(0, () -> acceptLoss(image, after.version()));
+        }
       }
     }
   }
@@ -159,6 +160,7 @@ public final class TieringFeature implements SimulatedFeature {
               new History.Trim(
                   new Part(topic.id(), number), isDeleted ? Long.MAX_VALUE : localStart));
     }
+    simulation.history().closeTrim(topic.id());
   }
 
   /** A node that has just started knows the image before it has opened its logs. */
