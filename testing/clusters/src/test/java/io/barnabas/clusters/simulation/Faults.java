@@ -245,7 +245,7 @@ public final class Faults {
   }
 
   private void fullDisk() {
-    int id = anyNode();
+    int id = nodes.faults().withBadDisk(anyNode());
     nodes.injected(Fault.FULL_DISK, id);
     nodes.on(id).disk().resize(run.below(50_000));
     nodes.later(run.below(800), () -> nodes.on(id).disk().resize(nodes.diskBytes()));
@@ -261,7 +261,7 @@ public final class Faults {
             DiskOperation.CREATE,
             DiskOperation.TRUNCATE,
             DiskOperation.FSYNC_DIRECTORY);
-    int id = anyNode();
+    int id = nodes.faults().withBadDisk(anyNode());
     nodes.injected(Fault.DISK_ERROR, id);
     nodes.on(id).disk().failNext(operations.get(run.below(operations.size())));
   }

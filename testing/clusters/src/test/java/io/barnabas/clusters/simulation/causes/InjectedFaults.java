@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -44,6 +45,19 @@ public final class InjectedFaults {
   }
 
   private final Map<Integer, Set<Fault>> byNode = new TreeMap<>();
+
+  private boolean keepsBadDisksOnOneNode;
+  private OptionalInt firstWithBadDisk = OptionalInt.empty();
+
+  public void keepBadDisksOnOneNode() {
+    keepsBadDisksOnOneNode = true;
+  }
+
+  /** The node whose disk is to fail next, which is the proposed one unless only one may. */
+  public int withBadDisk(int proposed) {
+    firstWithBadDisk = OptionalInt.of(firstWithBadDisk.orElse(proposed));
+    return keepsBadDisksOnOneNode ? firstWithBadDisk.getAsInt() : proposed;
+  }
 
   public void add(Fault fault, int... nodes) {
     for (int node : nodes) {

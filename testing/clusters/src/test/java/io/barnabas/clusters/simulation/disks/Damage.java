@@ -63,6 +63,10 @@ public final class Damage implements SimulatedFeature {
   public Damage(Simulation run) {
     this.run = run;
     nodes = run.nodes();
+    if (run.has(Jbod.NAME)) {
+      // A replica on a failed disk is no longer eligible, so it could not replace the damaged one.
+      nodes.faults().keepBadDisksOnOneNode();
+    }
   }
 
   @Override
@@ -84,7 +88,8 @@ public final class Damage implements SimulatedFeature {
   private boolean inflict(Harm harm) {
     TopicPartition partition = new TopicPartition(SharedTopic.MAIN, run.below(2));
     if (victim.isEmpty()) {
-      victim = OptionalInt.of(run.leader(partition.topic(), partition.partition()).orElse(1));
+      int leader = run.leader(partition.topic(), partition.partition()).orElse(1);
+      victim = OptionalInt.of(nodes.faults().withBadDisk(leader));
     }
     int node = victim.getAsInt();
     run.awaitBriefly(

@@ -64,7 +64,7 @@ public final class Jbod implements SimulatedFeature {
   }
 
   private boolean fail() {
-    int node = run.anyOf(run.nodes().ids());
+    int node = run.nodes().faults().withBadDisk(run.anyOf(run.nodes().ids()));
     run.nodes().injected(Fault.DISK_ERROR, node);
     for (DiskOperation operation : List.of(DiskOperation.APPEND, DiskOperation.FSYNC)) {
       run.nodes().on(node).disk().failAlways(operation, path -> path.startsWith(Nodes.MORE_DATA));
