@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -162,43 +163,51 @@ final class QueueHistory {
   /**
    * Compares the deliveries with the logs of a queue that has no lag.
    *
-   * @param mayBeGone whether a trim or compaction may have removed a job
+   * <p>Each replica compacts and deletes by itself, so an earlier leader may have lacked a job that
+   * the last one still has.
+   *
+   * @param isTrimmed whether a trim or retention may have removed a job
    */
-  void checkEnd(Map<Position, String> produced, QueueLogs logs, Predicate<Position> mayBeGone) {
-    Map<Position, String> values = new HashMap<>();
+  void checkEnd(
+      Map<Position, String> produced,
+      QueueLogs logs,
+      Predicate<Position> isTrimmed,
+      boolean isCompacted) {
+    Map<Position, Job> jobs = new HashMap<>();
+    logs.jobs().forEach(job -> jobs.put(job.position(), job));
+    // The queue's own jobs have keys of their own.
+    Predicate<Position> isObsolete =
+        it -> jobs.containsKey(it) ? jobs.get(it).isObsolete() : !produced.containsKey(it);
+    Predicate<Position> mayBeGone = isTrimmed.or(it -> isCompacted && isObsolete.test(it));
     Map<Position, List<DeadLetter>> letters =
         logs.deadLetters().stream().collect(Collectors.groupingBy(DeadLetter::source));
     for (Job job : logs.jobs()) {
-      values.put(job.position(), job.value());
       // A write that timed out may arrive when the workers are gone. It is still in the queue.
       long drainedEnd = drainedEnds.getOrDefault(job.position().partition(), Long.MAX_VALUE);
       if (job.position().offset() < drainedEnd || produced.containsKey(job.position())) {
-        checkJob(job, letters.getOrDefault(job.position(), List.of()));
+        checkJob(
+            job, letters.getOrDefault(job.position(), List.of()), mayBeGone.test(job.position()));
       }
     }
-    Predicate<Position> isGone = it -> !values.containsKey(it) && mayBeGone.test(it);
-    produced.forEach(
+    BiPredicate<Position, String> isWrong =
         (position, value) ->
-            forbid(
-                !value.equals(values.get(position)) && !isGone.test(position),
-                "lost write",
-                position));
+            jobs.containsKey(position) && !value.isEmpty()
+                ? !value.equals(jobs.get(position).value())
+                : !mayBeGone.test(position);
+    produced.forEach(
+        (position, value) -> forbid(isWrong.test(position, value), "lost write", position));
     for (DeadLetter letter : logs.deadLetters()) {
       forbid(
-          !letter.value().equals(values.get(letter.source())) && !isGone.test(letter.source()),
+          isWrong.test(letter.source(), letter.value()),
           "wrong value in dead letter",
           letter.source());
     }
     deliveries.forEach(
-        (position, all) -> {
-          Optional<String> value = Optional.ofNullable(values.get(position));
-          all.forEach(
-              each ->
-                  forbid(
-                      !each.record().value().equals(value) && !isGone.test(position),
-                      "wrong value or false gap",
-                      position));
-        });
+        (position, all) ->
+            forbid(
+                all.stream().anyMatch(it -> isWrong.test(position, it.record().value().orElse(""))),
+                "wrong value or false gap",
+                position));
   }
 
   /** Checks the names of all records that were delivered, also of those that are gone. */
@@ -212,7 +221,7 @@ final class QueueHistory {
                 position));
   }
 
-  private void checkJob(Job job, List<DeadLetter> letters) {
+  private void checkJob(Job job, List<DeadLetter> letters, boolean mayBeGone) {
     Position position = job.position();
     List<QueueDelivery> all = of(position);
     count(job.aborted() ? QueueCount.ABORTED : QueueCount.JOBS, 1);
@@ -221,7 +230,7 @@ final class QueueHistory {
       return;
     }
     forbid(
-        letters.isEmpty() && all.stream().noneMatch(each -> each.mayHave(ACCEPT)),
+        !mayBeGone && letters.isEmpty() && all.stream().noneMatch(each -> each.mayHave(ACCEPT)),
         "lost record",
         position);
     for (QueueDelivery each : all) {

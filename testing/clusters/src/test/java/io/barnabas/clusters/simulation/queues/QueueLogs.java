@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation.queues;
 
 import io.barnabas.clusters.simulation.PartitionContent;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,7 +23,9 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
     }
   }
 
-  record Job(Position position, String value, long timestampMs, boolean aborted) {}
+  /** Compaction may remove an obsolete one: it is aborted, replaced or a tombstone. */
+  record Job(
+      Position position, String value, long timestampMs, boolean aborted, boolean isObsolete) {}
 
   /** Its value is empty if the job was deleted before. */
   record DeadLetter(
@@ -39,10 +42,14 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
     Deque<RecordBatch> batches = new ArrayDeque<>();
     log.batches().forEach(batches::addFirst);
     Map<Long, ControlRecordType> markers = new HashMap<>();
+    Map<ByteBuffer, Long> newest = new HashMap<>();
     List<Job> jobs = new ArrayList<>();
     for (RecordBatch batch : batches) {
       boolean aborted =
           batch.isTransactional() && markers.get(batch.producerId()) != ControlRecordType.COMMIT;
+      if (!aborted && !batch.isControlBatch()) {
+        batch.forEach(record -> newest.merge(record.key(), record.offset(), Math::max));
+      }
       for (Record record : batch) {
         if (batch.isControlBatch()) {
           markers.put(batch.producerId(), ControlRecordType.parse(record.key()));
@@ -52,7 +59,10 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
                   new Position(partition, record.offset()),
                   PartitionContent.nameOf(record),
                   record.timestamp(),
-                  aborted));
+                  aborted,
+                  aborted
+                      || !record.hasValue()
+                      || newest.getOrDefault(record.key(), 0L) > record.offset()));
         }
       }
     }

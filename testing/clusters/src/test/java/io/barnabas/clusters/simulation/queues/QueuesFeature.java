@@ -187,7 +187,7 @@ public final class QueuesFeature implements SimulatedFeature {
     queue.checkDeliveries();
     queue.checkWindows();
     queue.checkNoneAborted(simulation.history()::isAborted);
-    queue.checkEnd(producer.acknowledged(), logs, this::mayBeGone);
+    queue.checkEnd(producer.acknowledged(), logs, this::isTrimmed, simulation.isCompacted(JOBS));
     if (!queue.anomalies().isEmpty()) {
       throw new AssertionError(String.join(", ", queue.anomalies().keySet()));
     }
@@ -195,10 +195,8 @@ public final class QueuesFeature implements SimulatedFeature {
     queue.counts().forEach((what, count) -> simulation.count("queue: " + what, count));
   }
 
-  /** Compaction keeps the queue's own jobs, because each has a key of its own. */
-  private boolean mayBeGone(Position position) {
-    return (simulation.isCompacted(JOBS) && !producer.acknowledged().containsKey(position))
-        || position.offset() < simulation.history().trimmedTo(new Part(jobs, position.partition()));
+  private boolean isTrimmed(Position position) {
+    return position.offset() < simulation.history().trimmedTo(new Part(jobs, position.partition()));
   }
 
   @Override
