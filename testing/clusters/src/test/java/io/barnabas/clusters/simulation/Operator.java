@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
@@ -51,6 +52,7 @@ public final class Operator {
 
   private final ClusterRun run;
   private final Client client;
+  private final IntSupplier contact;
   private int requestsLeft;
 
   public Operator(ClusterRun run, Client client) {
@@ -59,18 +61,34 @@ public final class Operator {
 
   /** Does not wait for the response to the last request. */
   Operator(ClusterRun run, Client client, int mostRequests) {
+    this(run, client, mostRequests, client::anyNode);
+  }
+
+  private Operator(ClusterRun run, Client client, int mostRequests, IntSupplier contact) {
     this.run = run;
+    this.contact = contact;
     this.client = client;
     requestsLeft = mostRequests;
+  }
+
+  /** Asks the active controller's node if it can, because a node with late metadata is slow. */
+  public static Operator atController(ClusterRun run, Client client) {
+    IntSupplier contact =
+        () ->
+            run.nodes().quorum().leader().stream()
+                .filter(run.nodes().ids()::contains)
+                .findFirst()
+                .orElseGet(client::anyNode);
+    return new Operator(run, client, Integer.MAX_VALUE, contact);
   }
 
   public Client client() {
     return client;
   }
 
-  /** Asks any node. Empty if there was no response. */
+  /** Empty if there was no response. */
   public <T extends ApiMessage> Optional<T> ask(ApiMessage request, Class<T> response) {
-    return ask(client.anyNode(), request, response);
+    return ask(contact.getAsInt(), request, response);
   }
 
   public <T extends ApiMessage> Optional<T> ask(int node, ApiMessage request, Class<T> response) {

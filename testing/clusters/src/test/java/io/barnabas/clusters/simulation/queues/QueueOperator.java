@@ -1,7 +1,5 @@
 package io.barnabas.clusters.simulation.queues;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
@@ -16,15 +14,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** Creates a queue, moves its leaders, and reads its progress and its logs. */
@@ -36,16 +28,11 @@ final class QueueOperator {
   QueueOperator(ClusterRun run) {
     this.run = run;
     client = new Client(run, "operator");
-    operator = new Operator(run, client);
+    operator = Operator.atController(run, client);
   }
 
   Client client() {
     return client;
-  }
-
-  private Optional<ApiMessage> askController(ApiKeys api, ApiMessage request) {
-    int node = run.nodes().quorum().leader().orElseGet(client::anyNode);
-    return client.ask(node, api, api.latestVersion(false), request);
   }
 
   /** Creates the topics that do not exist, and sets the group up. */
@@ -69,32 +56,7 @@ final class QueueOperator {
 
   /** Changes settings, and waits until all running nodes have them. */
   void configure(ConfigResource of, Map<String, String> settings) {
-    var resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(of.type().id())
-            .setResourceName(of.name());
-    settings.forEach(
-        (name, value) ->
-            resource
-                .configs()
-                .add(
-                    new IncrementalAlterConfigsRequestData.AlterableConfig()
-                        .setName(name)
-                        .setValue(value)));
-    var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    var result =
-        run.awaitResult(
-            "the settings change",
-            () ->
-                askController(ApiKeys.INCREMENTAL_ALTER_CONFIGS, request)
-                    .map(
-                        each -> ((IncrementalAlterConfigsResponseData) each).responses().getFirst())
-                    .filter(
-                        each ->
-                            !(Errors.forCode(each.errorCode()).exception()
-                                instanceof RetriableException)));
-    assertThat(result.errorCode()).as("%s", result).isZero();
+    run.await("the settings change", () -> operator.configure(of, settings));
     Nodes nodes = run.nodes();
     long version = nodes.newest().version();
     run.await(
