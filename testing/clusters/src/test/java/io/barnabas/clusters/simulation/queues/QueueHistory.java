@@ -191,7 +191,7 @@ final class QueueHistory {
     }
     BiPredicate<Position, String> isWrong =
         (position, value) ->
-            jobs.containsKey(position) && !value.isEmpty()
+            (jobs.containsKey(position) && !value.isEmpty())
                 ? !value.equals(jobs.get(position).value())
                 : !mayBeGone.test(position);
     produced.forEach(
