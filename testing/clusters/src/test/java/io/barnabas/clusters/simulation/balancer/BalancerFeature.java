@@ -285,7 +285,10 @@ public final class BalancerFeature implements SimulatedFeature {
     ClusterImage image = nodes.newest();
     List<String> all = new ArrayList<>(moves.displaced(image));
     List<Integer> voters = voters();
-    if (voters.size() != nodes.voters().size()
+    // A node whose vote the operator took is a spare, and may have got another's place meanwhile.
+    long taken = nodes.voters().stream().filter(id -> nodes.hasInjected(id, Fault.VOTE_REMOVAL)).count();
+    if (voters.size() > nodes.voters().size()
+        || voters.size() < nodes.voters().size() - taken
         || HarmlessMoves.mostInOneRack(image, voters)
             > HarmlessMoves.mostInOneRack(image, nodes.voters())) {
       all.add("the quorum survives less than before: " + voters);
