@@ -36,8 +36,11 @@ public final class Simulation extends ClusterRun {
   /** Until the first action. In the seeds that draw little, actions meet the features' start. */
   private static final int MOST_WARM_UP_MS = 900;
 
-  /** All actions begin within this time. */
+  /** All actions begin within this time, unless they wait for a feature. */
   private static final int ACTIONS_MS = 1_000;
+
+  /** Moves, deletions and damage often begin later. An action may wait so long for one. */
+  private static final int PATIENCE_MS = 2_000;
 
   /** Few partitions and short times, so that a run is short. */
   private static final Map<String, String> SETTINGS =
@@ -190,17 +193,30 @@ public final class Simulation extends ClusterRun {
     boolean isHalfWay = !action.isFault() && choices.has(step + " half-way", 20);
     boolean isTwice = !action.isFault() && choices.has(step + " twice", 25);
     SeededRandom random = plan.random(step + " begins");
+    boolean waits = choices.has("actions wait for features", 25) && random.nextInt(2) == 0;
     return world()
         .threads()
         .startVirtual(
             step,
             () -> {
               sleep(random.nextInt(ACTIONS_MS));
+              if (waits) {
+                awaitFeature(random);
+              }
               take(action, step, isHalfWay ? 1 + random.nextInt(2) : Integer.MAX_VALUE);
               if (isTwice) {
                 take(action, step, Integer.MAX_VALUE);
               }
             });
+  }
+
+  /** Waits for one of the features that have not begun to work. */
+  private void awaitFeature(SeededRandom random) {
+    List<String> idle = meetings.idle();
+    if (!idle.isEmpty()) {
+      String feature = idle.get(random.nextInt(idle.size()));
+      awaitBriefly(PATIENCE_MS, () -> meetings.isAtWork(feature));
+    }
   }
 
   private void take(Action action, String step, int mostRequests) {

@@ -286,7 +286,8 @@ public final class BalancerFeature implements SimulatedFeature {
     List<String> all = new ArrayList<>(moves.displaced(image));
     List<Integer> voters = voters();
     // A node whose vote the operator took is a spare, and may have got another's place meanwhile.
-    long taken = nodes.voters().stream().filter(id -> nodes.hasInjected(id, Fault.VOTE_REMOVAL)).count();
+    long taken =
+        nodes.voters().stream().filter(id -> nodes.hasInjected(id, Fault.VOTE_REMOVAL)).count();
     if (voters.size() > nodes.voters().size()
         || voters.size() < nodes.voters().size() - taken
         || HarmlessMoves.mostInOneRack(image, voters)

@@ -50,10 +50,15 @@ public final class Features {
   private static final Set<String> OF_SAFE =
       Stream.concat(OF_MAIN.stream(), Stream.of("transactions")).collect(Collectors.toSet());
 
+  /** A single replica has no follower to read from, and no ISR that could change. */
+  private static final Set<String> OF_FOLLOWERS =
+      Stream.concat(OF_MAIN.stream(), Stream.of("racks", "late proposals"))
+          .collect(Collectors.toSet());
+
   static final List<Kind> ALL =
       List.of(
           new Kind("trial", 8, Trial::new),
-          new Kind("one replica", 15, WeakTopic::withOneReplica, OF_MAIN),
+          new Kind("one replica", 15, WeakTopic::withOneReplica, OF_FOLLOWERS),
           new Kind("no fsync", 10, WeakTopic::withoutFsync, OF_SAFE),
           // A source that loses records is a mirror's hardest case.
           new Kind(

@@ -1,19 +1,24 @@
 package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.simulation.Outcome;
+import io.barnabas.clusters.simulation.Plan;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 
 /**
- * Runs many seeds in one process, also after some have failed: {@code ManySeeds FIRST COUNT
- * [OPTION]...}. It tells the story of the first failure of each kind, and ends with 1 if a seed
- * failed or a pair never met.
+ * Runs many seeds in one process, on all processors and also after some have failed: {@code
+ * ManySeeds FIRST COUNT [OPTION]...}. It tells the story of the first failure of each kind, and
+ * ends with 1 if a seed failed or a pair never met.
  *
  * <ul>
  *   <li>{@code with=}, {@code without=}, {@code shuffle=}: change each {@link Plan}
@@ -29,16 +34,20 @@ import java.util.regex.Pattern;
 final class ManySeeds {
   private static final int BETWEEN_LINES = 100;
 
+  /** Outcomes are told in the order of their seeds, so these wait for one that takes long. */
+  private static final int MOST_AHEAD = 200;
+
   private ManySeeds() {}
 
-  public static void main(String[] args) throws ReflectiveOperationException {
+  public static void main(String[] args) throws Exception {
     // Before the first logger is made. The nodes' lines would bury the stories.
     System.setProperty(
         "org.slf4j.simpleLogger.defaultLogLevel", List.of(args).contains("log") ? "info" : "off");
     System.exit(run(List.of(args)) ? 0 : 1);
   }
 
-  private static boolean run(List<String> args) throws ReflectiveOperationException {
+  private static boolean run(List<String> args)
+      throws ReflectiveOperationException, InterruptedException, ExecutionException {
     long first = Long.parseLong(args.get(0));
     int count = Integer.parseInt(args.get(1));
     Optional<String> bug = args.stream().filter(it -> it.startsWith("bug=")).findFirst();
@@ -47,29 +56,22 @@ final class ManySeeds {
         : run(first, count, args);
   }
 
-  private static boolean run(long first, int count, List<String> options) {
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    long beginNanos = threads.getCurrentThreadCpuTime();
+  private static boolean run(long first, int count, List<String> options)
+      throws InterruptedException, ExecutionException {
     Totals totals = new Totals();
-    for (int done = 1; done <= count; done++) {
-      Outcome outcome = Features.run(Features.plan(first + done - 1, options));
-      if (totals.add(outcome)) {
-        Outcome told =
-            options.contains("shrink") ? Shrinker.shrink(outcome, Features::run) : outcome;
-        System.out.println("FAILED " + told);
-        if (count == 1) {
-          told.failure().orElseThrow().cause().printStackTrace(System.out);
+    try (ExecutorService threads =
+        Executors.newFixedThreadPool(
+            options.contains("log") ? 1 : Runtime.getRuntime().availableProcessors())) {
+      Deque<Future<Outcome>> running = new ArrayDeque<>();
+      for (int done = 0; done < count; done++) {
+        while (running.size() < Math.min(MOST_AHEAD, count - done)) {
+          Plan plan = Features.plan(first + done + running.size(), options);
+          running.add(threads.submit(() -> Features.run(plan)));
         }
-      } else if (outcome.failure().isPresent()) {
-        System.out.println("FAILED " + outcome.plan() + ": " + outcome.failure().get().kind());
-      }
-      if (done % BETWEEN_LINES == 0 || done == count) {
-        System.out.println(
-            "%s seeds, %s ms of processor time each, %s failed"
-                .formatted(
-                    done,
-                    (threads.getCurrentThreadCpuTime() - beginNanos) / 1_000_000 / done,
-                    totals.failures().values().stream().mapToInt(List::size).sum()));
+        tell(running.remove().get(), totals, options, count == 1);
+        if ((done + 1) % BETWEEN_LINES == 0 || done + 1 == count) {
+          tellProgress(done + 1, totals);
+        }
       }
     }
     System.out.println(
@@ -77,6 +79,27 @@ final class ManySeeds {
     totals.failures().forEach((kind, seeds) -> System.out.println(kind + ": " + seeds));
     totals.neverMet().forEach(pair -> System.out.println("Never met: " + pair));
     return totals.failures().isEmpty() && totals.neverMet().isEmpty();
+  }
+
+  private static void tell(Outcome outcome, Totals totals, List<String> options, boolean isOnly) {
+    if (totals.add(outcome)) {
+      Outcome told = options.contains("shrink") ? Shrinker.shrink(outcome, Features::run) : outcome;
+      System.out.println("FAILED " + told);
+      if (isOnly) {
+        told.failure().orElseThrow().cause().printStackTrace(System.out);
+      }
+    } else if (outcome.failure().isPresent()) {
+      System.out.println("FAILED " + outcome.plan() + ": " + outcome.failure().get().kind());
+    }
+  }
+
+  private static void tellProgress(int done, Totals totals) {
+    System.out.println(
+        "%s seeds, %s ms of processor time each, %s failed"
+            .formatted(
+                done,
+                ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis() / done,
+                totals.failures().values().stream().mapToInt(List::size).sum()));
   }
 
   private static boolean find(Pattern text, long first, int count, List<String> options)

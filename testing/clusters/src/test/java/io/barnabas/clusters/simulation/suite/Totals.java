@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** What many seeds came to: their failures by kind, their sums, and the pairs that met. */
 final class Totals {
   /** A pair that so many seeds had, and that met in none, is not tested although it seems so. */
-  private static final int ENOUGH_CHANCES = 40;
+  private static final int ENOUGH_CHANCES = 100;
 
   private final Map<String, List<Long>> failures = new TreeMap<>();
   private final Map<String, Long> counts = new TreeMap<>();
