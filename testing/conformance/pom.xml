@@ -62,6 +62,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
     <!-- Drives Chromium in the tests of the console. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

@@ -1,0 +1,45 @@
+# The README's tour, and the everyday commands on one node.
+serve node <<README: # builds on first use>>
+run <<README: topics create notes...>> <<README: kcat -P...>>
+shows '^two$'
+run <<README: kafka-topics.sh>>
+briefly '^hello$' <<README: kafka-console-consumer.sh>>
+
+run <<commands: topics describe notes...>> <<commands: --group readers>> <<commands: groups list>>
+briefly '^readers: ' <<commands: --watch>>
+run <<commands: groups reset>>
+run <<console: /api/v1/topics -d>>
+shows '"topic":"orders".*"partitions":1,"replicas":1,"warnings":\[\]'
+./barnabas produce orders --format json <<END
+{"timestamp":$((EPOCHSECONDS - 3600))000,"key":"order-1234","value":"{\"customer\":{\"id\":42},\"item\":\"tea\"}","headers":[{"name":"source","value":"web"}]}
+END
+for search in <<commands: --key order-1234...>> <<console: records/search>>; do
+  run "$search"
+  shows tea
+done
+run <<commands: --committed...>>
+shows '^Wrote 1 record'
+
+run <<queues: topics create jobs...>> <<queues: --share --max 1...>>
+shows '^resize 2.png$'
+run <<queues: groups describe>>
+shows '^jobs +0 +0 +0 +1 +1 '
+run <<queues: groups redrive>> <<streams: groups config set>> <<monitoring: client-metrics>>
+run <<install: cluster config set>> <<background-tasks: cluster tasks>> <<upgrade: features upgrade>>
+
+# This node has no hanging transaction, and its level cannot be lowered.
+exits 1 <<transactions: --hanging>>
+shows '^No transaction holds up notes:0'
+exits 1 <<upgrade: features downgrade>>
+stop node
+
+mkdir config
+cp ../../../../../packaging/barnabas.properties config
+briefly '^ready ' <<install: ./barnabas start>> <<install: --config config/>> <<install: advertised.listeners>> \
+  <<heap: -Xmx4g>> <<monitoring: jmxremote>> <<troubleshooting: =debug>>
+
+launch dev <<testing: dev --nodes 1>>
+prints '"bootstrapServers":"127.0.0.1:9092","console":"http://127.0.0.1:9095/"'
+run <<testing: nodes/1/kill>>
+await eval '! curl --silent http://127.0.0.1:9094/live'
+stop dev

@@ -1,0 +1,78 @@
+package io.barnabas.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The manual stays short, and its links lead somewhere. */
+class PagesTest {
+  private static final int MAX_WORDS = 55_000;
+
+  /** Their tables are written from the code. */
+  private static final Set<String> GENERATED =
+      Set.of(
+          "docs/settings.md",
+          "docs/heap.md",
+          "docs/background-tasks.md",
+          "docs/compatibility.md",
+          "docs/internals/operations.md");
+
+  private static final Pattern WORD = Pattern.compile("\\S+");
+  private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)");
+
+  private final List<Path> pages = new ArrayList<>();
+
+  PagesTest() throws IOException {
+    try (Stream<Path> top = Files.list(Sources.root());
+        Stream<Path> docs = Files.walk(Sources.root().resolve("docs"))) {
+      Stream.concat(top, docs).filter(it -> it.toString().endsWith(".md")).forEach(pages::add);
+    }
+  }
+
+  @Test
+  void theWrittenPagesKeepToTheirLimitOfWords() throws IOException {
+    long words = 0;
+    for (Path page : pages) {
+      if (!GENERATED.contains(Sources.name(page))) {
+        words += WORD.matcher(Files.readString(page)).results().count();
+      }
+    }
+    assertThat(words).isBetween(1L, (long) MAX_WORDS);
+  }
+
+  @Test
+  void eachLinkLeadsToAFileOrAHeading() throws IOException {
+    List<String> broken = new ArrayList<>();
+    for (Path page : pages) {
+      for (MatchResult link : LINK.matcher(Files.readString(page)).results().toList()) {
+        Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+        String anchor = link.group(2);
+        if (!Files.exists(target) || !(anchor.isEmpty() || anchors(target).contains(anchor))) {
+          broken.add(Sources.name(page) + ": " + link.group());
+        }
+      }
+    }
+    assertThat(broken).isEmpty();
+  }
+
+  /** As GitHub derives them from the headings. */
+  private static List<String> anchors(Path page) throws IOException {
+    return HEADING
+        .matcher(Files.readString(page))
+        .results()
+        .map(it -> it.group(1).toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", ""))
+        .map(it -> it.replace(' ', '-'))
+        .toList();
+  }
+}
