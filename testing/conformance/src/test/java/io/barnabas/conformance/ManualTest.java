@@ -29,7 +29,8 @@ class ManualTest {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
   private static final Pattern SETTING =
       Pattern.compile(
-          "(?:listener\\.name\\.\\w+\\.(?:plain\\.|oauthbearer\\.)?)?([a-z]+(?:\\.[a-z0-9]+)+)(?:=.*)?");
+          "(?:listener\\.name\\.\\w+\\.(?:plain\\.|oauthbearer\\.)?)?"
+              + "([a-z]+(?:\\.[a-z0-9]+)+)(?:=.*)?");
 
   private static final String FILE_OR_PROVIDER =
       ".*\\.(properties|sh|json|ya?ml|txt|proto|plan|pem|key|bash)|config\\.providers\\..*";
