@@ -119,6 +119,13 @@
                   <version>2.8.2</version>
                   <outputDirectory>${project.build.directory}/old-clients/2.8</outputDirectory>
                 </artifactItem>
+                <!-- For CheckingToolsTest. These programs need nothing but the jars of Kafka's broker. -->
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-tools</artifactId>
+                  <version>${kafka.version}</version>
+                  <outputDirectory>${project.build.directory}/checking-tools</outputDirectory>
+                </artifactItem>
                 <!-- Has Confluent's Java client, which is not on Maven Central by itself. -->
                 <artifactItem>
                   <groupId>org.apache.flink</groupId>

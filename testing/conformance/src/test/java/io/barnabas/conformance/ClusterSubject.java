@@ -91,7 +91,6 @@ final class ClusterSubject {
   }
 
   private synchronized ClusterProcess start() {
-    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory =
         TARGET.resolve("subjects").resolve(kind + "-CLUSTER-" + ProcessHandle.current().pid());
     // Tests move leaders and look at them: nothing else may.
@@ -115,19 +114,7 @@ final class ClusterSubject {
             "allow.everyone.if.no.acl.found",
             "true");
     try {
-      return switch (kind) {
-        case APACHE_KAFKA -> kafka(classPaths, directory, settings);
-        case BARNABAS ->
-            ClusterProcess.barnabas(
-                JavaProcess.command(
-                    StartCache.options(classPaths.barnabas(), "-Xmx256m"),
-                    classPaths.barnabas(),
-                    "io.barnabas.cli.Main",
-                    List.of()),
-                directory,
-                SIZE,
-                settings);
-      };
+      return start(kind, directory, settings);
     } catch (IOException e) {
       failure = e;
       throw new UncheckedIOException(e);
@@ -135,6 +122,25 @@ final class ClusterSubject {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Starts three brokers, which the caller has to close. */
+  static ClusterProcess start(SubjectKind kind, Path directory, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    ClassPaths classPaths = ClassPaths.ofBuild();
+    return switch (kind) {
+      case APACHE_KAFKA -> kafka(classPaths, directory, settings);
+      case BARNABAS ->
+          ClusterProcess.barnabas(
+              JavaProcess.command(
+                  StartCache.options(classPaths.barnabas(), "-Xmx256m"),
+                  classPaths.barnabas(),
+                  "io.barnabas.cli.Main",
+                  List.of()),
+              directory,
+              SIZE,
+              settings);
+    };
   }
 
   private static ClusterProcess kafka(
