@@ -477,7 +477,7 @@
         <test.jit>${test.jit.optimizing}</test.jit>
       </properties>
     </profile>
-    <!-- The soak tier: all tests, with ten times the seeds and new ones each minute. The pom of conformance adds Kafka and chaos. -->
+    <!-- The tests of the soak tier: all, with ten times the seeds and new ones each minute. The pom of conformance adds Kafka. -->
     <profile>
       <id>soak</id>
       <modules>
@@ -527,7 +527,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- For .ci/run: "compile surefire:test" runs a part of the full tier on an earlier build. It changes no file of that build, and
+    <!-- For .ci/run: "compile surefire:test" runs a part of a tier on an earlier build. It changes no file of that build, and
       shares no output file with other parts. The empty compile phase lets the modules find each other's classes. -->
     <profile>
       <id>part</id>

@@ -7,6 +7,7 @@ on:
   pull_request:
   schedule:
     - cron: '17 1 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -17,13 +18,59 @@ concurrency:
 
 jobs:
   test:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 40 }}
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The upgrade scenarios build the released commits.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: |
+            **/target/surefire-reports/
+            **/target/*.log
+            **/target/subjects/**/*.log
+
+  soak-parts:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          parts=$(.ci/run soak --list)
+          echo "parts=$(jq --raw-input --null-input --compact-output '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
+
+  soak:
+    needs: soak-parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.soak-parts.outputs.parts) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # The upgrade scenario builds the released commits.
           fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
@@ -33,15 +80,20 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run ${{ github.event_name == 'schedule' && 'soak' || '' }}
-      - if: failure()
+      # The manual's commands run in a user namespace.
+      - if: matrix.part == 'manual'
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: FIRST_SEED=$((GITHUB_RUN_NUMBER * 1000000)) .ci/run soak "$PART"
+        env:
+          PART: ${{ matrix.part }}
+      - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: soak-${{ matrix.part }}
           path: |
-            **/target/surefire-reports/
-            **/target/*.log
-            **/target/subjects/**/*.log
+            target/soak/**/*.md
+            target/soak/*/*.log
+            */*/target/surefire-reports/
 
   release:
     if: github.ref_type == 'tag'

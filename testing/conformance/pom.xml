@@ -171,45 +171,6 @@
               </systemPropertyVariables>
             </configuration>
           </plugin>
-          <!-- Here because this module ends last, and scenarios that measure times need the machine to themselves. -->
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>chaos</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/../chaos/run</executable>
-                </configuration>
-              </execution>
-              <execution>
-                <id>chaos-everything</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/../chaos/run</executable>
-                  <commandlineArgs>--everything --seconds 1800</commandlineArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>scenarios</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/../chaos/run</executable>
-                  <commandlineArgs>scenario all</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
