@@ -86,7 +86,10 @@ final class HarmlessMoves implements EventChecker.Listener {
       case REASSIGNMENT_STARTED -> placed.put(id, Reassignment.wanted(now));
       case REASSIGNMENT_CANCELLED -> placed.remove(id);
       case REASSIGNMENT_COMPLETED -> {
-        if (before.balancer().running().containsKey(id)) {
+        if (!now.replicas().equals(Reassignment.wanted(was))) {
+          // A request that adds no replica can be complete at once.
+          placed.put(id, now.replicas());
+        } else if (before.balancer().running().containsKey(id)) {
           long old = was.isr().stream().filter(it -> !was.addingReplicas().contains(it)).count();
           forbid(now.isr().size() < old, "a move ends with fewer in sync", event);
         }
