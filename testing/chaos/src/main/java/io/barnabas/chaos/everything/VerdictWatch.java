@@ -21,10 +21,12 @@ import java.util.regex.Pattern;
  */
 record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally tally)
     implements Runnable {
-  private static final List<String> COMMANDS = List.of("cluster status", "explain cluster");
+  private static final String EXPLAIN = "explain cluster";
+  private static final List<String> COMMANDS = List.of("cluster status", EXPLAIN);
   private static final long PAUSE_MS = 200;
   private static final long REST_PAUSE_MS = 2_000;
   private static final int NOT_WELL = 3;
+  private static final String GAP = "\"reason\":\"NO_RESPONSE\"";
   private static final Pattern PROBLEM =
       Pattern.compile("\"cause\":\"(\\w+)\",\"severity\":\"(?:WARNING|ERROR)\"");
 
@@ -75,17 +77,31 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
     BrokerProcess node = cluster.node(id);
     boolean isDead = !node.isAlive();
     BooleanSupplier lasts = () -> node.outage().equals(outage) || (isDead && isStarting(node));
-    JavaProcess.Result verdict = shell.attempt(command.split(" ", -1));
-    if (verdict.exitCode() == 0 && lasts.getAsBoolean()) {
+    JavaProcess.Result verdict = ask(command);
+    if (isWell(command, verdict) && lasts.getAsBoolean()) {
       tally.add(label(command) + ", well at first", 1);
-      verdict = shell.attempt(command.split(" ", -1));
+      verdict = ask(command);
     }
     if (lasts.getAsBoolean()) {
       tally.add(label(command), 1);
-      if (verdict.exitCode() == 0) {
+      if (isWell(command, verdict)) {
         add("%s is well without node %s: %s".formatted(command, id, verdict.output()));
       }
     }
+  }
+
+  private JavaProcess.Result ask(String command) throws IOException, InterruptedException {
+    return shell.attempt((command + " --json").split(" ", -1));
+  }
+
+  /** The lasting warnings alone make explain exit with 3 for most of a run, so they do not count. */
+  private static boolean isWell(String command, JavaProcess.Result verdict) {
+    if (!command.equals(EXPLAIN) || verdict.exitCode() != NOT_WELL) {
+      return verdict.exitCode() == 0;
+    }
+    List<String> causes =
+        PROBLEM.matcher(verdict.output()).results().map(each -> each.group(1)).toList();
+    return !causes.isEmpty() && LASTING.containsAll(causes) && !verdict.output().contains(GAP);
   }
 
   private static boolean isStarting(BrokerProcess node) {
@@ -114,13 +130,9 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
   }
 
   private void requireNoWarning() throws IOException, InterruptedException {
-    JavaProcess.Result explained = shell.attempt("explain", "cluster", "--json");
-    List<String> causes =
-        PROBLEM.matcher(explained.output()).results().map(each -> each.group(1)).toList();
-    boolean isExcused =
-        explained.exitCode() == NOT_WELL && !causes.isEmpty() && LASTING.containsAll(causes);
-    if (explained.exitCode() != 0 && !isExcused) {
-      throw new IOException("explain cluster says " + causes + ": " + explained.output());
+    JavaProcess.Result explained = ask(EXPLAIN);
+    if (!isWell(EXPLAIN, explained)) {
+      throw new IOException(EXPLAIN + " says " + explained.output());
     }
   }
 
