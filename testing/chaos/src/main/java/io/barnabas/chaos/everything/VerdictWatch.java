@@ -94,7 +94,9 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
     return shell.attempt((command + " --json").split(" ", -1));
   }
 
-  /** The lasting warnings alone make explain exit with 3 for most of a run, so they do not count. */
+  /**
+   * The lasting warnings alone make explain exit with 3 for most of a run, so they do not count.
+   */
   private static boolean isWell(String command, JavaProcess.Result verdict) {
     if (!command.equals(EXPLAIN) || verdict.exitCode() != NOT_WELL) {
       return verdict.exitCode() == 0;
