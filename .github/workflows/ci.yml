@@ -93,7 +93,10 @@ jobs:
           path: |
             target/soak/**/*.md
             target/soak/*/*.log
+            */*/target/*.log
             */*/target/surefire-reports/
+            testing/simulator/*/target/surefire-reports/
+            testing/conformance/target/subjects/**/*.log
 
   release:
     if: github.ref_type == 'tag'
