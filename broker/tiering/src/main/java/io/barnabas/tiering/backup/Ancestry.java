@@ -77,6 +77,11 @@ public record Ancestry(
     backups.write(namespace, Backups.LATE_ANCESTRY, 0, Json.bytesOf(this));
   }
 
+  /** Whether the restore is complete, and has adopted nothing. */
+  boolean awaitsAdoption() {
+    return adopted.isEmpty() && adoptable.isPresent() && missing.isEmpty();
+  }
+
   /** Adopts the source as of one of its backups, and all that the source had adopted. */
   Ancestry adopting(Backups backups, String metadataKey) throws IOException {
     List<Adopted> all = new ArrayList<>(List.of(adoptable.orElseThrow().asOf(metadataKey)));

@@ -44,6 +44,9 @@ public final class Backups {
   static final String ANCESTRY = "ancestry";
   static final String OUTCOME = "outcome";
 
+  /** The outcome of the restore itself. It is stored before the ancestry, and not reported yet. */
+  static final String FIRST_OUTCOME = "first-outcome";
+
   /** An ancestry with a late adoption. Earlier releases would delete beyond its end offsets. */
   static final String LATE_ANCESTRY = "late-ancestry";
 

@@ -125,7 +125,15 @@ final class Restore {
             metadata.image().topics().keySet().stream()
                 .filter(node.image().topics()::containsKey)
                 .count();
-    storeAncestry(hasAllSegments && topics == metadata.image().topics().size());
+    Ancestry ancestry = ancestry(hasAllSegments && topics == metadata.image().topics().size());
+    Outcome outcome = outcome(topics, groups);
+    String own = Namespaces.of(node.image()).orElseThrow();
+    segments.backups().write(own, Backups.FIRST_OUTCOME, 0, Json.bytesOf(outcome));
+    ancestry.store(segments.backups(), own);
+    return outcome;
+  }
+
+  private Outcome outcome(int topics, int groups) {
     List<Partition> listed = Json.fitting(partitions.values(), Query.MAX_REPORT_BYTES / 2);
     if (listed.size() < partitions.size()) {
       notes.add("Only %s of %s partitions are listed.".formatted(listed.size(), partitions.size()));
@@ -260,8 +268,7 @@ final class Restore {
     return Optional.ofNullable(partitions.get(partition)).map(Partition::endOffset).orElse(0L);
   }
 
-  private void storeAncestry(boolean hasAllRecords) throws IOException {
-    Backups backups = segments.backups();
+  private Ancestry ancestry(boolean hasAllRecords) throws IOException {
     Ancestry ancestry =
         new Ancestry(
             source(),
@@ -270,12 +277,12 @@ final class Restore {
             Json.fitting(missing, Query.MAX_REPORT_BYTES / 16));
     if (SegmentSettings.restoreAdopts(node.image())) {
       if (hasAllRecords && missing.isEmpty()) {
-        ancestry = ancestry.adopting(backups, metadataKey);
+        ancestry = ancestry.adopting(segments.backups(), metadataKey);
       } else {
         notes.add("The source's objects are not adopted, because the restore is incomplete.");
       }
     }
-    ancestry.store(backups, Namespaces.of(node.image()).orElseThrow());
+    return ancestry;
   }
 
   private Ancestry.Adopted adoptable() {

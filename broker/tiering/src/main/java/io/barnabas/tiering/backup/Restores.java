@@ -75,11 +75,26 @@ public final class Restores implements AutoCloseable {
     if (running.isEmpty()) {
       Optional<Ancestry> earlier = Ancestry.of(backups, own);
       if (earlier.isPresent()) {
-        return adoptLater(earlier.get(), source, own);
+        Optional<Outcome> first = interrupted(earlier.get(), source, own);
+        return first.isPresent() ? first.get() : adoptLater(earlier.get(), source, own);
       }
       running = Optional.of(Restore.begin(node, backups, target, source));
     }
     return running.get().complete();
+  }
+
+  /** The outcome of a restore whose controller did all the work, but may not have reported it. */
+  private Optional<Outcome> interrupted(Ancestry ancestry, String source, String own)
+      throws IOException {
+    boolean asksForMore =
+        !ancestry.source().equals(source)
+            || (SegmentSettings.restoreAdopts(node.image()) && ancestry.awaitsAdoption());
+    if (asksForMore || backups.newest(own, Backups.RESTORED).isPresent()) {
+      return Optional.empty();
+    }
+    return backups
+        .readJson(own, Backups.FIRST_OUTCOME, Outcome.class)
+        .map(outcome -> outcome.withId(node.world().randomness().nextLong()));
   }
 
   private Outcome adoptLater(Ancestry ancestry, String source, String own) throws IOException {

@@ -68,6 +68,21 @@ public record RestoreReport(
           id, source, Optional.of(reason), 0, 0, 0, List.of(), List.of(), List.of(), false, false);
     }
 
+    public Outcome withId(long other) {
+      return new Outcome(
+          other,
+          source,
+          refusal,
+          topics,
+          acls,
+          groups,
+          partitions,
+          emptyTopics,
+          notes,
+          isIncomplete,
+          isLateAdoption);
+    }
+
     public static Outcome adoptedLater(long id, String source) {
       return new Outcome(
           id, source, Optional.empty(), 0, 0, 0, List.of(), List.of(), List.of(), false, true);

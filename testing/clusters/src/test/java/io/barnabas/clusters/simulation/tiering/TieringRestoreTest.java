@@ -126,6 +126,44 @@ class TieringRestoreTest {
         });
   }
 
+  private static Outcome restoreWithCrashAtTheEnd(
+      TieringCluster cluster, String source, boolean adopts) {
+    SimulatedBucket bucket = cluster.bucket();
+    bucket.refuse((method, key) -> method.equals("put") && key.contains("/outcome/"));
+    cluster.client().beginRestore(source, adopts);
+    cluster.await(
+        "the ancestry is stored",
+        () -> bucket.objects().keySet().stream().anyMatch(it -> it.contains("/ancestry/")));
+    cluster.nodes().crash(11, CrashMode.LOSE_UNFLUSHED, 500);
+    bucket.refuse((_, _) -> false);
+    return cluster.client().awaitRestore();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoreThatIsInterruptedAtItsEndReportsItsSuccess(boolean adopts) {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old);
+          long end = old.logEnd();
+          old.destroy();
+          TieringCluster cluster = old.startOther(1, Map.of());
+
+          Outcome outcome = restoreWithCrashAtTheEnd(cluster, source, adopts);
+
+          assertThat(outcome.refusal()).isEmpty();
+          assertThat(outcome.partitions())
+              .extracting(RestoreReport.Partition::endOffset)
+              .containsExactly(end);
+          assertThat(cluster.client().query(11, new RestoreQuery()).origin())
+              .map(RestoreReport.Origin::adoption)
+              .contains(adopts ? RestoreReport.Adoption.VALID : RestoreReport.Adoption.NONE);
+          assertThat(cluster.client().restore(source, adopts).refusal()).isPresent();
+        });
+  }
+
   @Test
   void anIncompleteRestoreThatIsInterruptedAtItsEndAdoptsOnlyAtANewRequest() {
     script(
@@ -137,18 +175,11 @@ class TieringRestoreTest {
           old.sleep(2 * BACKUP_MS);
           old.destroy();
           TieringCluster cluster = old.startOther(1, Map.of("offset.metadata.max.bytes", "0"));
-          old.bucket().refuse((method, key) -> method.equals("put") && key.contains("/outcome/"));
-          cluster.client().beginRestore(source, true);
-          cluster.await(
-              "the ancestry is stored",
-              () ->
-                  old.bucket().objects().keySet().stream()
-                      .anyMatch(it -> it.contains("/ancestry/")));
-          cluster.nodes().crash(11, CrashMode.LOSE_UNFLUSHED, 500);
-          old.bucket().refuse((_, _) -> false);
 
-          assertThat(cluster.client().awaitRestore().refusal())
-              .hasValueSatisfying(it -> assertThat(it).contains("billing are NOT restored"));
+          Outcome outcome = restoreWithCrashAtTheEnd(cluster, source, true);
+
+          assertThat(outcome.isIncomplete()).isTrue();
+          assertThat(outcome.notes()).anyMatch(it -> it.contains("billing are NOT restored"));
           assertThat(cluster.client().query(11, new RestoreQuery()).origin())
               .map(RestoreReport.Origin::adoption)
               .contains(RestoreReport.Adoption.NONE);
