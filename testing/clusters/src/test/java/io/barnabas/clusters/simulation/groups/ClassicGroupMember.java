@@ -43,7 +43,12 @@ final class ClassicGroupMember extends GroupMember {
   private String id = "";
   private int generation = NOT_IN;
 
-  /** As a leader: for how many partitions; else none. */
+  private boolean isLeader;
+
+  /**
+   * How many partitions it has last shared out. A static leader that returns is told to skip the
+   * assignment, and no coordinator rebalances a classic group for new partitions.
+   */
   private int assigned;
 
   ClassicGroupMember(Groups run, String name, String group, boolean isStatic) {
@@ -59,7 +64,6 @@ final class ClassicGroupMember extends GroupMember {
   private void rejoin() {
     loseAll();
     generation = NOT_IN;
-    assigned = 0;
     hurry();
   }
 
@@ -82,7 +86,7 @@ final class ClassicGroupMember extends GroupMember {
   void beat(int node) {
     if (!isIn()) {
       join(node);
-    } else if (assigned > 0 && assigned < cluster().partitions().size()) {
+    } else if (isLeader && assigned < cluster().partitions().size()) {
       // There is more to be shared out.
       rejoin();
     } else {
@@ -169,7 +173,8 @@ final class ClassicGroupMember extends GroupMember {
     SyncGroupResponseData data = (SyncGroupResponseData) response.get();
     if (isGood(Errors.forCode(data.errorCode()), ApiKeys.SYNC_GROUP)) {
       generation = joined.generationId();
-      assigned = partitions.size();
+      isLeader = joined.leader().equals(id);
+      assigned = leads ? partitions.size() : assigned;
       hasGivenUp();
       has(partitions(data), asked);
     }
