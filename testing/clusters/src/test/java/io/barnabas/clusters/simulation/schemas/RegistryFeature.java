@@ -168,6 +168,10 @@ public final class RegistryFeature implements SimulatedFeature {
     run.await("the last subject is deleted", this::isLastDeleted);
     long end = run.logEnd(PARTITION).orElseThrow();
     nodes.correctClocks();
+    // A segment whose first record is from the future does not age, but a small index ends it.
+    run.await(
+        "its indexes are small",
+        () -> run.operator().configure(TOPIC, Map.of("segment.index.bytes", "12")));
     run.await("the registry's topic is compacted", () -> isCompactedTo(end));
     nodes.ids().forEach(id -> nodes.crash(id, CrashMode.KEEP_ALL, 0));
     HealedClusterChecks cluster = new HealedClusterChecks(run, () -> {});
