@@ -75,7 +75,7 @@ record ReplicaContent(
         -1, topic, served.start(), served.end(), entries.tailMap(served.start(), true));
   }
 
-  /** Reads on the replica's machine. Empty if a fault or a truncation interferes. */
+  /** Reads on the replica's machine. Empty if a fault, truncation or deletion interferes. */
   static Optional<ReplicaContent> read(int node, Replica replica, ReadLimit limit) {
     long truncations = replica.log().truncations();
     long start = replica.log().view().logStartOffset();
@@ -100,7 +100,8 @@ record ReplicaContent(
     return Optional.of(
             new ReplicaContent(
                 node, replica.id().topicId(), start, end, entries.tailMap(start, true)))
-        .filter(_ -> replica.log().truncations() == truncations)
+        // A log that was closed meanwhile returns no further batches.
+        .filter(_ -> replica.log().isUsable() && replica.log().truncations() == truncations)
         .filter(_ -> replica.leaderEpoch() == epoch && replica.readableEnd(limit) >= end);
   }
 
