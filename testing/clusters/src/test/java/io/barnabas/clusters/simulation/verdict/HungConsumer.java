@@ -88,8 +88,6 @@ final class HungConsumer {
                     it ->
                         !(Errors.forCode(it.errorCode()).exception() instanceof RetriableException))
                 .isPresent());
-    // Until then, a group without members that has committed may just commit rarely.
-    verdicts.skip(Patience.RARE_COMMIT_MS);
   }
 
   private int coordinator() {

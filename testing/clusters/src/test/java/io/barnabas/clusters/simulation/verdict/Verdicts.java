@@ -6,6 +6,7 @@ import io.barnabas.admin.explain.Cause;
 import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.Verdict;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
 import io.barnabas.admin.explain.group.GroupProblem;
@@ -65,6 +66,15 @@ public final class Verdicts {
 
     boolean isQuiet() {
       return hasHealthyStatus() && explainsNothing();
+    }
+
+    /** Whether it is quiet, but needs more time to judge a group. */
+    boolean isTooEarly() {
+      return hasHealthyStatus()
+          && warnings().isEmpty()
+          && explanation.verdict() == Verdict.CANNOT_TELL
+          && explanation.unknowns().stream()
+              .allMatch(it -> it.reason() == Unknown.Reason.NO_HISTORY);
     }
 
     boolean recallsFailures() {
@@ -149,9 +159,14 @@ public final class Verdicts {
     await("a warning because " + trouble, it -> it.explanation().has(cause));
   }
 
-  /** Waits until neither command warns. Moves all clocks on if they recall past failures. */
+  /**
+   * Waits until neither command warns. Moves all clocks on if they recall past failures, or if a
+   * clock's jump has made a last commit minutes old: its group may just commit rarely.
+   */
   public void awaitQuiet() {
-    if (await("no warning is left", Look::isQuiet).recallsFailures()) {
+    boolean hasJumped = run.nodes().hasInjected(Fault.CLOCK_JUMP);
+    Look first = await("no warning is left", it -> it.isQuiet() || (hasJumped && it.isTooEarly()));
+    if (first.recallsFailures() || !first.isQuiet()) {
       skip(LATER_MS);
       await("no warning is left", it -> it.isQuiet() && !it.recallsFailures());
     }
