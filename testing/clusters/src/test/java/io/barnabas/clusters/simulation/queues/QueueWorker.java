@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.queues;
 
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import static io.barnabas.clusters.simulation.queues.ShareSessionClient.ACCEPT;
 import static io.barnabas.clusters.simulation.queues.ShareSessionClient.GAP;
 import static io.barnabas.clusters.simulation.queues.ShareSessionClient.REJECT;
@@ -279,7 +280,8 @@ final class QueueWorker implements Runnable {
     for (Acquired record : records) {
       int partition = record.position().partition();
       int epoch = epoch(before, trip.node(), partition);
-      boolean known = epoch == epoch(after, trip.node(), partition);
+      // A move to another disk opens the replica anew, which interrupts its leadership.
+      boolean known = epoch == epoch(after, trip.node(), partition) && !run.nodes().hasInjected(trip.node(), Fault.DISK_MOVE);
       int first =
           known ? feature.firstEpochOfLeadership(partition, epoch) : QueueDelivery.UNKNOWN_EPOCH;
       var delivery = new QueueDelivery(record, trip, first);
