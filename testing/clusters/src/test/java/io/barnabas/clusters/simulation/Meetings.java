@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Which features and actions of a seed have met. An action meets a feature if it takes effect after
@@ -31,21 +30,15 @@ final class Meetings {
     return requireNonNull(features.get(kind)).topicsAtWork();
   }
 
-  private Stream<String> names() {
-    return optional().stream().map(SimulatedFeature.Kind::name);
-  }
-
-  boolean isAtWork(String feature) {
-    return optional().stream()
-        .anyMatch(kind -> kind.name().equals(feature) && !topicsAtWork(kind).isEmpty());
-  }
-
   List<String> atWork() {
-    return names().filter(this::isAtWork).toList();
+    return optional().stream()
+        .filter(kind -> !topicsAtWork(kind).isEmpty())
+        .map(SimulatedFeature.Kind::name)
+        .toList();
   }
 
-  List<String> idle() {
-    return names().filter(feature -> !isAtWork(feature)).toList();
+  int idleCount() {
+    return optional().size() - atWork().size();
   }
 
   void noteChance(SimulatedFeature.Kind owner, Action action) {

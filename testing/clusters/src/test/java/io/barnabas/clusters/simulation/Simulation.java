@@ -39,7 +39,7 @@ public final class Simulation extends ClusterRun {
   /** All actions begin within this time, unless they wait for a feature. */
   private static final int ACTIONS_MS = 1_000;
 
-  /** Moves, deletions and damage often begin later. An action may wait so long for one. */
+  /** Moves, deletions and damage often begin later. An action may wait so long for them. */
   private static final int PATIENCE_MS = 2_000;
 
   /** Few partitions and short times, so that a run is short. */
@@ -193,7 +193,7 @@ public final class Simulation extends ClusterRun {
     boolean isHalfWay = !action.isFault() && choices.has(step + " half-way", 20);
     boolean isTwice = !action.isFault() && choices.has(step + " twice", 25);
     SeededRandom random = plan.random(step + " begins");
-    boolean waits = choices.has("actions wait for features", 25) && random.nextInt(2) == 0;
+    boolean waits = choices.has("actions wait for features", 50) && random.nextInt(2) == 0;
     return world()
         .threads()
         .startVirtual(
@@ -201,7 +201,7 @@ public final class Simulation extends ClusterRun {
             () -> {
               sleep(random.nextInt(ACTIONS_MS));
               if (waits) {
-                awaitFeature(random);
+                awaitFeatures(random);
               }
               take(action, step, isHalfWay ? 1 + random.nextInt(2) : Integer.MAX_VALUE);
               if (isTwice) {
@@ -210,13 +210,11 @@ public final class Simulation extends ClusterRun {
             });
   }
 
-  /** Waits for one of the features that have not begun to work. */
-  private void awaitFeature(SeededRandom random) {
-    List<String> idle = meetings.idle();
-    if (!idle.isEmpty()) {
-      String feature = idle.get(random.nextInt(idle.size()));
-      awaitBriefly(PATIENCE_MS, () -> meetings.isAtWork(feature));
-    }
+  /** Waits until some or all of the idle features have begun to work. */
+  private void awaitFeatures(SeededRandom random) {
+    int idle = meetings.idleCount();
+    int left = idle == 0 ? 0 : random.nextInt(idle);
+    awaitBriefly(PATIENCE_MS, () -> meetings.idleCount() <= left);
   }
 
   private void take(Action action, String step, int mostRequests) {

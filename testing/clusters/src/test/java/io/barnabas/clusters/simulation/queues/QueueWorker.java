@@ -1,6 +1,5 @@
 package io.barnabas.clusters.simulation.queues;
 
-import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import static io.barnabas.clusters.simulation.queues.ShareSessionClient.ACCEPT;
 import static io.barnabas.clusters.simulation.queues.ShareSessionClient.GAP;
 import static io.barnabas.clusters.simulation.queues.ShareSessionClient.REJECT;
@@ -12,6 +11,7 @@ import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.queues.QueueDelivery.RoundTrip;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
 import io.barnabas.clusters.simulation.queues.ShareSessionClient.Ack;
@@ -281,7 +281,9 @@ final class QueueWorker implements Runnable {
       int partition = record.position().partition();
       int epoch = epoch(before, trip.node(), partition);
       // A move to another disk opens the replica anew, which interrupts its leadership.
-      boolean known = epoch == epoch(after, trip.node(), partition) && !run.nodes().hasInjected(trip.node(), Fault.DISK_MOVE);
+      boolean known =
+          epoch == epoch(after, trip.node(), partition)
+              && !run.nodes().hasInjected(trip.node(), Fault.DISK_MOVE);
       int first =
           known ? feature.firstEpochOfLeadership(partition, epoch) : QueueDelivery.UNKNOWN_EPOCH;
       var delivery = new QueueDelivery(record, trip, first);

@@ -52,7 +52,9 @@ public final class Features {
 
   /** A single replica has no follower to read from, and no ISR that could change. */
   private static final Set<String> OF_FOLLOWERS =
-      Stream.concat(OF_MAIN.stream(), Stream.of("racks", "late proposals"))
+      Stream.concat(
+              OF_MAIN.stream(),
+              Stream.of("racks", "late proposals", "elect a replica that is behind"))
           .collect(Collectors.toSet());
 
   static final List<Kind> ALL =
@@ -71,7 +73,7 @@ public final class Features {
           new Kind(Compaction.NAME, 25, Compaction::new, Set.of("tiering", "retention")),
           new Kind("retention", 20, Retention::new),
           new Kind(Jbod.NAME, 15, Jbod::new),
-          new Kind("racks", 15, Racks::new),
+          new Kind("racks", 15, Racks::new, Set.of("introduce racks")),
           new Kind("Kafka's offsets", 4, GroupTransactions::new, Set.of(Jbod.NAME)),
           new Kind("ACLs", 10, Acls::new),
           new Kind("transactions", 35, Transactions::new),

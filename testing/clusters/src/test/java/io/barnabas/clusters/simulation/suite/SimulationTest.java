@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.suite;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Action;
@@ -9,12 +10,10 @@ import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.queues.QueueCount;
 import io.barnabas.world.simulated.seeds.Seeds;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,31 +21,45 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final Seeds SEEDS = Seeds.scaled(800);
 
-  /** The parts of features that could stop running unnoticed. */
-  private static final List<String> AT_LEAST_ONCE =
-      Stream.concat(
-              Arrays.stream(QueueCount.values()).map(it -> "queue: " + it),
-              Stream.of(
-                  "remote segments",
-                  "reads from the store",
-                  "restores",
-                  "previewed losses",
-                  "copies checked",
-                  "planned promotions",
-                  "forced promotions",
-                  "schema IDs while a node was away",
-                  "records with checked schema IDs",
-                  "reloads of compacted schemas",
-                  "nodes replaced",
-                  "moves for BROKER_LOST",
-                  "moves for BROKER_FILL",
-                  "controller crashes during moves",
-                  "alarms demanded of a verdict",
-                  "verdicts on a failing task",
-                  "verdicts on a stuck producer",
-                  "verdicts on a hung consumer",
-                  "verdicts on a failing store"))
-          .toList();
+  /**
+   * What a seed does on average, at least: a third of the usual, or less. Else nothing was at
+   * stake.
+   */
+  private static final Map<String, Double> PER_SEED =
+      Map.ofEntries(
+          entry("acknowledged batches", 50.0),
+          entry("records read", 150.0),
+          entry("faults after a write to a journal", 0.05),
+          entry("commits acknowledged", 8.0),
+          entry("commits refused", 0.15),
+          entry("transactions committed", 1.5),
+          entry("transactions aborted", 1.0),
+          entry("compacted values", 0.3),
+          entry("compacted tombstones", 0.2),
+          entry("remote segments", 2.0),
+          entry("reads from the store", 5.0),
+          entry("restores", 0.015),
+          entry("previewed losses", 0.012),
+          entry("copies checked", 3.0),
+          entry("planned promotions", 0.02),
+          entry("forced promotions", 0.015),
+          entry("schema IDs while a node was away", 0.05),
+          entry("records with checked schema IDs", 0.1),
+          entry("reloads of compacted schemas", 0.008),
+          entry("nodes replaced", 0.01),
+          entry("moves for BROKER_LOST", 0.2),
+          entry("moves for BROKER_FILL", 0.15),
+          entry("controller crashes during moves", 0.005),
+          entry("alarms demanded of a verdict", 0.04),
+          entry("verdicts on a failing task", 0.01),
+          entry("verdicts on a stuck producer", 0.025),
+          entry("verdicts on a hung consumer", 0.015),
+          entry("verdicts on a failing store", 0.005));
+
+  /** The same for each of a queue's counts. Only a few workers reach a deposed leader. */
+  private static double perSeed(QueueCount count) {
+    return count == QueueCount.FETCHES_AT_DEPOSED_LEADER ? 0 : 0.05;
+  }
 
   @Test
   @Tag("seeded")
@@ -60,26 +73,15 @@ class SimulationTest {
     }
     assertThat(totals.neverMet()).as("pairs that never met").isEmpty();
     if (SEEDS.isFullScale()) {
-      // Else nothing was at stake.
-      Map.of(
-              "acknowledged batches", 20.0,
-              "records read", 20.0,
-              "faults after a write to a journal", 0.02,
-              "commits acknowledged", 2.0,
-              "commits refused", 0.01,
-              "transactions committed", 1.0,
-              "transactions aborted", 0.1,
-              "compacted values", 0.05,
-              "compacted tombstones", 0.01)
-          .forEach(
-              (what, perSeed) ->
-                  assertThat(totals.counts().get(what))
-                      .as(what)
-                      .isGreaterThan((long) (perSeed * SEEDS.count())));
-      for (String what : AT_LEAST_ONCE) {
-        assertThat(totals.counts().get(what)).as(what).isPositive();
+      PER_SEED.forEach((what, perSeed) -> require(totals, what, perSeed));
+      for (QueueCount count : QueueCount.values()) {
+        require(totals, "queue: " + count, perSeed(count));
       }
     }
+  }
+
+  private static void require(Totals totals, String what, double perSeed) {
+    assertThat(totals.counts().get(what)).as(what).isGreaterThan((long) (perSeed * SEEDS.count()));
   }
 
   @Test

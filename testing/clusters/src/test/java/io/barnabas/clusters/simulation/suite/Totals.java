@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /** What many seeds came to: their failures by kind, their sums, and the pairs that met. */
 final class Totals {
-  /** A pair that so many seeds had, and that met in none, is not tested although it seems so. */
-  private static final int ENOUGH_CHANCES = 100;
+  /** A pair that should have met so often, and never did, is not tested although it seems so. */
+  private static final int DUE_MEETINGS = 10;
 
   private final Map<String, List<Long>> failures = new TreeMap<>();
   private final Map<String, Long> counts = new TreeMap<>();
@@ -43,11 +43,31 @@ final class Totals {
   }
 
   List<String> neverMet() {
-    return chances.entrySet().stream()
-        .filter(each -> each.getValue() >= ENOUGH_CHANCES && !met.containsKey(each.getKey()))
-        .map(each -> each.getKey().feature() + " and " + each.getKey().other())
+    return chances.keySet().stream()
+        .filter(pair -> !met.containsKey(pair) && dueMeetings(pair) >= DUE_MEETINGS)
+        .map(pair -> pair.feature() + " and " + pair.other())
         .sorted()
         .toList();
+  }
+
+  /** Some features begin to work late and seldom, and some actions seldom take effect. */
+  private double dueMeetings(Pair pair) {
+    return chances.getOrDefault(pair, 0) * share(pair.feature()) * share(pair.other());
+  }
+
+  /**
+   * Of its chances that a feature or an action has used. One that has met nothing has no excuse.
+   */
+  private double share(String name) {
+    int meetings = sum(met, name);
+    return meetings == 0 ? 1 : Math.min(1, (double) meetings / sum(chances, name));
+  }
+
+  private static int sum(Map<Pair, Integer> counts, String name) {
+    return counts.entrySet().stream()
+        .filter(it -> it.getKey().feature().equals(name) || it.getKey().other().equals(name))
+        .mapToInt(Map.Entry::getValue)
+        .sum();
   }
 
   /** In Markdown: in how many seeds a pair met. It has a dash if no seed could let it. */
