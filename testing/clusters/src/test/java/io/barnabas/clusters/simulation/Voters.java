@@ -36,13 +36,15 @@ public final class Voters {
     return withoutVote.stream().findFirst().filter(id -> add(operator, id)).isPresent();
   }
 
-  /** Gives all votes back. Returns whether none was missing. */
-  public boolean restore(Operator operator) {
+  /** Gives back all votes that were ever taken. Only for a cluster without faults. */
+  public void restore(Operator operator) {
     withoutVote.addAll(everRemoved);
-    everRemoved.clear();
-    List<Integer> missing = List.copyOf(withoutVote);
-    missing.forEach(node -> add(operator, node));
-    return missing.isEmpty();
+    run.await(
+        "all voters are back",
+        () -> {
+          List.copyOf(withoutVote).forEach(node -> add(operator, node));
+          return withoutVote.isEmpty();
+        });
   }
 
   private boolean add(Operator operator, int node) {

@@ -150,7 +150,7 @@ public final class NodeActions implements SimulatedFeature {
   /** Another action may have placed a replica on a node that was about to be removed. */
   @Override
   public void heal() {
-    run.await("all voters are back", () -> voters.restore(run.operator()));
+    voters.restore(run.operator());
     for (int id : removed) {
       run.await(
           "a broker is removed",
@@ -160,5 +160,11 @@ public final class NodeActions implements SimulatedFeature {
                   && empty(run.operator(), id),
           () -> id + " has " + replicasOn(id).stream().map(run::partition).toList());
     }
+  }
+
+  /** A removal that a broken link has held up arrives only after the faults have ended. */
+  @Override
+  public void awaitRest() {
+    voters.restore(run.operator());
   }
 }
