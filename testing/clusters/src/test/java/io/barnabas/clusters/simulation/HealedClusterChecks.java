@@ -123,13 +123,16 @@ public final class HealedClusterChecks {
       return end;
     }
 
-    /** Of each key from an offset on. Readers compare the records of transactions. */
+    /**
+     * Of each key that has a value, from an offset on. A tombstone expires on each replica in its
+     * own time. Readers compare the records of transactions.
+     */
     Map<ByteBuffer, Long> lastOffsets(long from) {
       Map<ByteBuffer, Long> last = new HashMap<>();
       for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
         for (Record record : batch) {
           if (!batch.isTransactional() && record.offset() >= from) {
-            last.put(record.key(), record.offset());
+            last.compute(record.key(), (_, _) -> record.hasValue() ? record.offset() : null);
           }
         }
       }
