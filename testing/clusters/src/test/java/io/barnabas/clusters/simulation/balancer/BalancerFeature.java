@@ -285,13 +285,14 @@ public final class BalancerFeature implements SimulatedFeature {
     ClusterImage image = nodes.newest();
     List<String> all = new ArrayList<>(moves.displaced(image));
     List<Integer> voters = voters();
-    // A node whose vote the operator took is a spare, and may have got another's place meanwhile.
+    // Before the operator gives a vote back, the balancer may have given that node another's place,
+    // or its place to a spare.
     long taken =
         nodes.voters().stream().filter(id -> nodes.hasInjected(id, Fault.VOTE_REMOVAL)).count();
-    if (voters.size() > nodes.voters().size()
-        || voters.size() < nodes.voters().size() - taken
+    int more = voters.size() - nodes.voters().size();
+    if (Math.abs(more) > taken
         || HarmlessMoves.mostInOneRack(image, voters)
-            > HarmlessMoves.mostInOneRack(image, nodes.voters())) {
+            > HarmlessMoves.mostInOneRack(image, nodes.voters()) + Math.max(0, more)) {
       all.add("the quorum survives less than before: " + voters);
     }
     image.balancer().stall().ifPresent(cause -> all.add("it stalls: " + cause));
