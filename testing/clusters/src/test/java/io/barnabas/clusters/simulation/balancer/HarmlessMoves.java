@@ -86,8 +86,10 @@ final class HarmlessMoves implements EventChecker.Listener {
       case REASSIGNMENT_STARTED -> placed.put(id, Reassignment.wanted(now));
       case REASSIGNMENT_CANCELLED -> placed.remove(id);
       case REASSIGNMENT_COMPLETED -> {
-        if (!now.replicas().equals(Reassignment.wanted(was))) {
-          // A request that adds no replica can be complete at once.
+        if (!now.replicas().equals(Reassignment.wanted(was))
+            && List.of().equals(after.balancer().pinned().get(id))) {
+          // A request that adds no replica can be complete at once. Only its pin tells it from a
+          // move that the balancer has turned to another target.
           placed.put(id, now.replicas());
         } else if (before.balancer().running().containsKey(id)) {
           long old = was.isr().stream().filter(it -> !was.addingReplicas().contains(it)).count();
