@@ -154,9 +154,18 @@ public final class Nodes {
 
   /** Sets the wall clocks of the nodes right. */
   public void correctClocks() {
-    for (int id : ids) {
-      on(id).jumpWallClock(world.clock().wallTimeMillis() - on(id).clock().wallTimeMillis());
-    }
+    ids.forEach(id -> correctClock(on(id)));
+  }
+
+  private void correctClock(SimulatedMachine machine) {
+    machine.jumpWallClock(world.clock().wallTimeMillis() - machine.clock().wallTimeMillis());
+  }
+
+  /** A new machine's clock knows of no jump, not even of one that all clocks have made. */
+  private SimulatedMachine restart(int id) {
+    SimulatedMachine machine = world.restart(machine(id));
+    correctClock(machine);
+    return machine;
   }
 
   /** Ends a node for good. */
@@ -233,7 +242,7 @@ public final class Nodes {
       return;
     }
     SimulatedMachine present = on(id);
-    SimulatedMachine machine = present.isCrashed() ? world.restart(machine(id)) : present;
+    SimulatedMachine machine = present.isCrashed() ? restart(id) : present;
     Life life = new Life();
     lives.put(id, life);
     machine.threads().startPlatform("node-" + id, () -> live(id, machine, life));
@@ -305,7 +314,7 @@ public final class Nodes {
   public void changeFiles(FileChange change) {
     for (int id : ids) {
       kill(id, CrashMode.KEEP_ALL);
-      SimulatedMachine machine = world.restart(machine(id));
+      SimulatedMachine machine = restart(id);
       machine
           .threads()
           .startPlatform(
