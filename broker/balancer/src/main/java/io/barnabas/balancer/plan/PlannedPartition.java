@@ -63,10 +63,13 @@ final class PlannedPartition {
         && (to.sharesRackWith(from) || mayChangeRack(from, to));
   }
 
-  /** A new broker may only be tried out, so it gets neither the only copy nor the last old one. */
+  /**
+   * A new broker may only be tried out, so it gets neither the only copy nor the last old one. That
+   * may be on a broker that counts as new because it has returned after its loss.
+   */
   private boolean keepsProvenCopy(PlannedBroker from) {
     for (PlannedBroker replica : replicas) {
-      if (!replica.equals(from) && (from.isNew() || !replica.isNew())) {
+      if (!replica.equals(from) && !replica.isNew()) {
         return true;
       }
     }

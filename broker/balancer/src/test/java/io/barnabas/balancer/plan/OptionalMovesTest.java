@@ -97,6 +97,15 @@ class OptionalMovesTest {
     assertThat(plan(Goal.DISKS, on(17, 5, 1), broker(1, "", 85), added).moves()).isEmpty();
   }
 
+  /** Broker 1 has returned after its loss, and is to be filled like the others. */
+  @Test
+  void aFillLeavesTheLastOldCopyOnABrokerThatHasReturned() {
+    Broker returned = broker(1, "", 0).with(Status.NEW);
+    Broker first = broker(2, "", 0).with(Status.NEW);
+    Broker second = broker(3, "", 0).with(Status.NEW);
+    assertThat(plan(Goal.FILL, on(9, 1, 1, 2), returned, first, second).moves()).isEmpty();
+  }
+
   @Test
   void aNewBrokerGetsItsShareOfLeadersAndTheOldOnesAreNotEvenedOut() {
     Broker added = broker(3, "", 0).with(Status.NEW);
