@@ -4,6 +4,7 @@ import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
+import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.WorldEvent.Sent;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -151,7 +152,16 @@ public final class Faults {
     long maxDelayMicros = 1_000L * (1 + run.below(30));
     long forMs = run.below(1_500);
     List<Integer> ids = run.below(2) == 0 ? nodes.ids() : List.of(anyNode());
-    ids.forEach(id -> nodes.overload(id, maxDelayMicros, forMs));
+    ids.forEach(id -> overload(id, maxDelayMicros, forMs));
+  }
+
+  /** Makes all threads of a node late and its disk slow for a while, as other processes would. */
+  private void overload(int id, long maxDelayMicros, long forMs) {
+    nodes.injected(Fault.OVERLOAD, id);
+    SimulatedMachine machine = nodes.on(id);
+    machine.overload(DelayRange.ofMicros(0, maxDelayMicros));
+    nodes.later(forMs, machine::relieve);
+    nodes.slowDisk(id, 0, 10 * maxDelayMicros, forMs);
   }
 
   /** A node gets all its responses late, while its own requests arrive in time. */

@@ -461,15 +461,6 @@ public final class Nodes {
     later(forMs, () -> on(id).disk().heal());
   }
 
-  /** Makes all threads of a node late and its disk slow for a while, as other processes would. */
-  void overload(int id, long maxDelayMicros, long forMs) {
-    injected(Fault.OVERLOAD, id);
-    SimulatedMachine machine = on(id);
-    machine.overload(DelayRange.ofMicros(0, maxDelayMicros));
-    later(forMs, machine::relieve);
-    slowDisk(id, 0, 10 * maxDelayMicros, forMs);
-  }
-
   // --- what they know
 
   /** The nodes that have started and do not end. */

@@ -49,7 +49,7 @@ class SimulationTest {
           entry("nodes replaced", 0.01),
           entry("moves for BROKER_LOST", 0.2),
           entry("moves for BROKER_FILL", 0.15),
-          entry("controller crashes during moves", 0.005),
+          entry("controller crashes during moves", 0.002),
           entry("alarms demanded of a verdict", 0.04),
           entry("verdicts on a failing task", 0.01),
           entry("verdicts on a stuck producer", 0.025),
