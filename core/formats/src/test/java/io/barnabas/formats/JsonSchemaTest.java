@@ -211,6 +211,8 @@ class JsonSchemaTest {
           {'allOf':[{P:{'a':S}}],SEALED}|{'allOf':[{}],SEALED}|EVALUATED_PART_REMOVED #/properties/a
           {R:{'^a':S},CLOSED} | {R:{'^a':S,'^b':N},CLOSED}        |
           {R:{'^a':S},CLOSED} | {R:{'^a':S,'^ab':N},CLOSED} | TYPE_CHANGED #/patternProperties/^ab
+          {'anyOf':[N,BOTH]}        | {'anyOf':[N,BOTH,{'type':'null'}]} |
+          {'anyOf':[N,S]}           | {'anyOf':[N,BOTH]}  | PATTERN_ADDED #/pattern
           {'anyOf':[S,N]}           | {'oneOf':[S,N]}             |
           {'anyOf':[N,{'const':1}]} | {'oneOf':[N,{'const':1}]}   | COMBINED_TYPE_CHANGED #
           """)
@@ -221,6 +223,7 @@ class JsonSchemaTest {
 
   private static String expand(String text) {
     return text.replace("CLOSED", "'additionalProperties':false")
+        .replace("BOTH", "{'allOf':[S,{'pattern':'a'},{'pattern':'b'}]}")
         .replaceAll("\\bS\\b", "{'type':'string'}")
         .replaceAll("\\bN\\b", "{'type':'number'}")
         .replace(

@@ -175,7 +175,12 @@ final class JsonComparison {
       ObjectNode single = plain.objectNode().<ObjectNode>setAll(plain).put("type", type);
       problems.addAll(chooseAlternative(read, single, path));
     }
-    return problems.list();
+    // Merging keeps only one of two patterns, for example, and an alternative may ask for both.
+    boolean fitsUnmerged =
+        !problems.list().isEmpty()
+            && written.size() > 1
+            && read.valueStream().anyMatch(it -> compareAll(it, written, path).isEmpty());
+    return fitsUnmerged ? List.of() : problems.list();
   }
 
   /** One of the reader's alternatives must fit. The schema false has none. */
