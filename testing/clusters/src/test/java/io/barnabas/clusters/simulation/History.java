@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -19,6 +20,8 @@ public final class History {
 
   /** One record as a reader sees it. */
   public record Seen(long offset, String value) {}
+
+  private record Placement(TopicPartition partition, List<Integer> replicas) {}
 
   /** What a producer knows of a send. */
   public enum Outcome {
@@ -142,6 +145,7 @@ public final class History {
   private final Map<Part, Long> trimmed = new HashMap<>();
 
   private final Set<String> aborted = new HashSet<>();
+  private final Set<Placement> placements = new HashSet<>();
   private final Set<Uuid> deletedTopics = new HashSet<>();
   private final List<Uuid> openTrims = new ArrayList<>();
 
@@ -156,6 +160,15 @@ public final class History {
   /** Whether a record is known to be of an aborted transaction. */
   public boolean isAborted(String name) {
     return aborted.contains(name);
+  }
+
+  void mayPlace(TopicPartition partition, List<Integer> replicas) {
+    placements.add(new Placement(partition, List.copyOf(replicas)));
+  }
+
+  /** Whether an operator has asked for these replicas. */
+  public boolean mayBePlaced(TopicPartition partition, List<Integer> replicas) {
+    return placements.contains(new Placement(partition, replicas));
   }
 
   void mayDelete(Uuid topic) {

@@ -212,8 +212,11 @@ public final class Operator {
 
   /** Without replicas it cancels the reassignment. */
   public boolean reassign(TopicPartition partition, @Nullable List<Integer> replicas) {
-    if (replicas != null && revivesOldFiles(partition, replicas)) {
-      return false;
+    if (replicas != null) {
+      if (revivesOldFiles(partition, replicas)) {
+        return false;
+      }
+      run.history().mayPlace(partition, replicas);
     }
     run.nodes()
         .injected(

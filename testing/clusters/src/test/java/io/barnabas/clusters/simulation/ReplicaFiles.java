@@ -38,6 +38,17 @@ public record ReplicaFiles(SimulatedDisk disk, Path folder, TopicPartition parti
     return Long.parseLong(segment.getFileName().toString().replace(".log", ""));
   }
 
+  /** Where its active segment begins; -1 without one. */
+  public long lastBaseOffset() {
+    try {
+      return exists()
+          ? segments().stream().mapToLong(ReplicaFiles::baseOffset).max().orElse(-1)
+          : -1;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The offset below which it is compacted. */
   public long compactedEnd() {
     return checkpointed("cleaner-offset-checkpoint");

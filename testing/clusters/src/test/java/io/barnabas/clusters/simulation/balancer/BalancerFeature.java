@@ -52,7 +52,7 @@ public final class BalancerFeature implements SimulatedFeature {
 
   private final Simulation simulation;
   private final Nodes nodes;
-  private final HarmlessMoves moves = new HarmlessMoves();
+  private final HarmlessMoves moves;
   private final Absence absence;
   private final SimpleProducer singles;
   private final boolean hasSpare;
@@ -64,6 +64,7 @@ public final class BalancerFeature implements SimulatedFeature {
   public BalancerFeature(Simulation simulation) {
     this.simulation = simulation;
     nodes = simulation.nodes();
+    moves = new HarmlessMoves(simulation.history());
     absence = new Absence(simulation);
     singles = new SimpleProducer(simulation, SINGLE, false);
     SETTINGS.forEach(nodes::set);

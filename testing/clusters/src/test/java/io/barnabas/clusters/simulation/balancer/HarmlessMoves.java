@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.balancer;
 
+import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.causes.EventChecker;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Judges each step that the balancer takes by itself. None lowers the number of failures that a
@@ -30,6 +32,7 @@ import java.util.TreeSet;
  * placement. The placements are those that the operator asked for, not the balancer's pins.
  */
 final class HarmlessMoves implements EventChecker.Listener {
+  private final History history;
   private final Map<PartitionId, List<Integer>> placed = new TreeMap<>();
 
   /** The topics whose pins the operator may have released. */
@@ -44,6 +47,10 @@ final class HarmlessMoves implements EventChecker.Listener {
 
   /** The last voters of each number. */
   private final Map<Integer, List<Integer>> voters = new TreeMap<>();
+
+  HarmlessMoves(History history) {
+    this.history = history;
+  }
 
   void joins(int broker) {
     onTrial.add(broker);
@@ -72,9 +79,29 @@ final class HarmlessMoves implements EventChecker.Listener {
         placed.values().removeIf(replicas -> replicas.contains(event.node()));
       }
     }
+    after.balancer().pinned().keySet().forEach(id -> seePin(before, after, id));
     before.balancer().marked(Mark.Kind.FILLING).stream()
         .filter(id -> !after.balancer().has(Mark.Kind.FILLING, id))
         .forEach(onTrial::remove);
+  }
+
+  /** A request for the replicas that a partition has, or is moving to, causes no event. */
+  private void seePin(ClusterImage before, ClusterImage after, PartitionId id) {
+    boolean isPinnedAnew =
+        isPinnedInPlace(after, id)
+            && (!isPinnedInPlace(before, id) || before.balancer().move(id).isPresent());
+    if (isPinnedAnew) {
+      String topic = after.topicById(id.topicId()).orElseThrow().name();
+      after
+          .partition(id.topicId(), id.partition())
+          .map(Reassignment::wanted)
+          .filter(it -> history.mayBePlaced(new TopicPartition(topic, id.partition()), it))
+          .ifPresent(replicas -> placed.put(id, replicas));
+    }
+  }
+
+  private static boolean isPinnedInPlace(ClusterImage image, PartitionId id) {
+    return List.of().equals(image.balancer().pinned().get(id));
   }
 
   private void see(ClusterImage before, ClusterImage after, ClusterEvent.OfPartition event) {
@@ -86,14 +113,16 @@ final class HarmlessMoves implements EventChecker.Listener {
       case REASSIGNMENT_STARTED -> placed.put(id, Reassignment.wanted(now));
       case REASSIGNMENT_CANCELLED -> placed.remove(id);
       case REASSIGNMENT_COMPLETED -> {
-        if (!now.replicas().equals(Reassignment.wanted(was))
-            && List.of().equals(after.balancer().pinned().get(id))) {
+        if (!now.replicas().equals(Reassignment.wanted(was)) && isPinnedInPlace(after, id)) {
           // A request that adds no replica can be complete at once. Only its pin tells it from a
           // move that the balancer has turned to another target.
           placed.put(id, now.replicas());
         } else if (before.balancer().running().containsKey(id)) {
-          long old = was.isr().stream().filter(it -> !was.addingReplicas().contains(it)).count();
-          forbid(now.isr().size() < old, "a move ends with fewer in sync", event);
+          // The entry may also fence a broker, before or after this event.
+          List<Integer> isr = event.transition().before().isr();
+          long old = isr.stream().filter(it -> !was.addingReplicas().contains(it)).count();
+          int left = event.transition().after().isr().size();
+          forbid(left < old, "a move ends with fewer in sync", event);
         }
       }
       case BROKER_LOST,

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -169,9 +170,10 @@ public final class RegistryFeature implements SimulatedFeature {
     long end = run.logEnd(PARTITION).orElseThrow();
     nodes.correctClocks();
     // A segment whose first record is from the future does not age, but a small index ends it.
-    run.await(
-        "its indexes are small",
-        () -> run.operator().configure(TOPIC, Map.of("segment.index.bytes", "12")));
+    setIndexBytes(12);
+    run.await("its segment has ended", () -> writeLevel() && hasSegmentsFrom(end));
+    // Or the cleaner could not merge the segments.
+    setIndexBytes(1 << 20);
     run.await("the registry's topic is compacted", () -> isCompactedTo(end));
     nodes.ids().forEach(id -> nodes.crash(id, CrashMode.KEEP_ALL, 0));
     HealedClusterChecks cluster = new HealedClusterChecks(run, () -> {});
@@ -195,11 +197,22 @@ public final class RegistryFeature implements SimulatedFeature {
             .isPresent();
   }
 
-  /** Only a further write ends a segment. */
-  private boolean isCompactedTo(long offset) {
+  private void setIndexBytes(int bytes) {
+    run.await(
+        "its indexes have another size",
+        () -> run.operator().configure(TOPIC, Map.of("segment.index.bytes", "" + bytes)));
+  }
+
+  private Stream<ReplicaFiles> files() {
+    return run.assigned(PARTITION).stream().map(id -> ReplicaFiles.of(nodes, id, PARTITION));
+  }
+
+  private boolean hasSegmentsFrom(long offset) {
     run.sleep(300);
-    return writeLevel()
-        && run.assigned(PARTITION).stream()
-            .allMatch(id -> ReplicaFiles.of(nodes, id, PARTITION).compactedEnd() >= offset);
+    return files().allMatch(it -> it.lastBaseOffset() >= offset);
+  }
+
+  private boolean isCompactedTo(long offset) {
+    return files().allMatch(it -> it.compactedEnd() >= offset);
   }
 }
