@@ -346,9 +346,30 @@ public final class LogDirectory implements DataDirectory, Closeable {
     logs.dropUnfinished();
   }
 
-  /** The partitions of which there is a copy that has not taken their place. */
-  public List<StoredPartition> futures() throws IOException {
-    return files.folders().futures();
+  /**
+   * The partitions of which there is a copy that has not taken their place.
+   *
+   * @throws KafkaStorageException as {@link #search}
+   */
+  public List<StoredPartition> futures() {
+    try {
+      return files.folders().futures();
+    } catch (IOException e) {
+      throw failure.unseen(e);
+    }
+  }
+
+  /**
+   * As {@link #stored}, for a node that cannot use the directory without knowing them.
+   *
+   * @throws KafkaStorageException if it cannot be read, which fails it, or too many files are open
+   */
+  public List<StoredPartition> search() {
+    try {
+      return stored();
+    } catch (IOException e) {
+      throw failure.unseen(e);
+    }
   }
 
   /** How many partitions are on disk now, whether they are open or not. */

@@ -6,6 +6,7 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,7 @@ final class StrayReplicas {
         }
       }
     } catch (IOException | RuntimeException e) {
+      repeatIfFilesRanOut(e);
       LOG.error("The unfinished moves to {} cannot be found", directory.path(), e);
     }
   }
@@ -104,8 +106,9 @@ final class StrayReplicas {
   private void setAside(LogDirectory directory, ClusterImage wanted) {
     List<StoredPartition> found;
     try {
-      found = directory.stored();
-    } catch (IOException | RuntimeException e) {
+      found = directory.search();
+    } catch (RuntimeException e) {
+      repeatIfFilesRanOut(e);
       LOG.error(
           "{} cannot be searched for partitions that do not belong there", directory.path(), e);
       return;
@@ -114,6 +117,7 @@ final class StrayReplicas {
       try {
         look(directory, stored, wanted);
       } catch (IOException | KafkaStorageException e) {
+        repeatIfFilesRanOut(e);
         LOG.error("It is unknown whether {} belongs to this node, so it stays", stored.folder(), e);
       }
     }
@@ -186,7 +190,17 @@ final class StrayReplicas {
     try {
       directory.setAside(stored);
     } catch (IOException | RuntimeException e) {
+      repeatIfFilesRanOut(e);
       LOG.error("{} cannot be set aside; a topic of its name cannot be opened", stored.folder(), e);
+    }
+  }
+
+  /** Ends the comparison, so that the next pass repeats it. Other I/O errors fail the directory. */
+  private static void repeatIfFilesRanOut(Exception e) {
+    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof TooManyFilesException) {
+        throw new KafkaStorageException("Too many files are open to look for strays", cause);
+      }
     }
   }
 }

@@ -1,0 +1,78 @@
+package io.barnabas.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.simulated.DiskOperation;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.junit.jupiter.api.Test;
+
+/** A start must not overlook the folder of a topic that was deleted while the node was away. */
+class StraySearchTest {
+  private static final Uuid DELETED = new Uuid(1, 1);
+  private static final Uuid RECREATED = new Uuid(2, 2);
+
+  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+
+  private interface Body {
+    void run(LogDirectory directory, Replicas replicas) throws Exception;
+  }
+
+  private void start(Body body) throws Exception {
+    try (LogDirectory directory =
+            LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+        Replicas replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of())) {
+      body.run(directory, replicas);
+    }
+  }
+
+  private void afterTheDeletion(Body body) {
+    RunEnd end =
+        world.run(
+            () -> {
+              start((_, replicas) -> replicas.reconcile(topic(DELETED)).join());
+              start(body);
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  private static ClusterImage topic(Uuid id) {
+    return Samples.topic(ClusterImage.empty("c"), "t", id, 1);
+  }
+
+  @Test
+  void aReadErrorFailsTheDirectory() {
+    afterTheDeletion(
+        (directory, replicas) -> {
+          world.disk().failNext(DiskOperation.READ, path -> path.endsWith("partition.metadata"));
+          replicas.reconcile(ClusterImage.empty("c")).join();
+          assertThat(directory.failure()).isPresent();
+        });
+  }
+
+  @Test
+  void theSearchIsRepeatedWhenFilesCanBeOpenedAgain() {
+    afterTheDeletion(
+        (directory, replicas) -> {
+          world.disk().limitOpenFiles(0);
+          assertThatThrownBy(replicas.reconcile(topic(RECREATED))::join)
+              .hasCauseInstanceOf(KafkaStorageException.class);
+          world.disk().limitOpenFiles(Integer.MAX_VALUE);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(2));
+          assertThat(directory.failure()).isEmpty();
+          assertThat(replicas.require(RECREATED, 0).isLeader()).isTrue();
+        });
+  }
+}
