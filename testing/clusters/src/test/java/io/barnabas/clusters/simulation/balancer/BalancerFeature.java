@@ -215,7 +215,10 @@ public final class BalancerFeature implements SimulatedFeature {
     simulation.await("the operator lets the balancer work", this::endHolds);
     absence.end(() -> !hasSpare || absence.node().stream().noneMatch(voters()::contains));
     if (!unlabeled.isEmpty() || hasRacks()) {
-      simulation.await("all brokers have a rack", this::labelNext);
+      for (int most = nodes.ids().size() - 1; most >= 0; most--) {
+        int mostLeft = most;
+        simulation.await("a further broker has a rack", () -> labelNext() <= mostLeft);
+      }
     }
   }
 
@@ -231,7 +234,8 @@ public final class BalancerFeature implements SimulatedFeature {
     return !nodes.running().isEmpty() && maintained.isEmpty() && !state.isPaused();
   }
 
-  private boolean labelNext() {
+  /** Returns how many brokers have no rack yet. */
+  private int labelNext() {
     List<Integer> left =
         nodes.ids().stream()
             .filter(id -> nodes.newest().broker(id).flatMap(BrokerImage::rack).isEmpty())
@@ -239,7 +243,7 @@ public final class BalancerFeature implements SimulatedFeature {
     if (!left.isEmpty() && nodes.running().equals(nodes.ids())) {
       restartWithRack(left.getFirst());
     }
-    return left.isEmpty();
+    return left.size();
   }
 
   /** As the active controller has them; the first ones while there is none. */
