@@ -205,8 +205,10 @@ final class MirroredPartition {
         copy,
         copy.end());
     if (!source.isCompacted(id.topic()) && !source.shared(id.topic()).hasRetention()) {
+      // The copy may have followed a trim that the source did not confirm, and then lost.
+      long start = Math.min(copy.start(), deletedTo());
       CommittedNames.requireAll(
-          CommittedNames.readAll(source, source.operator().client(), name()),
+          CommittedNames.readFrom(start, source, source.operator().client(), name()),
           CommittedNames.readAll(target, target.operator().client(), name()));
     }
   }

@@ -54,8 +54,14 @@ public record CommittedNames(List<String> names, long next, long highWatermark) 
 
   /** From the log start to the high watermark, so no transaction may stay open. */
   public static List<String> readAll(ClusterRun run, Client client, TopicPartition partition) {
+    return readFrom(0, run, client, partition);
+  }
+
+  /** The same from an offset, if the log starts before it. */
+  public static List<String> readFrom(
+      long offset, ClusterRun run, Client client, TopicPartition partition) {
     List<String> names = new ArrayList<>();
-    long[] next = {0};
+    long[] next = {offset};
     run.await(
         "read_committed reaches the end of " + partition,
         () -> {
