@@ -87,7 +87,16 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
     try {
       for (StateRange range : ranges) {
         for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
-          Optional<RecordCopy> record = records.at(offset);
+          Optional<RecordCopy> record;
+          try {
+            record = records.at(offset);
+          } catch (ApiException e) {
+            if (offset == ranges.getFirst().firstOffset()) {
+              throw e;
+            }
+            // Tiered records arrive piece by piece. No attempt may need the earlier pieces again.
+            return batches.flush();
+          }
           if (record.isPresent()) {
             SourceTransaction transaction = records.transactionAt(offset);
             batches.add(offset, format.deadLetter(offset, range, transaction, record.get()));

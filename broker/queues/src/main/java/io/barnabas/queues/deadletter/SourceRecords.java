@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,13 @@ final class SourceRecords implements AutoCloseable {
       if (offset >= read.readableEnd()) {
         return Optional.of(RecordCopy.omitted(Omission.DELETED));
       }
+      if (read.isPending()) {
+        throw new OffsetNotAvailableException(
+            "Offset %s of %s has not arrived from tiered storage yet."
+                .formatted(offset, replica.id().topicPartition()));
+      }
       if (read.records().regions().isEmpty()) {
-        // The log may be closing, or the batch not downloaded yet. Only a later batch proves a gap.
+        // The log may be closing. Only a later batch proves a gap.
         throw Errors.REPLICA_NOT_AVAILABLE.exception(
             "%s has no batch at offset %s now.".formatted(replica.id().topicPartition(), offset));
       }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +76,10 @@ final class DeadLetterSender {
         problem = Optional.empty();
         pauseNanos = FIRST_PAUSE_NANOS;
       } catch (RuntimeException e) {
-        report(e);
+        // A download is a problem only if it takes seconds.
+        if (!(e instanceof OffsetNotAvailableException) || pauseNanos == MAX_PAUSE_NANOS) {
+          report(e);
+        }
         context.world().threads().sleep(pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
       }

@@ -212,6 +212,18 @@ class DeadLetterWriterTest {
   }
 
   @Test
+  void theRecordsBeforeAnUnreadableBatchAreWritten() {
+    WriterFixture.run(
+        f -> {
+          f.append(CompressionType.NONE, jobs(2, 100));
+          f.append(CompressionType.NONE, jobs(1, 1_000));
+          f.corruptSource(1_000);
+          assertThat(f.reject(0, 2)).isOne();
+          assertThat(f.header(OFFSET)).containsExactly("0", "1");
+        });
+  }
+
+  @Test
   void aHangingTopicLeavesProducersToTheOthers() {
     ControlNode.run(
         SettingCatalog.of(ShareSettings.ALL),
