@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
 
-/** A start must not overlook the folder of a topic that was deleted while the node was away. */
+/** What is left of a topic that was deleted while the node was away must not harm a successor. */
 class StraySearchTest {
   private static final Uuid DELETED = new Uuid(1, 1);
   private static final Uuid RECREATED = new Uuid(2, 2);
@@ -38,18 +38,30 @@ class StraySearchTest {
     }
   }
 
-  private void afterTheDeletion(Body body) {
+  private void afterTheDeletion(Body... starts) {
     RunEnd end =
         world.run(
             () -> {
               start((_, replicas) -> replicas.reconcile(topic(DELETED)).join());
-              start(body);
+              for (Body body : starts) {
+                start(body);
+              }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   private static ClusterImage topic(Uuid id) {
     return Samples.topic(ClusterImage.empty("c"), "t", id, 1);
+  }
+
+  @Test
+  void theCheckpointOfAStrayDoesNotCountForItsSuccessor() {
+    afterTheDeletion(
+        (_, replicas) -> replicas.reconcile(ClusterImage.empty("c")).join(),
+        (_, replicas) -> {
+          replicas.reconcile(topic(RECREATED)).join();
+          assertThat(replicas.offline()).isEmpty();
+        });
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,9 @@ public final class OffsetCheckpoints {
 
   /** A second copy, because no other file tells which records were deleted. */
   private static final String LOG_STARTS_COPY = LOG_STARTS + ".copy";
+
+  /** An entry by id of no log. It says that the file is not one of those without ids. */
+  private static final TopicPartition HAS_IDS = byId(new TopicIdPartition(Uuid.ZERO_UUID, 0, ""));
 
   private final Disk disk;
   private final Path directory;
@@ -91,6 +95,7 @@ public final class OffsetCheckpoints {
     if (startsById.isEmpty()) {
       withoutIds.addAll((points.isPresent() ? recoveryPoints : starts).keySet());
     }
+    startsById.remove(HAS_IDS);
     // After a crash, a missing file may never have been written.
     if (points.isEmpty() && (wasCleanlyClosed || disk.exists(directory.resolve(RECOVERY_POINTS)))) {
       for (StoredPartition stored : folders.stored()) {
@@ -280,6 +285,10 @@ public final class OffsetCheckpoints {
       outdated = true;
       Map<TopicPartition, Long> first = new HashMap<>(wasCleanlyClosed ? Map.of() : assumedPoints);
       first.putAll(recoveryPoints);
+      if (startsById.isEmpty() && withoutIds.isEmpty() && !first.isEmpty()) {
+        // Or the next start would take these entries for those of any topic with their name.
+        first.put(HAS_IDS, 0L);
+      }
       first.putAll(startsById);
       ByteBuffer startsText = AtomicFiles.offsets(starts);
       Map<Path, ByteBuffer> files = new LinkedHashMap<>();
