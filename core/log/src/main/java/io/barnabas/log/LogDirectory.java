@@ -360,7 +360,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * As {@link #stored}, for a node that cannot use the directory without knowing them.
+   * As {@link #stored}, for a start, which must not overlook any of them.
    *
    * @throws KafkaStorageException if it cannot be read, which fails it, or too many files are open
    */

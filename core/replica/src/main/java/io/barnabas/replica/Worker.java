@@ -113,6 +113,24 @@ public final class Worker {
     }
   }
 
+  /**
+   * Lets the present task wait.
+   *
+   * @throws KafkaStorageException if the worker must stop
+   */
+  public void pause(long nanos) {
+    long endNanos = world.clock().nanoTime() + nanos;
+    monitor.lock();
+    try {
+      while (!stopped && endNanos - world.clock().nanoTime() > 0) {
+        monitor.awaitUntil(endNanos);
+      }
+    } finally {
+      monitor.unlock();
+    }
+    checkNotStopping();
+  }
+
   private void run() {
     for (Task<?> task = next(); task != null; task = next()) {
       task.run();

@@ -75,14 +75,27 @@ class StraySearchTest {
   }
 
   @Test
+  void aStopDoesNotWaitForFiles() {
+    afterTheDeletion(
+        (_, replicas) -> {
+          world.disk().limitOpenFiles(0);
+          var applied = replicas.reconcile(topic(RECREATED));
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          replicas.close();
+          world.disk().limitOpenFiles(Integer.MAX_VALUE);
+          assertThatThrownBy(applied::join).hasCauseInstanceOf(KafkaStorageException.class);
+        });
+  }
+
+  @Test
   void theSearchIsRepeatedWhenFilesCanBeOpenedAgain() {
     afterTheDeletion(
         (directory, replicas) -> {
           world.disk().limitOpenFiles(0);
-          assertThatThrownBy(replicas.reconcile(topic(RECREATED))::join)
-              .hasCauseInstanceOf(KafkaStorageException.class);
+          var applied = replicas.reconcile(topic(RECREATED));
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(20));
           world.disk().limitOpenFiles(Integer.MAX_VALUE);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(2));
+          applied.join();
           assertThat(directory.failure()).isEmpty();
           assertThat(replicas.require(RECREATED, 0).isLeader()).isTrue();
         });

@@ -94,7 +94,8 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
             if (offset == ranges.getFirst().firstOffset()) {
               throw e;
             }
-            // Tiered records arrive piece by piece. No attempt may need the earlier pieces again.
+            // Keeps what was read, as tiered records arrive piece by piece. The next write begins
+            // here, and reports the failure if that lasts.
             return batches.flush();
           }
           if (record.isPresent()) {

@@ -38,7 +38,7 @@ public final class OffsetCheckpoints {
   /** A second copy, because no other file tells which records were deleted. */
   private static final String LOG_STARTS_COPY = LOG_STARTS + ".copy";
 
-  /** An entry by id of no log. It says that the file is not one of those without ids. */
+  /** Marks a file as having ids while no log has an entry by id. */
   private static final TopicPartition HAS_IDS = byId(new TopicIdPartition(Uuid.ZERO_UUID, 0, ""));
 
   private final Disk disk;

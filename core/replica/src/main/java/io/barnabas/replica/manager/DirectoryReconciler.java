@@ -167,7 +167,7 @@ final class DirectoryReconciler {
 
   /** As {@link ImageApplier.Pass#run}. */
   private boolean carryOut(ClusterImage wanted, boolean wasCutShort) {
-    node.strays().setAside(wanted, node.self().isMember(wanted));
+    node.strays().setAside(wanted, node.self().isMember(wanted), worker);
     takeOutCorrupt(wanted);
     takeOutFailed();
     removeUnwanted(wanted);

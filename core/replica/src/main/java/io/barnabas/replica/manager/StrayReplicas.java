@@ -6,14 +6,18 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.replica.Worker;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -29,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class StrayReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(StrayReplicas.class);
 
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final String MOVED_DURING_BACKUP =
       " since this copy was made. If all nodes were restored, the copies of those brokers may lack"
           + " its records: see docs/recovery.md";
@@ -56,24 +61,37 @@ final class StrayReplicas {
    * the names of new partitions.
    *
    * @param isMember whether the image has the registration of this start of the node
+   * @param worker the caller's, which waits while too many files are open
    */
-  void setAside(ClusterImage first, boolean isMember) {
+  void setAside(ClusterImage first, boolean isMember, Worker worker) {
     if (done) {
       return;
     }
     lock.lock();
     try {
-      if (!done) {
-        for (LogDirectory directory : directories.all()) {
-          setAside(directory, first);
-          findCopies(directory, first);
+      while (!done) {
+        try {
+          compare(first, isMember);
+          done = true;
+        } catch (KafkaStorageException e) {
+          if (!isLackOfFiles(e)) {
+            throw e;
+          }
+          LOG.warn("Too many files are open to search the data directories; trying again");
+          worker.pause(RETRY_NANOS);
         }
-        locations.search(first, isMember);
-        done = true;
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  private void compare(ClusterImage first, boolean isMember) {
+    for (LogDirectory directory : directories.all()) {
+      setAside(directory, first);
+      findCopies(directory, first);
+    }
+    locations.search(first, isMember);
   }
 
   /** The target of a replica's unfinished move, if there is one. Returns it only once for each. */
@@ -195,12 +213,15 @@ final class StrayReplicas {
     }
   }
 
-  /** Ends the comparison, so that the next pass repeats it. Other I/O errors fail the directory. */
-  private static void repeatIfFilesRanOut(Exception e) {
-    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-      if (cause instanceof TooManyFilesException) {
-        throw new KafkaStorageException("Too many files are open to look for strays", cause);
-      }
+  /** That passes, and whatever the comparison skipped would stay until the next start. */
+  private static void repeatIfFilesRanOut(Exception failure) {
+    if (isLackOfFiles(failure)) {
+      throw new KafkaStorageException(failure);
     }
+  }
+
+  private static boolean isLackOfFiles(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(TooManyFilesException.class::isInstance);
   }
 }
