@@ -41,6 +41,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 public final class BalancerFeature implements SimulatedFeature {
   private static final String SINGLE = "single";
   private static final int SETTLE_MS = 500;
+  private static final int QUORUM_PATIENCE_MS = 10_000;
 
   private static final Map<String, String> SETTINGS =
       Map.of(
@@ -212,8 +213,12 @@ public final class BalancerFeature implements SimulatedFeature {
   @Override
   public void heal() {
     nodes.correctClocks();
-    simulation.await("the operator lets the balancer work", this::endHolds);
+    // If the operator has taken a vote, the quorum may have to wait for the absent node.
+    boolean isFree = simulation.awaitBriefly(QUORUM_PATIENCE_MS, this::endHolds);
     absence.end(() -> !hasSpare || absence.node().stream().noneMatch(voters()::contains));
+    if (!isFree) {
+      simulation.await("the operator lets the balancer work", this::endHolds);
+    }
     if (!unlabeled.isEmpty() || hasRacks()) {
       for (int most = nodes.ids().size() - 1; most >= 0; most--) {
         int mostLeft = most;
