@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.tiering;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.changes.SettingsChange;
 import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.clusters.simulation.PartitionContent;
@@ -56,17 +57,24 @@ record PreviewedLoss(Simulation simulation, Tools tools, String topic) {
 
   /** Returns the amount in the preview's sentence, or what it may have been before its rounding. */
   private double change(Map<String, String> settings) {
-    SettingsChange preview =
+    Matcher amount =
         tools.insist(
-            "a preview", it -> SettingsChange.plan(tools.admin(), it, topic, settings, List.of()));
+            "a preview names an amount",
+            it -> amount(SettingsChange.plan(tools.admin(), it, topic, settings, List.of())));
     simulation.await("the settings change", () -> simulation.operator().configure(topic, settings));
     simulation.sleep(EFFECT_MS);
-    Matcher amount = UP_TO.matcher(String.join(" ", preview.losses()));
-    if (!amount.find()) {
-      throw new AssertionError("a preview names no amount: " + preview);
-    }
     double number = Double.parseDouble(amount.group(1).replace(",", ""));
     return amount.group(2) == null ? number : (number + 0.05) * 1024;
+  }
+
+  /** While a leader changes, a preview rightly has no amount, or says that it is incomplete. */
+  private static Matcher amount(SettingsChange preview) {
+    String text = String.join(" ", preview.losses());
+    Matcher amount = UP_TO.matcher(text);
+    if (!amount.find() || text.contains("without a leader")) {
+      throw new AdminException(text);
+    }
+    return amount;
   }
 
   private void require(double announced, long lost, String unit) {
