@@ -101,7 +101,7 @@ final class StuckFindings {
     }
     boolean hasOldRecords =
         evidence.unread().stream()
-            .filter(it -> it.partition().lagMs().orElse(0) >= Patience.STUCK_MS)
+            .filter(it -> possibleAgeMs(evidence, it.partition()) >= Patience.STUCK_MS)
             .anyMatch(it -> !it.isSeenToKeepUp());
     if (hasOldRecords
         && evidence.nowMs() - evidence.changedMs() >= Patience.STUCK_MS
@@ -113,6 +113,12 @@ final class StuckFindings {
                   + " coordinator needs a minute, and Describe on all of the group's topics."));
     }
     return List.of();
+  }
+
+  /** The age of a record that is only in tiered storage is unknown. The last commit stands in. */
+  private static long possibleAgeMs(GroupEvidence evidence, GroupView.Partition partition) {
+    long nowMs = evidence.nowMs();
+    return partition.lagMs().orElse(nowMs - partition.lastCommitMs().orElse(nowMs));
   }
 
   private static String doubt(PartitionProgress unclear) {

@@ -39,6 +39,7 @@ final class OneMemberGroup {
   private final List<GroupView.Sample> latest = new ArrayList<>();
   private int sampled = 3_000;
   private boolean hasAllFetches = true;
+  private boolean hasAges = true;
 
   private OneMemberGroup(Optional<String> software) {
     this.software = software;
@@ -63,6 +64,12 @@ final class OneMemberGroup {
 
   OneMemberGroup withSilentNode() {
     hasAllFetches = false;
+    return this;
+  }
+
+  /** The ages of the records are unknown in the partitions that are added from now on. */
+  OneMemberGroup tiered() {
+    hasAges = false;
     return this;
   }
 
@@ -96,7 +103,7 @@ final class OneMemberGroup {
             has ? OptionalLong.of(END - offset) : NONE,
             software.map(_ -> "m"),
             OptionalLong.of(0),
-            has ? OptionalLong.of(committed * 1_000L) : NONE,
+            has && hasAges ? OptionalLong.of(committed * 1_000L) : NONE,
             commitMs,
             false));
     return this;

@@ -101,6 +101,14 @@ class PartitionProgressTest {
   }
 
   @Test
+  void aNewCoordinatorDoesNotTakeTieredRecordsForNewOnes() {
+    assertThat(judged(ofJava().sampledFor(0).tiered().partition(10, 180, Optional.empty())))
+        .isEqualTo("CANNOT_TELL");
+    assertThat(judged(ofJava().sampledFor(0).tiered().partition(10, 5, Optional.empty())))
+        .isEqualTo("WELL");
+  }
+
+  @Test
   void aGroupWithoutMembersAndOffsetsIsNotKnownToBeWell() {
     assertThat(judged(ofOutsider())).isEqualTo("CANNOT_TELL");
   }
