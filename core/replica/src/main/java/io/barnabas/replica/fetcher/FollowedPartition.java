@@ -232,6 +232,10 @@ final class FollowedPartition {
       truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
       return;
     }
+    if (!agrees && endsUncheckedAt(leadersStart)) {
+      restartWithoutCommonRecords(leadersStart);
+      return;
+    }
     agrees = true;
     if (maySkipTiered(fetched) && restartBehindTiered(leadersStart)) {
       return;
@@ -274,15 +278,7 @@ final class FollowedPartition {
     long end = own.endOffset() < 0 ? before : own.endOffset();
     long common = Math.min(leaders.endOffset(), end);
     if (common <= leadersStart) {
-      if (restartBehindTiered(leadersStart)) {
-        return;
-      }
-      LOG.info(
-          "{} has no records in common with its leader. It is truncated fully and starts at"
-              + " offset {}",
-          id(),
-          leadersStart);
-      restartAt(leadersStart);
+      restartWithoutCommonRecords(leadersStart);
       return;
     }
     long replicated = replica.highWatermark();
@@ -295,6 +291,26 @@ final class FollowedPartition {
               .formatted(id(), leaders, before, log.latestEpoch().value()));
     }
     logTruncation(before, after, replicated);
+  }
+
+  /**
+   * A leader cannot compare records before its start. If they may be others than it has had, then
+   * so may the producers' states: a transaction would stay open here for ever.
+   */
+  private boolean endsUncheckedAt(long leadersStart) {
+    return log.view().logEndOffset() == leadersStart && replica.highWatermark() < leadersStart;
+  }
+
+  private void restartWithoutCommonRecords(long leadersStart) throws IOException {
+    if (restartBehindTiered(leadersStart)) {
+      return;
+    }
+    LOG.info(
+        "{} has no records in common with its leader. It is truncated fully and starts at"
+            + " offset {}",
+        id(),
+        leadersStart);
+    restartAt(leadersStart);
   }
 
   /**

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a follower copies a compacted log anew, and when it goes on. */
+/** When a follower copies a log anew because it may lack a marker, and when it goes on. */
 class MissedMarkerCheckTest {
   private static final Uuid TOPIC = new Uuid(1, 1);
   private static final long PRODUCER = 5;
@@ -153,6 +153,24 @@ class MissedMarkerCheckTest {
           assertThat(deposed.isGood()).isFalse();
           new FollowedPartition(replica, 1, 0).take(gap, 0);
           assertThat(replica.view().logEndOffset()).isZero();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itBeginsAgainIfItsLeaderStartsJustBehindARecordThatMayDiffer(boolean isCommitted) {
+    run(
+        replica -> {
+          assertThat(endAfter(replica, ofTransaction(0), 0)).isOne();
+          if (isCommitted) {
+            replica.log().flush();
+            endAfter(replica, ByteBuffer.allocate(0), 1);
+          }
+          new FollowedPartition(replica, 0, 0)
+              .take(
+                  new Fetched(replica.id(), Errors.NONE, plain(1), 2, 1, Optional.empty(), -1), 0);
+          assertThat(replica.log().knowsProducer(PRODUCER)).isEqualTo(isCommitted);
+          assertThat(replica.view().logEndOffset()).isEqualTo(isCommitted ? 2 : 1);
         });
   }
 
