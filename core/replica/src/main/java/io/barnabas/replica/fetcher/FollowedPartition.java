@@ -232,7 +232,7 @@ final class FollowedPartition {
       truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
       return;
     }
-    if (!agrees && endsUncheckedAt(leadersStart)) {
+    if (!agrees && endsUncheckedAt(leadersStart) && !continuesEpoch(fetched.records())) {
       restartWithoutCommonRecords(leadersStart);
       return;
     }
@@ -299,6 +299,15 @@ final class FollowedPartition {
    */
   private boolean endsUncheckedAt(long leadersStart) {
     return log.view().logEndOffset() == leadersStart && replica.highWatermark() < leadersStart;
+  }
+
+  /** Records of one epoch are of one leader, and so match. */
+  private boolean continuesEpoch(ByteBuffer batches) {
+    int next =
+        batches.remaining() < BatchFormat.HEADER_BYTES
+            ? leaderEpoch
+            : batches.getInt(batches.position() + BatchFormat.LEADER_EPOCH);
+    return next == log.latestEpoch().value();
   }
 
   private void restartWithoutCommonRecords(long leadersStart) throws IOException {

@@ -64,34 +64,34 @@ final class StrayReplicas {
    * @param worker the caller's, which waits while too many files are open
    */
   void setAside(ClusterImage first, boolean isMember, Worker worker) {
-    if (done) {
-      return;
+    while (!done) {
+      try {
+        compareOnce(first, isMember);
+      } catch (KafkaStorageException e) {
+        if (!isLackOfFiles(e)) {
+          throw e;
+        }
+        LOG.warn("Too many files are open to search the data directories; trying again", e);
+        // Without the lock, or another worker could not be stopped.
+        worker.pause(RETRY_NANOS);
+      }
     }
+  }
+
+  private void compareOnce(ClusterImage first, boolean isMember) {
     lock.lock();
     try {
-      while (!done) {
-        try {
-          compare(first, isMember);
-          done = true;
-        } catch (KafkaStorageException e) {
-          if (!isLackOfFiles(e)) {
-            throw e;
-          }
-          LOG.warn("Too many files are open to search the data directories; trying again");
-          worker.pause(RETRY_NANOS);
+      if (!done) {
+        for (LogDirectory directory : directories.all()) {
+          setAside(directory, first);
+          findCopies(directory, first);
         }
+        locations.search(first, isMember);
+        done = true;
       }
     } finally {
       lock.unlock();
     }
-  }
-
-  private void compare(ClusterImage first, boolean isMember) {
-    for (LogDirectory directory : directories.all()) {
-      setAside(directory, first);
-      findCopies(directory, first);
-    }
-    locations.search(first, isMember);
   }
 
   /** The target of a replica's unfinished move, if there is one. Returns it only once for each. */

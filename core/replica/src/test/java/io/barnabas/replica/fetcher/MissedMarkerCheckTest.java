@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
+import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a follower copies a log anew because it may lack a marker, and when it goes on. */
@@ -157,20 +159,20 @@ class MissedMarkerCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void itBeginsAgainIfItsLeaderStartsJustBehindARecordThatMayDiffer(boolean isCommitted) {
+  @CsvSource({"0, 1, true", "1, 1, false", "0, 0, false"})
+  void itBeginsAgainIfItsLeaderStartsJustBehindARecordThatMayDiffer(
+      long highWatermark, int nextEpoch, boolean beginsAgain) {
     run(
         replica -> {
           assertThat(endAfter(replica, ofTransaction(0), 0)).isOne();
-          if (isCommitted) {
-            replica.log().flush();
-            endAfter(replica, ByteBuffer.allocate(0), 1);
-          }
-          new FollowedPartition(replica, 0, 0)
-              .take(
-                  new Fetched(replica.id(), Errors.NONE, plain(1), 2, 1, Optional.empty(), -1), 0);
-          assertThat(replica.log().knowsProducer(PRODUCER)).isEqualTo(isCommitted);
-          assertThat(replica.view().logEndOffset()).isEqualTo(isCommitted ? 2 : 1);
+          replica.log().flush();
+          assertThat(endAfter(replica, ByteBuffer.allocate(0), highWatermark)).isOne();
+          ByteBuffer next = plain(1).putInt(BatchFormat.LEADER_EPOCH, nextEpoch);
+          replica.log().beginToFollow(1);
+          new FollowedPartition(replica, 1, 0)
+              .take(new Fetched(replica.id(), Errors.NONE, next, 2, 1, Optional.empty(), -1), 0);
+          assertThat(replica.log().knowsProducer(PRODUCER)).isEqualTo(!beginsAgain);
+          assertThat(replica.view().logEndOffset()).isEqualTo(beginsAgain ? 1 : 2);
         });
   }
 
