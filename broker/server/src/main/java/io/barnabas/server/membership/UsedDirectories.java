@@ -82,6 +82,10 @@ record UsedDirectories(
     void in(LogDirectory directory) throws IOException;
   }
 
+  private boolean haveAllFailed() {
+    return directories.all().stream().allMatch(each -> each.failure().isPresent());
+  }
+
   private void note(Noting noting) throws IOException {
     for (LogDirectory each : directories.all()) {
       try {
@@ -89,10 +93,14 @@ record UsedDirectories(
           noting.in(each);
         }
       } catch (KafkaStorageException e) {
-        if (directories.failed().size() == directories.all().size()) {
+        if (haveAllFailed()) {
           throw e;
         }
       }
+    }
+    if (haveAllFailed()) {
+      // After a registration without any note, these files would look like an old copy.
+      throw new KafkaStorageException("All of them have failed");
     }
   }
 
