@@ -19,6 +19,7 @@ import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class TieringFeature implements SimulatedFeature {
 
   private final Simulation simulation;
   private final Nodes nodes;
+  private final Set<String> switchedOff = new HashSet<>();
   private final SimulatedBucket bucket;
   private final List<String> topics = new ArrayList<>();
   private final StoredSegments stored;
@@ -135,6 +137,7 @@ public final class TieringFeature implements SimulatedFeature {
     for (String topic : topics) {
       if (isSet(before, topic, ENABLE) && !isSet(after, topic, ENABLE)) {
         for (TopicImage image : after.topicByName(topic).stream().toList()) {
+          switchedOff.add(topic);
           simulation.history().openTrim(image.id());
           nodes.later(0, () -> acceptLoss(image, after.version()));
         }
@@ -233,6 +236,7 @@ public final class TieringFeature implements SimulatedFeature {
         .filter(topic -> isSet(nodes.newest(), topic, COPY_DISABLE))
         .forEach(topic -> resumeUploads(simulation.operator(), topic));
     List<TieredPartition> states = stored.states();
+    states.forEach(this::giveUpGap);
     return states.size() == tiered().stream().mapToInt(it -> simulation.partitions(it).size()).sum()
         && states.stream()
             .allMatch(
@@ -243,6 +247,21 @@ public final class TieringFeature implements SimulatedFeature {
                             .equals(
                                 OptionalLong.of(
                                     Math.max(it.tieredEndOffset(), it.logStartOffset()))));
+  }
+
+  /**
+   * An unclean leader may have deleted records that were in the store before tiering was switched
+   * off, and are not there again yet. The operator then trims, as the failure says.
+   */
+  private void giveUpGap(TieredPartition state) {
+    if (state.failure().isPresent()
+        && state.remoteSegments() > 0
+        && state.tieredEndOffset() < state.localStartOffset()
+        && switchedOff.contains(state.topic())
+        && simulation.mayLack(state.topic())) {
+      TopicImage topic = nodes.newest().topicByName(state.topic()).orElseThrow();
+      simulation.operator().trim(topic, state.partition(), state.localStartOffset() + 1);
+    }
   }
 
   @Override
