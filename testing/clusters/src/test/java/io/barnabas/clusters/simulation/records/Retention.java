@@ -1,12 +1,10 @@
 package io.barnabas.clusters.simulation.records;
 
-import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.History.Event;
 import io.barnabas.clusters.simulation.History.Part;
 import io.barnabas.clusters.simulation.History.Send;
 import io.barnabas.clusters.simulation.History.Trim;
-import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
@@ -15,7 +13,6 @@ import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.replica.Replica;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -27,7 +24,6 @@ import org.apache.kafka.common.Uuid;
  */
 public final class Retention implements SimulatedFeature {
   private static final int LOOK_MS = 50;
-  private static final int PATIENCE_MS = 5_000;
 
   private final Simulation run;
   private final String topic;
@@ -39,7 +35,6 @@ public final class Retention implements SimulatedFeature {
 
   private Uuid id = Uuid.ZERO_UUID;
   private boolean isChecked;
-  private boolean isSlowedDown;
 
   public Retention(Simulation run) {
     this.run = run;
@@ -62,32 +57,9 @@ public final class Retention implements SimulatedFeature {
             () -> {
               while (!isChecked) {
                 run.partitions(topic).forEach(this::look);
-                waitForOutrunFollowers();
                 run.sleep(LOOK_MS);
               }
             });
-  }
-
-  /**
-   * With slow fsyncs a full truncation can outlast one of these short segments. Then the follower
-   * finds its leader's log start ahead of it each time, until the operator has longer segments.
-   */
-  private void waitForOutrunFollowers() {
-    if (!isSlowedDown
-        && run.hasSlowFsyncs()
-        && run.nodes().isHealed()
-        && run.now() - run.peaceNanos() > PATIENCE_MS * ClusterRun.MILLISECOND_NANOS
-        && run.partitions(topic).stream().anyMatch(this::hasOutrunFollower)) {
-      try (Client client = new Client(run, "operator")) {
-        isSlowedDown = new Operator(run, client).configure(topic, Map.of("segment.ms", "2000"));
-      }
-    }
-  }
-
-  private boolean hasOutrunFollower(TopicPartition partition) {
-    var logs = run.replicas(partition).values().stream().map(Replica::view).toList();
-    return logs.stream()
-        .anyMatch(one -> logs.stream().anyMatch(it -> one.logEndOffset() < it.logStartOffset()));
   }
 
   private void look(TopicPartition partition) {
