@@ -51,8 +51,8 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <kafka.version>4.4.0</kafka.version>
-    <!-- The release of Kafka's command line tools, Connect and Streams that the tests drive. -->
-    <kafka.tools.version>4.3.1</kafka.tools.version>
+    <!-- The release of Connect, MirrorMaker 2 and Streams that the tests drive: the last one with all of their jars. -->
+    <kafka.frameworks.version>4.3.1</kafka.frameworks.version>
     <ratis.version>3.3.0</ratis.version>
     <zookeeper.version>3.10.0</zookeeper.version>
     <dropwizard.version>4.2.40</dropwizard.version>
@@ -78,9 +78,9 @@
     <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <!-- Raise these three only together with the sources: later versions warn of more, and format differently. -->
-    <errorprone.version>2.48.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- The language that all tests and their nodes run in; fa has digits of its own, tr another upper case of i. -->
     <test.language>en</test.language>

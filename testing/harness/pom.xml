@@ -35,10 +35,16 @@
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka-tools-api</artifactId>
+          <artifactId>connect-runtime</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -71,100 +77,6 @@
               <includeScope>test</includeScope>
               <excludeGroupIds>io.barnabas</excludeGroupIds>
               <outputFile>${project.build.directory}/kafka.classpath</outputFile>
-            </configuration>
-          </execution>
-          <!-- The command line tools need their own release of everything, so they stay off every class path of this build. -->
-          <execution>
-            <id>kafka-tools</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/kafka-tools</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools-api</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka_2.13</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server-common</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage-api</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-metadata</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-raft</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-coordinator-common</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator-api</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-transaction-coordinator</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-share-coordinator</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <!-- Reads the plans of resetting groups. -->
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.dataformat</groupId>
-                  <artifactId>jackson-dataformat-csv</artifactId>
-                  <version>${jackson.version}</version>
-                </artifactItem>
-              </artifactItems>
             </configuration>
           </execution>
         </executions>

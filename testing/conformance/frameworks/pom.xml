@@ -15,7 +15,7 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
-        <version>${kafka.tools.version}</version>
+        <version>${kafka.frameworks.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -23,24 +23,24 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <version>${kafka.tools.version}</version>
+      <version>${kafka.frameworks.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>${kafka.tools.version}</version>
+      <version>${kafka.frameworks.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
-      <version>${kafka.tools.version}</version>
+      <version>${kafka.frameworks.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
-      <version>${kafka.tools.version}</version>
+      <version>${kafka.frameworks.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

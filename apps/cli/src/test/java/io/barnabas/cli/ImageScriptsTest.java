@@ -342,7 +342,7 @@ class ImageScriptsTest {
   void theToolsAreOfTheReleaseThatTestsUse() throws IOException {
     String version =
         Files.readString(Path.of("../../pom.xml"))
-            .replaceFirst("(?s).*<kafka.tools.version>([0-9.]+)<.*", "$1");
+            .replaceFirst("(?s).*<kafka.version>([0-9.]+)<.*", "$1");
     assertThat(Files.readString(Path.of("../../packaging/image/kafka-tools.xml")))
         .containsOnlyOnce("<artifactId>kafka-tools</artifactId>\n      <version>" + version + "<")
         .containsOnlyOnce("<artifactId>kafka_2.13</artifactId>\n      <version>" + version + "<");

@@ -61,9 +61,9 @@ class ManualWalkTest {
             options, paths.barnabasForTakeover(), "io.barnabas.cli.Main", List.of());
     writeProgram(directory.resolve("barnabas"), barnabas);
     String tools = "org.apache.kafka.tools.";
-    writeKafkas(directory, "topics", paths.kafkaTools(), tools + "TopicCommand");
+    writeKafkas(directory, "topics", paths.kafka(), tools + "TopicCommand");
     writeKafkas(
-        directory, "console-consumer", paths.kafkaTools(), tools + "consumer.ConsoleConsumer");
+        directory, "console-consumer", paths.kafka(), tools + "consumer.ConsoleConsumer");
     writeKafkas(directory, "storage", paths.kafka(), "kafka.tools.StorageTool");
     writeKafkas(directory, "server-start", paths.kafka(), "kafka.Kafka");
   }

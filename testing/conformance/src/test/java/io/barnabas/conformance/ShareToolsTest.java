@@ -36,7 +36,7 @@ class ShareToolsTest {
   private String consume(String tool, WorkQueue queue, String line) throws Exception {
     JavaProcess.Result result =
         JavaProcess.run(
-            ClassPaths.ofBuild().kafkaTools(),
+            ClassPaths.ofBuild().kafka(),
             "org.apache.kafka.tools." + tool,
             arguments(line + " --topic " + queue.topic().name()),
             directory.resolve("tool.log").toFile());

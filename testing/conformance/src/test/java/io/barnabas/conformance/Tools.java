@@ -45,7 +45,7 @@ final class Tools {
   private Tools() {
     loader =
         new URLClassLoader(
-            urls(ClassPaths.ofBuild().kafkaTools()), ClassLoader.getPlatformClassLoader());
+            urls(ClassPaths.ofBuild().kafka()), ClassLoader.getPlatformClassLoader());
     try {
       Class<?> exit = loader.loadClass("org.apache.kafka.common.utils.Exit");
       Class<?> procedure = loader.loadClass("org.apache.kafka.common.utils.Exit$Procedure");

@@ -301,7 +301,7 @@ class ToolsTest {
   private String runProcess(String mainClass, List<String> arguments) throws Exception {
     File output = directory.resolve("tool.log").toFile();
     JavaProcess.Result result =
-        JavaProcess.run(ClassPaths.ofBuild().kafkaTools(), mainClass, arguments, output);
+        JavaProcess.run(ClassPaths.ofBuild().kafka(), mainClass, arguments, output);
     assertThat(result.exitCode()).as(result.output()).isZero();
     return result.output();
   }

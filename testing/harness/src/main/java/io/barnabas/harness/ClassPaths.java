@@ -15,21 +15,18 @@ import java.util.stream.Stream;
  * The class paths that child processes run with, as the build wrote them down.
  *
  * @param barnabas what ships, without any Apache Kafka server jar
- * @param kafka Apache Kafka's server
- * @param kafkaTools Apache Kafka's command line tools, with the libraries of their own release
+ * @param kafka Apache Kafka's server and its command line tools
  */
-public record ClassPaths(String barnabas, String kafka, String kafkaTools) {
+public record ClassPaths(String barnabas, String kafka) {
 
   private static final Pattern KAFKA_JAR = Pattern.compile("kafka[-_][^/\\\\]*\\.jar$");
 
   /** Reads what the build has left in the target directory of this module. */
   public static ClassPaths ofBuild() {
     try {
-      String kafka = Files.readString(target().resolve("kafka.classpath")).strip();
       return new ClassPaths(
           Files.readString(target().resolve("barnabas.classpath")).strip(),
-          kafka,
-          replaced(kafka, target().resolve("kafka-tools")));
+          Files.readString(target().resolve("kafka.classpath")).strip());
     } catch (IOException e) {
       throw new IllegalStateException("Build testing/harness in the same Maven run (-am).", e);
     }
@@ -54,10 +51,6 @@ public record ClassPaths(String barnabas, String kafka, String kafkaTools) {
 
   /** The class path of clients with the jars of a folder in place of all of Apache Kafka's own. */
   public String withJarsOf(Path folder) {
-    return replaced(kafka, folder);
-  }
-
-  private static String replaced(String kafka, Path folder) {
     return Stream.concat(
             Stream.of(folder.resolve("*").toString()),
             Arrays.stream(kafka.split(File.pathSeparator, -1))

@@ -62,7 +62,7 @@ public record KafkaTools(Map<String, String> connection, ClassPaths classPaths, 
     all.addAll(List.of("--command-config", file.toString()));
     JavaProcess.Result result =
         JavaProcess.run(
-            JavaProcess.command(JVM, classPaths.kafkaTools(), mainClass, all),
+            JavaProcess.command(JVM, classPaths.kafka(), mainClass, all),
             LIMIT_SECONDS,
             scratch.resolve("kafka-tool.log").toFile());
     if (result.exitCode() != 0) {

@@ -112,7 +112,7 @@ final class VoterExchanged {
     List<String> all = new ArrayList<>(List.of("--bootstrap-server", bootstrap()));
     all.addAll(List.of(arguments));
     return JavaProcess.run(
-        ClassPaths.ofBuild().kafkaTools(),
+        ClassPaths.ofBuild().kafka(),
         TOOL,
         all,
         cluster.node(NEW).dataDirectory().resolveSibling("tool.log").toFile());

@@ -76,7 +76,7 @@ final class SegmentDump {
         new ProcessBuilder(
                 JavaProcess.command(
                     quickStart,
-                    ClassPaths.ofBuild().kafkaTools(),
+                    ClassPaths.ofBuild().kafka(),
                     "org.apache.kafka.tools.DumpLogSegments",
                     List.of("--deep-iteration", "--files", names)))
             .redirectErrorStream(true)
