@@ -3,6 +3,7 @@ package io.barnabas.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.bench.tables.Tables;
+import io.barnabas.bench.tables.Tables.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,8 +66,8 @@ class TablesTest {
 
   @Test
   void pagesGetTheFiguresAlsoASecondTime() throws IOException {
-    assertThat(new Tables(root, COMMIT).write()).isEmpty();
-    assertThat(new Tables(root, COMMIT).write()).isEmpty();
+    assertThat(new Tables(root, COMMIT).write(Page.values())).isEmpty();
+    assertThat(new Tables(root, COMMIT).write(Page.values())).isEmpty();
 
     assertThat(root.resolve("docs/benchmarks.md"))
         .content()
@@ -83,6 +84,17 @@ class TablesTest {
         .contains("a &lt; b", "higher is better", ">41,500<", ">20,800<")
         .containsPattern("class=\"Kafka\".* width=\"560\"")
         .containsPattern("class=\"Barnabas\".* width=\"281\"");
+  }
+
+  @Test
+  void aPageNeedsOnlyItsOwnSources() throws IOException {
+    Files.move(root.resolve(RESULTS), root.resolve("elsewhere"));
+
+    assertThat(new Tables(root, COMMIT).write(Page.CHAOS)).isEmpty();
+
+    assertThat(root.resolve("docs/chaos.md")).content().startsWith("3 nodes: 1,234\n");
+    assertThat(root.resolve("docs/benchmarks.md")).hasContent("old");
+    assertThat(root.resolve("README.md")).hasContent(README);
   }
 
   @Test
@@ -117,7 +129,7 @@ class TablesTest {
   }
 
   private void assertRefused(String... problems) throws IOException {
-    assertThat(String.join("\n", new Tables(root, COMMIT).write())).contains(problems);
+    assertThat(String.join("\n", new Tables(root, COMMIT).write(Page.values()))).contains(problems);
     assertThat(root.resolve("docs/benchmarks.md")).hasContent("old");
     assertThat(root.resolve("README.md")).hasContent(README);
   }
