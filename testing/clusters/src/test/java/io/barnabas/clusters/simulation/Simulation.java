@@ -147,9 +147,8 @@ public final class Simulation extends ClusterRun {
   }
 
   private void each(String phase, Consumer<SimulatedFeature> call) {
-    features.forEach(
-        (kind, feature) ->
-            drawFrom(plan.random(kind.name() + " " + phase), () -> call.accept(feature)));
+    features.forEach((kind, feature) ->
+        drawFrom(plan.random(kind.name() + " " + phase), () -> call.accept(feature)));
   }
 
   /** Creates the shared topics that are gone. Returns whether none was. */
@@ -166,18 +165,17 @@ public final class Simulation extends ClusterRun {
     Moment moment = choices.oneOf(Moment.AIMED, Moment::choice).orElse(Moment.NONE);
     AimedFaults aimed = new AimedFaults(this, moment);
     List<WorldThread> steps = new ArrayList<>();
-    features.forEach(
-        (kind, feature) -> {
-          for (Action action : feature.actions()) {
-            if (choices.has(action.name(), action.percent())) {
-              meetings.noteChance(kind, action);
-              steps.add(begin(action, action.name()));
-              if (choices.has(action.name() + " again", 40)) {
-                steps.add(begin(action, action.name() + " again"));
-              }
-            }
+    features.forEach((kind, feature) -> {
+      for (Action action : feature.actions()) {
+        if (choices.has(action.name(), action.percent())) {
+          meetings.noteChance(kind, action);
+          steps.add(begin(action, action.name()));
+          if (choices.has(action.name() + " again", 40)) {
+            steps.add(begin(action, action.name() + " again"));
           }
-        });
+        }
+      }
+    });
     sleep(ACTIONS_MS / 2);
     await("all actions end", () -> steps.stream().noneMatch(WorldThread::isAlive));
     drawFrom(
@@ -194,6 +192,8 @@ public final class Simulation extends ClusterRun {
     boolean isTwice = !action.isFault() && choices.has(step + " twice", 25);
     SeededRandom random = plan.random(step + " begins");
     boolean waits = choices.has("actions wait for features", 50) && random.nextInt(2) == 0;
+    Optional<String> awaited =
+        action.follows().filter(it -> has(it) && choices.has(action.name() + " follows " + it, 50));
     return world()
         .threads()
         .startVirtual(
@@ -203,6 +203,8 @@ public final class Simulation extends ClusterRun {
               if (waits) {
                 awaitFeatures(random);
               }
+              awaited.ifPresent(
+                  it -> awaitBriefly(2 * PATIENCE_MS, () -> meetings.atWork().contains(it)));
               take(action, step, isHalfWay ? 1 + random.nextInt(2) : Integer.MAX_VALUE);
               if (isTwice) {
                 take(action, step, Integer.MAX_VALUE);

@@ -114,7 +114,7 @@ public final class BalancerFeature implements SimulatedFeature {
   public List<Action> actions() {
     return List.of(
         Action.fault("lose a broker", 25, () -> loseBroker(true)),
-        Action.fault("a long absence", hasSpare ? 80 : 20, this::beginAbsence),
+        Action.fault("a long absence", hasSpare ? 80 : 20, this::beginAbsence).following("damage"),
         Action.fault("crash the controller during a move", 35, this::crashController),
         Action.ofOperator("a broker joins", 40, _ -> addBroker()),
         Action.ofOperator("introduce racks", 15, _ -> introduceRacks()),
