@@ -180,9 +180,8 @@ final class AclAdvice {
     String options = isCluster ? option : option + " " + name.orElse(need.kind().name());
     String tests =
         need.operations().stream()
-            .map(
-                operation ->
-                    "'barnabas acls test --user NAME --%s %s'".formatted(options, operation))
+            .map(operation ->
+                "'barnabas acls test --user NAME --%s %s'".formatted(options, operation))
             .collect(Collectors.joining(" and "));
     return "\nThe command needs the %s %s on %s.\nAn administrator sees which ACL decides with %s."
         .formatted(

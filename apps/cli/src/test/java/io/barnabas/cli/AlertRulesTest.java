@@ -118,11 +118,10 @@ class AlertRulesTest {
         directory,
         Stream.of(HeapShare.values())
             .filter(HeapShare::borrows)
-            .map(
-                share ->
-                    new Alerts.Case(
-                        List.of(HEAP_REFUSALS.formatted(share.label())),
-                        share.holdsUpClients() ? List.of("BarnabasHeapRefusesWork") : List.of()))
+            .map(share ->
+                new Alerts.Case(
+                    List.of(HEAP_REFUSALS.formatted(share.label())),
+                    share.holdsUpClients() ? List.of("BarnabasHeapRefusesWork") : List.of()))
             .toList());
   }
 

@@ -223,17 +223,15 @@ class LogCommandTest {
   void programsGetAnObjectForEachEntry() {
     assertThat(run(0, "dump", "--records", "--json", file(FIRST + ".log")))
         .hasSize(5)
-        .anyMatch(
-            line ->
-                line.contains("\"type\":\"batch\"")
-                    && line.contains("\"baseOffset\":1,\"lastOffset\":2,\"records\":2")
-                    && line.contains("\"compression\":\"gzip\"")
-                    && line.contains("\"producerId\":9"))
-        .anyMatch(
-            line ->
-                line.endsWith(
-                    "\"offset\":0,\"timestamp\":1000,\"key\":\"k\",\"value\":\"one\\ntwo\","
-                        + "\"headers\":[{\"name\":\"h\",\"valueBase64\":\"/w==\"}]}"));
+        .anyMatch(line ->
+            line.contains("\"type\":\"batch\"")
+                && line.contains("\"baseOffset\":1,\"lastOffset\":2,\"records\":2")
+                && line.contains("\"compression\":\"gzip\"")
+                && line.contains("\"producerId\":9"))
+        .anyMatch(line ->
+            line.endsWith(
+                "\"offset\":0,\"timestamp\":1000,\"key\":\"k\",\"value\":\"one\\ntwo\","
+                    + "\"headers\":[{\"name\":\"h\",\"valueBase64\":\"/w==\"}]}"));
   }
 
   @Test

@@ -215,11 +215,8 @@ class QueueCommandsTest {
     terminal.output("topics create foreign");
     ProducerRecord<String, String> foreign = new ProducerRecord<>("dlq.old", "y");
     Map.of("topic", "foreign", "partition", "0", "offset", "0", "group", "old")
-        .forEach(
-            (name, value) ->
-                foreign
-                    .headers()
-                    .add("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8)));
+        .forEach((name, value) ->
+            foreign.headers().add("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8)));
     producer.send(foreign).get();
     terminal.output("topics trim old:1 --before 1 --execute");
     assertThat(terminal.output("groups redrive old"))
@@ -322,10 +319,8 @@ class QueueCommandsTest {
     for (var letter : Map.of(0, "gone", 1, "aborted", 3, "committed", 5, "plain").entrySet()) {
       ProducerRecord<String, String> copy = new ProducerRecord<>("dlq.silent", letter.getValue());
       Map.of("topic", "silent", "partition", "1", "offset", "" + letter.getKey(), "group", "silent")
-          .forEach(
-              (name, value) ->
-                  copy.headers()
-                      .add("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8)));
+          .forEach((name, value) ->
+              copy.headers().add("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8)));
       producer.send(copy).get();
     }
     terminal.output("topics trim silent:1 --before 1 --execute");

@@ -436,9 +436,8 @@ class SchemaCommandsTest {
             () -> settings("x", Map.of("schema.registry.url", "http://a:secret@127.0.0.1")))
         .hasMessageContaining("Credentials go in")
         .hasMessageNotContaining("secret");
-    assertThatThrownBy(
-            () ->
-                settings("x", Map.of("schema.registry.url", url, "schema.registry.listener", url)))
+    assertThatThrownBy(() ->
+            settings("x", Map.of("schema.registry.url", url, "schema.registry.listener", url)))
         .hasMessageContaining("Remove one of them");
   }
 

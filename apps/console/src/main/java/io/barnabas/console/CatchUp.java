@@ -52,14 +52,13 @@ final class CatchUp {
   /** A partition without a leader waits for another node, so it counts only once it has one. */
   List<TopicIdPartition> behind(ClusterImage image) {
     return pending
-        .updateAndGet(
-            known ->
-                Optional.of(
-                    known
-                        .map(List::stream)
-                        .orElseGet(() -> partitions(image))
-                        .filter(id -> find(image, id).filter(this::isOutOfSync).isPresent())
-                        .toList()))
+        .updateAndGet(known ->
+            Optional.of(
+                known
+                    .map(List::stream)
+                    .orElseGet(() -> partitions(image))
+                    .filter(id -> find(image, id).filter(this::isOutOfSync).isPresent())
+                    .toList()))
         .orElseThrow()
         .stream()
         .filter(id -> find(image, id).orElseThrow().leader() != PartitionImage.NO_LEADER)
@@ -68,10 +67,9 @@ final class CatchUp {
 
   private static Stream<TopicIdPartition> partitions(ClusterImage image) {
     return image.topics().values().stream()
-        .flatMap(
-            topic ->
-                topic.partitions().keySet().stream()
-                    .map(number -> new TopicIdPartition(topic.id(), number, topic.name())));
+        .flatMap(topic ->
+            topic.partitions().keySet().stream()
+                .map(number -> new TopicIdPartition(topic.id(), number, topic.name())));
   }
 
   private static Optional<PartitionImage> find(ClusterImage image, TopicIdPartition id) {

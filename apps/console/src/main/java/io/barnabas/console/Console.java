@@ -56,16 +56,14 @@ public final class Console implements AutoCloseable {
       throw e;
     }
     server =
-        bound.map(
-            listener ->
-                parts.add(
-                    "The HTTP listener", new HttpServer(world, listener, pages(listener, watch))));
+        bound.map(listener ->
+            parts.add(
+                "The HTTP listener", new HttpServer(world, listener, pages(listener, watch))));
     ownServer =
-        ownBound.map(
-            listener ->
-                parts.add(
-                    "The console's listener",
-                    new HttpServer(world, listener, withConsole(watch, Console::respondToOthers))));
+        ownBound.map(listener ->
+            parts.add(
+                "The console's listener",
+                new HttpServer(world, listener, withConsole(watch, Console::respondToOthers))));
   }
 
   /**

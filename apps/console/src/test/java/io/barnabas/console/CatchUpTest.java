@@ -88,74 +88,67 @@ class CatchUpTest {
 
   @Test
   void aRestartedNodeIsReadyBeforeItIsInSyncAndTheOtherIsBothThroughout() {
-    withLeader(
-        leader -> {
-          withFollower(_ -> addFollower(leader));
-          produce(leader);
-          assertThat(leader.get("/in-sync")).isEqualTo(CAUGHT_UP);
-          world.slowDown("n1", "n2", SLOW);
-          withFollower(
-              follower -> {
-                assertThat(follower.get("/ready").status()).isEqualTo(200);
-                assertThat(follower.get("/in-sync")).isEqualTo(BEHIND);
-                assertThat(leader.get("/in-sync")).isEqualTo(CAUGHT_UP);
-                world.heal("n1", "n2");
-                follower.pass(5);
-                assertThat(isr(leader)).containsExactlyInAnyOrder(1, 2);
-                assertThat(follower.get("/in-sync")).isEqualTo(CAUGHT_UP);
-              });
-        });
+    withLeader(leader -> {
+      withFollower(_ -> addFollower(leader));
+      produce(leader);
+      assertThat(leader.get("/in-sync")).isEqualTo(CAUGHT_UP);
+      world.slowDown("n1", "n2", SLOW);
+      withFollower(follower -> {
+        assertThat(follower.get("/ready").status()).isEqualTo(200);
+        assertThat(follower.get("/in-sync")).isEqualTo(BEHIND);
+        assertThat(leader.get("/in-sync")).isEqualTo(CAUGHT_UP);
+        world.heal("n1", "n2");
+        follower.pass(5);
+        assertThat(isr(leader)).containsExactlyInAnyOrder(1, 2);
+        assertThat(follower.get("/in-sync")).isEqualTo(CAUGHT_UP);
+      });
+    });
   }
 
   @Test
   void aReplicaThatIsBeingAddedIsNotWaitedFor() {
-    withLeader(
-        leader -> {
-          produce(leader);
-          world.slowDown("n1", "n2", SLOW);
-          withFollower(
-              follower -> {
-                addFollower(leader);
-                assertThat(follower.parts().replicas().all()).hasSize(1);
-                assertThat(isr(leader)).containsExactly(1);
-                assertThat(follower.get("/in-sync")).isEqualTo(CAUGHT_UP);
-              });
-        });
+    withLeader(leader -> {
+      produce(leader);
+      world.slowDown("n1", "n2", SLOW);
+      withFollower(follower -> {
+        addFollower(leader);
+        assertThat(follower.parts().replicas().all()).hasSize(1);
+        assertThat(isr(leader)).containsExactly(1);
+        assertThat(follower.get("/in-sync")).isEqualTo(CAUGHT_UP);
+      });
+    });
   }
 
   @Test
   void aNodeThatWasNotReadyMustCatchUpAgain() {
-    withLeader(
-        leader ->
-            withFollower(
-                follower -> {
-                  addFollower(leader);
-                  assertThat(follower.get("/in-sync")).isEqualTo(CAUGHT_UP);
-                  follower.machine().disk().slowDown(DelayRange.ofMicros(20_000_000, 20_000_000));
-                  produce(leader);
-                  assertThat(follower.get("/in-sync").status()).isEqualTo(503);
-                  world.slowDown("n1", "n2", SLOW);
-                  follower.machine().disk().heal();
-                  while (follower.get("/ready").status() != 200) {
-                    follower.pass(1);
-                  }
-                  assertThat(follower.get("/in-sync")).isEqualTo(BEHIND);
-                  world.heal("n1", "n2");
-                }));
+    withLeader(leader ->
+        withFollower(follower -> {
+          addFollower(leader);
+          assertThat(follower.get("/in-sync")).isEqualTo(CAUGHT_UP);
+          follower.machine().disk().slowDown(DelayRange.ofMicros(20_000_000, 20_000_000));
+          produce(leader);
+          assertThat(follower.get("/in-sync").status()).isEqualTo(503);
+          world.slowDown("n1", "n2", SLOW);
+          follower.machine().disk().heal();
+          while (follower.get("/ready").status() != 200) {
+            follower.pass(1);
+          }
+          assertThat(follower.get("/in-sync")).isEqualTo(BEHIND);
+          world.heal("n1", "n2");
+        }));
   }
 
   @Test
   void aPartitionIsWaitedForOnlyWhileItHasALeaderAndOnlyOnce() {
-    withLeader(
-        leader -> {
-          withFollower(_ -> addFollower(leader));
-          ClusterImage image = leader.parts().controller().image();
-          CatchUp second = new CatchUp(ConsoleSettings.CATALOG.parse(Map.of("node.id", "2")));
-          assertThat(second.behind(led(image, -1, 1))).isEmpty();
-          assertThat(second.behind(led(image, 1, 1))).hasSize(1);
-          assertThat(second.behind(led(image, 1, 1, 2))).isEmpty();
-          assertThat(second.behind(led(image, 1, 1))).isEmpty();
-        });
+    withLeader(leader -> {
+      withFollower(_ -> addFollower(leader));
+      ClusterImage image = leader.parts().controller().image();
+      CatchUp second = new CatchUp(ConsoleSettings.CATALOG.parse(Map.of("node.id", "2")));
+      assertThat(second.behind(led(image, -1, 1))).isEmpty();
+      assertThat(second.behind(led(image, 1, 1))).hasSize(1);
+      assertThat(second.behind(led(image, 1, 1, 2))).isEmpty();
+      assertThat(second.behind(led(image, 1, 1))).isEmpty();
+    });
   }
 
   private static ClusterImage led(ClusterImage image, int leader, Integer... isr) {

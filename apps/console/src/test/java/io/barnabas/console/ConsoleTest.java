@@ -118,12 +118,8 @@ class ConsoleTest {
                   "kafka_server_socket_server_metrics_connection_count" + listener,
                   "kafka_server_socketservermetrics_connection_creation_rate" + listener,
                   "kafka_server_socket_server_metrics_connection_accept_rate" + listener)
-              .forEach(
-                  (second, first) ->
-                      assertThat(page.get(second))
-                          .as(second)
-                          .isNotNull()
-                          .isEqualTo(page.get(first)));
+              .forEach((second, first) ->
+                  assertThat(page.get(second)).as(second).isNotNull().isEqualTo(page.get(first)));
         });
   }
 
@@ -177,27 +173,25 @@ class ConsoleTest {
   void onlyAnAddressThatWasGivenIsNeeded() {
     SimulatedWorld world = new SimulatedWorld(3, SimulationOptions.defaults());
     assertThat(
-            world.run(
-                () -> {
-                  NodeSettings usual = ConsoleSettings.CATALOG.parse(Map.of("log.dirs", "/data"));
-                  NodeSettings given =
-                      ConsoleSettings.CATALOG.parse(
-                          Map.of("log.dirs", "/data", "http.listener", "http://127.0.0.1:9404"));
-                  NodeSettings none =
-                      ConsoleSettings.CATALOG.parse(
-                          Map.of("log.dirs", "/data", "http.listener", ""));
-                  try (Console first = Console.start(world, usual, new NodeWatch());
-                      Console second = Console.start(world, usual, new NodeWatch());
-                      Console without = Console.start(world, none, new NodeWatch())) {
-                    assertThat(first.address()).isPresent();
-                    assertThat(second.address()).isEmpty();
-                    assertThat(without.address()).isEmpty();
-                    assertThatThrownBy(() -> Console.start(world, given, new NodeWatch()))
-                        .isInstanceOf(StartupException.class)
-                        .hasMessageStartingWith(
-                            "The address 127.0.0.1:9404 of http.listener cannot be used: ");
-                  }
-                }))
+            world.run(() -> {
+              NodeSettings usual = ConsoleSettings.CATALOG.parse(Map.of("log.dirs", "/data"));
+              NodeSettings given =
+                  ConsoleSettings.CATALOG.parse(
+                      Map.of("log.dirs", "/data", "http.listener", "http://127.0.0.1:9404"));
+              NodeSettings none =
+                  ConsoleSettings.CATALOG.parse(Map.of("log.dirs", "/data", "http.listener", ""));
+              try (Console first = Console.start(world, usual, new NodeWatch());
+                  Console second = Console.start(world, usual, new NodeWatch());
+                  Console without = Console.start(world, none, new NodeWatch())) {
+                assertThat(first.address()).isPresent();
+                assertThat(second.address()).isEmpty();
+                assertThat(without.address()).isEmpty();
+                assertThatThrownBy(() -> Console.start(world, given, new NodeWatch()))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageStartingWith(
+                        "The address 127.0.0.1:9404 of http.listener cannot be used: ");
+              }
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -321,27 +321,26 @@ class MeasuredValuesTest {
     Map<String, String> more =
         Map.of("controller.quorum.voters", "1@n1:9093,2@n2:9093", "replica.fetch.max.bytes", "1");
     RunEnd end =
-        world.run(
-            () -> {
-              SimulatedQuorum all = StartedNode.quorumOf(world, 2);
-              run(
-                  world,
-                  all,
-                  1,
-                  more,
-                  first ->
-                      run(
-                          world,
-                          all,
-                          2,
-                          more,
-                          second -> {
-                            elect(first, second);
-                            follow(first, second);
-                            sizes(first, second);
-                            lag(first, second);
-                          }));
-            });
+        world.run(() -> {
+          SimulatedQuorum all = StartedNode.quorumOf(world, 2);
+          run(
+              world,
+              all,
+              1,
+              more,
+              first ->
+                  run(
+                      world,
+                      all,
+                      2,
+                      more,
+                      second -> {
+                        elect(first, second);
+                        follow(first, second);
+                        sizes(first, second);
+                        lag(first, second);
+                      }));
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

@@ -33,13 +33,12 @@ class MonitoringPagesTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     StringBuilder response = new StringBuilder();
     RunEnd end =
-        world.run(
-            () -> {
-              NodeSettings settings = ConsoleSettings.CATALOG.parse(given);
-              try (Console console = Console.start(world, settings, new NodeWatch())) {
-                response.append(Page.exchange(world, console.address().orElseThrow(), request));
-              }
-            });
+        world.run(() -> {
+          NodeSettings settings = ConsoleSettings.CATALOG.parse(given);
+          try (Console console = Console.start(world, settings, new NodeWatch())) {
+            response.append(Page.exchange(world, console.address().orElseThrow(), request));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     return response.toString();
   }
@@ -93,28 +92,27 @@ class MonitoringPagesTest {
     Map<String, String> alone = new HashMap<>(apart);
     alone.put("http.listener", "");
     RunEnd end =
-        world.run(
-            () -> {
-              try (Console _ =
-                  Console.start(world, ConsoleSettings.CATALOG.parse(apart), new NodeWatch())) {
-                assertThat(Page.get(world, monitoring, "/metrics").status()).isEqualTo(200);
-                assertThat(Page.exchange(world, monitoring, session)).startsWith("HTTP/1.1 404");
-                assertThat(Page.exchange(world, browsers, session)).startsWith("HTTP/1.1 200");
-                for (String path : List.of("/metrics", "/status", "/ready", "/in-sync", "/live")) {
-                  assertThat(Page.get(world, browsers, path).status()).as(path).isEqualTo(404);
-                }
-              }
-              try (Console console =
-                  Console.start(world, ConsoleSettings.CATALOG.parse(alone), new NodeWatch())) {
-                assertThat(console.address()).isEmpty();
-                assertThat(Page.exchange(world, browsers, session)).startsWith("HTTP/1.1 200");
-              }
-              NodeSettings same =
-                  ConsoleSettings.CATALOG.parse(
-                      Map.of("console.http.listener", "http://127.0.0.1:9404"));
-              assertThatThrownBy(() -> Console.start(world, same, new NodeWatch()))
-                  .hasMessageContaining("of console.http.listener cannot be used");
-            });
+        world.run(() -> {
+          try (Console _ =
+              Console.start(world, ConsoleSettings.CATALOG.parse(apart), new NodeWatch())) {
+            assertThat(Page.get(world, monitoring, "/metrics").status()).isEqualTo(200);
+            assertThat(Page.exchange(world, monitoring, session)).startsWith("HTTP/1.1 404");
+            assertThat(Page.exchange(world, browsers, session)).startsWith("HTTP/1.1 200");
+            for (String path : List.of("/metrics", "/status", "/ready", "/in-sync", "/live")) {
+              assertThat(Page.get(world, browsers, path).status()).as(path).isEqualTo(404);
+            }
+          }
+          try (Console console =
+              Console.start(world, ConsoleSettings.CATALOG.parse(alone), new NodeWatch())) {
+            assertThat(console.address()).isEmpty();
+            assertThat(Page.exchange(world, browsers, session)).startsWith("HTTP/1.1 200");
+          }
+          NodeSettings same =
+              ConsoleSettings.CATALOG.parse(
+                  Map.of("console.http.listener", "http://127.0.0.1:9404"));
+          assertThatThrownBy(() -> Console.start(world, same, new NodeWatch()))
+              .hasMessageContaining("of console.http.listener cannot be used");
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -124,21 +122,20 @@ class MonitoringPagesTest {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 9404);
     Reply.Body metrics = target -> target.write(ByteBuffer.allocate(2 << 20));
     RunEnd end =
-        world.run(
-            () -> {
-              Health health = new Health(ConsoleSettings.CATALOG.parse(Map.of()), new NodeWatch());
-              MonitoringPages pages = new MonitoringPages(world, health, metrics, _ -> true);
-              try (HttpServer _ = new HttpServer(world, world.network().listen(address), pages)) {
-                for (int i = 0; i < 2 * MonitoringPages.MAX_SCRAPES; i++) {
-                  world
-                      .network()
-                      .connect(address, TimeUnit.SECONDS.toNanos(1))
-                      .write(UTF_8.encode("GET /metrics HTTP/1.1\r\n\r\n"));
-                }
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                assertThat(Page.get(world, address, "/metrics").status()).isEqualTo(200);
-              }
-            });
+        world.run(() -> {
+          Health health = new Health(ConsoleSettings.CATALOG.parse(Map.of()), new NodeWatch());
+          MonitoringPages pages = new MonitoringPages(world, health, metrics, _ -> true);
+          try (HttpServer _ = new HttpServer(world, world.network().listen(address), pages)) {
+            for (int i = 0; i < 2 * MonitoringPages.MAX_SCRAPES; i++) {
+              world
+                  .network()
+                  .connect(address, TimeUnit.SECONDS.toNanos(1))
+                  .write(UTF_8.encode("GET /metrics HTTP/1.1\r\n\r\n"));
+            }
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            assertThat(Page.get(world, address, "/metrics").status()).isEqualTo(200);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -158,111 +158,105 @@ class RemoteAccessTest {
 
   @Test
   void aUserSignsInAndOut() {
-    withSignIn(
-        node -> {
-          assertThat(session(node, "Accept: */*"))
-              .contains(
-                  "\"signInRequired\":true,\"user\":null,\"methods\":[\"password\"]",
-                  "\"refusal\":null");
-          for (String header :
-              List.of(
-                  "Accept: */*",
-                  "Cookie: barnabas-session-1=x",
-                  basic("alice:b"),
-                  basic("alice"),
-                  "Authorization: Bearer x")) {
-            assertThat(statusOfEachKind(node, header)).as(header).containsOnly(401);
-          }
-          assertThat(statusOfEachKind(node, basic("alice:a"))).containsOnly(400);
-          String response = signIn(node, "alice", "a");
-          assertThat(response)
-              .contains("; HttpOnly; SameSite=Strict\r\n", SIGNED_IN)
-              .doesNotContain("Path=");
-          assertThat(statusOfEachKind(node, cookie(response))).containsOnly(400);
-          assertThat(send(node, "DELETE", "/session", "", cookie(response))).contains("Max-Age=0");
-          assertThat(statusOfEachKind(node, cookie(response))).containsOnly(401);
-        });
+    withSignIn(node -> {
+      assertThat(session(node, "Accept: */*"))
+          .contains(
+              "\"signInRequired\":true,\"user\":null,\"methods\":[\"password\"]",
+              "\"refusal\":null");
+      for (String header :
+          List.of(
+              "Accept: */*",
+              "Cookie: barnabas-session-1=x",
+              basic("alice:b"),
+              basic("alice"),
+              "Authorization: Bearer x")) {
+        assertThat(statusOfEachKind(node, header)).as(header).containsOnly(401);
+      }
+      assertThat(statusOfEachKind(node, basic("alice:a"))).containsOnly(400);
+      String response = signIn(node, "alice", "a");
+      assertThat(response)
+          .contains("; HttpOnly; SameSite=Strict\r\n", SIGNED_IN)
+          .doesNotContain("Path=");
+      assertThat(statusOfEachKind(node, cookie(response))).containsOnly(400);
+      assertThat(send(node, "DELETE", "/session", "", cookie(response))).contains("Max-Age=0");
+      assertThat(statusOfEachKind(node, cookie(response))).containsOnly(401);
+    });
   }
 
   @Test
   void sessionsExpireAndOneUserDisplacesOnlyItsOwn() {
-    withSignIn(
-        node -> {
-          String idle = cookie(signIn(node, "alice", "a"));
-          String used = cookie(signIn(node, "alice", "a"));
-          List<String> ofBob = new ArrayList<>();
-          for (int i = 0; i < 200; i++) {
-            ofBob.add(cookie(signIn(node, "bob", "b")));
-          }
-          assertThat(session(node, ofBob.getFirst())).contains("\"user\":null");
-          assertThat(session(node, ofBob.getLast())).contains("\"user\":\"bob\"");
-          assertThat(session(node, idle)).contains(SIGNED_IN);
-          node.pass(20 * 60);
-          assertThat(session(node, used)).contains(SIGNED_IN);
-          node.pass(20 * 60);
-          assertThat(session(node, used)).contains(SIGNED_IN);
-          assertThat(session(node, idle)).doesNotContain(SIGNED_IN);
-        });
+    withSignIn(node -> {
+      String idle = cookie(signIn(node, "alice", "a"));
+      String used = cookie(signIn(node, "alice", "a"));
+      List<String> ofBob = new ArrayList<>();
+      for (int i = 0; i < 200; i++) {
+        ofBob.add(cookie(signIn(node, "bob", "b")));
+      }
+      assertThat(session(node, ofBob.getFirst())).contains("\"user\":null");
+      assertThat(session(node, ofBob.getLast())).contains("\"user\":\"bob\"");
+      assertThat(session(node, idle)).contains(SIGNED_IN);
+      node.pass(20 * 60);
+      assertThat(session(node, used)).contains(SIGNED_IN);
+      node.pass(20 * 60);
+      assertThat(session(node, used)).contains(SIGNED_IN);
+      assertThat(session(node, idle)).doesNotContain(SIGNED_IN);
+    });
   }
 
   @Test
   void guessesAreSlowedDownButSessionsGoOn() {
-    withSignIn(
-        node -> {
-          String cookie = cookie(signIn(node, "alice", "a"));
-          for (int i = 0; i < 10; i++) {
-            assertThat(signIn(node, "alice", "guess"))
-                .startsWith("HTTP/1.1 401")
-                .endsWith("The user name or the password is wrong.\"}\n");
-          }
-          assertThat(signIn(node, "alice", "a")).startsWith("HTTP/1.1 429");
-          assertThat(statusOfEachKind(node, basic("alice:a"))).containsOnly(429);
-          assertThat(session(node, cookie)).contains(SIGNED_IN);
-          node.pass(4);
-          assertThat(signIn(node, "alice", "a")).contains(SIGNED_IN);
-        });
+    withSignIn(node -> {
+      String cookie = cookie(signIn(node, "alice", "a"));
+      for (int i = 0; i < 10; i++) {
+        assertThat(signIn(node, "alice", "guess"))
+            .startsWith("HTTP/1.1 401")
+            .endsWith("The user name or the password is wrong.\"}\n");
+      }
+      assertThat(signIn(node, "alice", "a")).startsWith("HTTP/1.1 429");
+      assertThat(statusOfEachKind(node, basic("alice:a"))).containsOnly(429);
+      assertThat(session(node, cookie)).contains(SIGNED_IN);
+      node.pass(4);
+      assertThat(signIn(node, "alice", "a")).contains(SIGNED_IN);
+    });
   }
 
   @Test
   void wrongPasswordsAndTokensOfOneUserLockOutNoOtherAtTheSameAddress() {
-    withSignIn(
-        node -> {
-          for (int i = 0; i < 100; i++) {
-            signIn(node, "alice", "guess" + i);
-            session(node, "Authorization: Bearer expired");
-          }
-          assertThat(signIn(node, "alice", "a")).startsWith("HTTP/1.1 429");
-          assertThat(statusOfEachKind(node, "Authorization: Bearer expired")).containsOnly(429);
-          assertThat(signIn(node, "bob", "b")).startsWith("HTTP/1.1 200");
-          assertThat(statusOfEachKind(node, "Authorization: Bearer other")).containsOnly(401);
-        });
+    withSignIn(node -> {
+      for (int i = 0; i < 100; i++) {
+        signIn(node, "alice", "guess" + i);
+        session(node, "Authorization: Bearer expired");
+      }
+      assertThat(signIn(node, "alice", "a")).startsWith("HTTP/1.1 429");
+      assertThat(statusOfEachKind(node, "Authorization: Bearer expired")).containsOnly(429);
+      assertThat(signIn(node, "bob", "b")).startsWith("HTTP/1.1 200");
+      assertThat(statusOfEachKind(node, "Authorization: Bearer other")).containsOnly(401);
+    });
   }
 
   @Test
   void guessesAtManyNamesAreSlowedDownToo() {
-    withSignIn(
-        node -> {
-          List<Integer> statuses = new ArrayList<>();
-          for (int i = 0; i < 100; i++) {
-            statuses.add(Page.parse(signIn(node, "user" + i, "guess")).status());
-          }
-          assertThat(statuses).filteredOn(status -> status == 401).hasSizeBetween(50, 55);
-          assertThat(statuses).containsOnly(401, 429);
-          node.pass(2);
-          assertThat(signIn(node, "alice", "a")).contains(SIGNED_IN);
-        });
+    withSignIn(node -> {
+      List<Integer> statuses = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        statuses.add(Page.parse(signIn(node, "user" + i, "guess")).status());
+      }
+      assertThat(statuses).filteredOn(status -> status == 401).hasSizeBetween(50, 55);
+      assertThat(statuses).containsOnly(401, 429);
+      node.pass(2);
+      assertThat(signIn(node, "alice", "a")).contains(SIGNED_IN);
+    });
   }
 
   @Test
   void thePollsOfAnUnattendedPageDoNotKeepItsSession() {
-    withSignIn(
-        node -> {
-          String poll = cookie(signIn(node, "alice", "a")) + "\r\nX-Barnabas-Unattended: 1";
-          node.pass(20 * 60);
-          assertThat(session(node, poll)).contains(SIGNED_IN);
-          node.pass(11 * 60);
-          assertThat(statusOfEachKind(node, poll)).containsOnly(401);
-        });
+    withSignIn(node -> {
+      String poll = cookie(signIn(node, "alice", "a")) + "\r\nX-Barnabas-Unattended: 1";
+      node.pass(20 * 60);
+      assertThat(session(node, poll)).contains(SIGNED_IN);
+      node.pass(11 * 60);
+      assertThat(statusOfEachKind(node, poll)).containsOnly(401);
+    });
   }
 
   @Test

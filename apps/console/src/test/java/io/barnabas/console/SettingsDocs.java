@@ -103,15 +103,14 @@ final class SettingsDocs {
     StringBuilder reliedOn = new StringBuilder(RELIED_ON);
     others
         .namesBySection()
-        .forEach(
-            (section, names) -> {
-              String some = "`" + String.join("`, `", names) + "`";
-              if (section.isReliedOn()) {
-                reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
-              } else {
-                tuning.append(some);
-              }
-            });
+        .forEach((section, names) -> {
+          String some = "`" + String.join("`, `", names) + "`";
+          if (section.isReliedOn()) {
+            reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
+          } else {
+            tuning.append(some);
+          }
+        });
     return KAFKAS + tuning + ".\n\n" + reliedOn;
   }
 

@@ -285,11 +285,8 @@ public final class Takeover {
         findings.notes(),
         plan.map(Outcome.Cluster::of),
         node.filter(found -> !found.contents().isEmpty())
-            .map(
-                found ->
-                    found.contents().stream()
-                        .flatMap(content -> content.replicas().stream())
-                        .toList())
+            .map(found ->
+                found.contents().stream().flatMap(content -> content.replicas().stream()).toList())
             .map(replicas -> Outcome.Work.of(file.settings().nodeId(), replicas)));
   }
 }

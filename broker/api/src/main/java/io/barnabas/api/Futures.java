@@ -47,15 +47,14 @@ public final class Futures {
     Clock.Timer timer =
         clock.schedule(Math.max(0, timeoutNanos), () -> limited.completeExceptionally(late.get()));
     CompletableFuture<A> _ =
-        slow.whenComplete(
-            (result, failure) -> {
-              timer.cancel();
-              if (failure == null) {
-                limited.complete(result);
-              } else {
-                limited.completeExceptionally(failure);
-              }
-            });
+        slow.whenComplete((result, failure) -> {
+          timer.cancel();
+          if (failure == null) {
+            limited.complete(result);
+          } else {
+            limited.completeExceptionally(failure);
+          }
+        });
     return limited;
   }
 
@@ -94,15 +93,14 @@ public final class Futures {
       Function<A, ApiMessage> response,
       Function<Throwable, ApiMessage> refusal) {
     CompletableFuture<A> _ =
-        future.whenComplete(
-            (result, failure) -> {
-              try {
-                call.respond(failure == null ? response.apply(result) : refusal.apply(failure));
-              } catch (RuntimeException | LinkageError | StackOverflowError e) {
-                LOG.error("A defect: a response could not be built", e);
-                call.close("The response could not be built");
-              }
-            });
+        future.whenComplete((result, failure) -> {
+          try {
+            call.respond(failure == null ? response.apply(result) : refusal.apply(failure));
+          } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            LOG.error("A defect: a response could not be built", e);
+            call.close("The response could not be built");
+          }
+        });
   }
 
   /** Responds to a call with a message that is made elsewhere; a failure is a defect. */
@@ -110,11 +108,10 @@ public final class Futures {
     var _ =
         message
             .thenAccept(call::respond)
-            .exceptionally(
-                failure -> {
-                  LOG.error("A defect: a response could not be built", failure);
-                  call.close("The response could not be built");
-                  return null;
-                });
+            .exceptionally(failure -> {
+              LOG.error("A defect: a response could not be built", failure);
+              call.close("The response could not be built");
+              return null;
+            });
   }
 }

@@ -53,12 +53,10 @@ public final class MetadataWriter {
     CompletableFuture<List<R>> changed =
         controller
             .submit(command, timeoutMs)
-            .thenCompose(
-                results ->
-                    !validateOnly
-                            && results.stream().anyMatch(one -> error.apply(one) == Errors.NONE)
-                        ? reconciled.get().thenApply(done -> results)
-                        : CompletableFuture.completedFuture(results));
+            .thenCompose(results ->
+                !validateOnly && results.stream().anyMatch(one -> error.apply(one) == Errors.NONE)
+                    ? reconciled.get().thenApply(done -> results)
+                    : CompletableFuture.completedFuture(results));
     return Futures.within(world, timeoutMs, changed);
   }
 }

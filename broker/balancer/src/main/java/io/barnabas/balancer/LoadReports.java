@@ -71,13 +71,12 @@ final class LoadReports implements AutoCloseable {
       }
     }
     Map<Integer, List<BrokerLoads.Directory>> responses = new HashMap<>();
-    asked.forEach(
-        (id, future) ->
-            signal
-                .await(future, WAIT_NANOS)
-                .map(DescribeLogDirsResponseData.class::cast)
-                .filter(response -> isGranted(id, response))
-                .ifPresent(response -> responses.put(id, directories(response))));
+    asked.forEach((id, future) ->
+        signal
+            .await(future, WAIT_NANOS)
+            .map(DescribeLogDirsResponseData.class::cast)
+            .filter(response -> isGranted(id, response))
+            .ifPresent(response -> responses.put(id, directories(response))));
     boolean asksTiering = withSizes && image.topicByName(RemoteSegmentsTopic.NAME).isPresent();
     return new BrokerLoads(responses, asksTiering ? copyBytes(responses.keySet()) : Map.of());
   }
@@ -88,9 +87,8 @@ final class LoadReports implements AutoCloseable {
     List<CompletableFuture<ApiMessage>> asked =
         responding.stream()
             .sorted()
-            .map(
-                id ->
-                    brokers.send(id, ApiKeys.DESCRIBE_CLUSTER, QUERY_VERSION, request, TIMEOUT_MS))
+            .map(id ->
+                brokers.send(id, ApiKeys.DESCRIBE_CLUSTER, QUERY_VERSION, request, TIMEOUT_MS))
             .toList();
     return asked.stream()
         .flatMap(future -> signal.await(future, WAIT_NANOS).stream())

@@ -237,19 +237,17 @@ final class ModelCluster implements ManagedCluster {
 
   BrokerLoads.Directory directory(int broker) {
     Map<TopicPartition, Long> held = new HashMap<>();
-    forEachPartition(
-        (id, partition) -> {
-          if (partition.replicas().contains(broker)) {
-            boolean isWhole =
-                partition.isr().contains(broker) || !partition.addingReplicas().contains(broker);
-            held.put(
-                new TopicPartition(
-                    image.topicById(id.topicId()).orElseThrow().name(), id.partition()),
-                isWhole
-                    ? sizes.getOrDefault(id, 0L)
-                    : copied.getOrDefault(new Replica(id, broker), 0L));
-          }
-        });
+    forEachPartition((id, partition) -> {
+      if (partition.replicas().contains(broker)) {
+        boolean isWhole =
+            partition.isr().contains(broker) || !partition.addingReplicas().contains(broker);
+        held.put(
+            new TopicPartition(image.topicById(id.topicId()).orElseThrow().name(), id.partition()),
+            isWhole
+                ? sizes.getOrDefault(id, 0L)
+                : copied.getOrDefault(new Replica(id, broker), 0L));
+      }
+    });
     long used = held.values().stream().mapToLong(Long::longValue).sum();
     long usable = Math.max(0, DISK_BYTES - used - otherFiles.getOrDefault(broker, 0L));
     return new BrokerLoads.Directory(DISK_BYTES, usable, held);

@@ -217,33 +217,31 @@ final class RandomRun {
     balancer
         .running()
         .keySet()
-        .forEach(
-            id ->
-                assertThat(image.partition(id.topicId(), id.partition()).orElseThrow().isr())
-                    .as("only a partition that was lost with its broker waits: %s", balancer)
-                    .isSubsetOf(dead));
+        .forEach(id ->
+            assertThat(image.partition(id.topicId(), id.partition()).orElseThrow().isr())
+                .as("only a partition that was lost with its broker waits: %s", balancer)
+                .isSubsetOf(dead));
     if (running(size).stream()
         .anyMatch(id -> cluster.directory(id).usableBytes() < 150 * ModelCluster.MIB)) {
       assertThat(balancer.stall()).as("the lack of disk space is named").isPresent();
       return;
     }
-    cluster.forEachPartition(
-        (id, partition) -> {
-          String topic = image.topicById(id.topicId()).orElseThrow().name();
-          if (!topic.equals("kept")
-              && partition.leader() != PartitionImage.NO_LEADER
-              && !partition.isReassigning()) {
-            assertThat(partition.isr())
-                .as("%s of %s, %s", partition, topic, balancer)
-                .hasSameElementsAs(partition.replicas());
-            List<Integer> placed = cluster.rules().placed().get(id);
-            if (placed == null) {
-              checkPlace(topic, partition);
-            } else if (hasSpace() && Collections.disjoint(placed, dead)) {
-              assertThat(partition.replicas()).as("as placed: %s", balancer).isEqualTo(placed);
-            }
-          }
-        });
+    cluster.forEachPartition((id, partition) -> {
+      String topic = image.topicById(id.topicId()).orElseThrow().name();
+      if (!topic.equals("kept")
+          && partition.leader() != PartitionImage.NO_LEADER
+          && !partition.isReassigning()) {
+        assertThat(partition.isr())
+            .as("%s of %s, %s", partition, topic, balancer)
+            .hasSameElementsAs(partition.replicas());
+        List<Integer> placed = cluster.rules().placed().get(id);
+        if (placed == null) {
+          checkPlace(topic, partition);
+        } else if (hasSpace() && Collections.disjoint(placed, dead)) {
+          assertThat(partition.replicas()).as("as placed: %s", balancer).isEqualTo(placed);
+        }
+      }
+    });
     if (!balancer.hasMoves()) {
       assertThat(balancer.marked(Mark.Kind.FILLING)).as("%s", balancer).isSubsetOf(dead);
     }
@@ -254,10 +252,9 @@ final class RandomRun {
   /** Whether each disk can take one more replica. */
   private boolean hasSpace() {
     return running(size).stream()
-        .allMatch(
-            id ->
-                cluster.directory(id).usableBytes()
-                    > 0.3 * ModelCluster.DISK_BYTES + 80 * ModelCluster.MIB);
+        .allMatch(id ->
+            cluster.directory(id).usableBytes()
+                > 0.3 * ModelCluster.DISK_BYTES + 80 * ModelCluster.MIB);
   }
 
   /** Whether the racks that a partition lacks would get twice their share. */

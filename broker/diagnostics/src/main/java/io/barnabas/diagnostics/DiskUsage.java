@@ -127,13 +127,12 @@ final class DiskUsage {
   private static Stream<TopicUsage> usage(
       Map<String, Long> now, Map<String, Long> before, long nanos) {
     return now.entrySet().stream()
-        .map(
-            each ->
-                new TopicUsage(
-                    each.getKey(),
-                    each.getValue(),
-                    Rounding.perSecond(
-                        each.getValue() - before.getOrDefault(each.getKey(), 0L), nanos)));
+        .map(each ->
+            new TopicUsage(
+                each.getKey(),
+                each.getValue(),
+                Rounding.perSecond(
+                    each.getValue() - before.getOrDefault(each.getKey(), 0L), nanos)));
   }
 
   private static long total(Map<String, Long> bytes) {

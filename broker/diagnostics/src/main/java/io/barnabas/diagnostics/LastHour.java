@@ -59,9 +59,8 @@ final class LastHour {
             count("request-errors"));
     long[] produce = counters.durations("request-time", "Produce").buckets();
     long[] fetch = counters.durations("request-time", "FetchConsumer").buckets();
-    last.ifPresent(
-        before ->
-            add(between(before, now, minus(produce, produceBuckets), minus(fetch, fetchBuckets))));
+    last.ifPresent(before ->
+        add(between(before, now, minus(produce, produceBuckets), minus(fetch, fetchBuckets))));
     last = Optional.of(now);
     produceBuckets = produce;
     fetchBuckets = fetch;

@@ -43,14 +43,13 @@ final class RecentTraffic {
 
   private Reading read() {
     Map<String, Totals> byTopic = new HashMap<>();
-    counters.forEachTopic(
-        (topic, numbers) ->
-            byTopic.put(
-                topic,
-                new Totals(
-                    numbers[Kind.RECORDS_IN.index()],
-                    numbers[Kind.BYTES_IN.index()],
-                    numbers[Kind.BYTES_OUT.index()])));
+    counters.forEachTopic((topic, numbers) ->
+        byTopic.put(
+            topic,
+            new Totals(
+                numbers[Kind.RECORDS_IN.index()],
+                numbers[Kind.BYTES_IN.index()],
+                numbers[Kind.BYTES_OUT.index()])));
     return new Reading(clock.nanoTime(), byTopic);
   }
 
@@ -61,18 +60,17 @@ final class RecentTraffic {
     long nanos = now.atNanos() - before.atNanos();
     Map<String, Rates> rates = new HashMap<>();
     now.byTopic()
-        .forEach(
-            (topic, totals) -> {
-              Totals earlier = before.byTopic().getOrDefault(topic, Totals.NONE);
-              if (!totals.equals(earlier)) {
-                rates.put(
-                    topic,
-                    new Rates(
-                        rate(totals.recordsIn(), earlier.recordsIn(), nanos),
-                        rate(totals.bytesIn(), earlier.bytesIn(), nanos),
-                        rate(totals.bytesOut(), earlier.bytesOut(), nanos)));
-              }
-            });
+        .forEach((topic, totals) -> {
+          Totals earlier = before.byTopic().getOrDefault(topic, Totals.NONE);
+          if (!totals.equals(earlier)) {
+            rates.put(
+                topic,
+                new Rates(
+                    rate(totals.recordsIn(), earlier.recordsIn(), nanos),
+                    rate(totals.bytesIn(), earlier.bytesIn(), nanos),
+                    rate(totals.bytesOut(), earlier.bytesOut(), nanos)));
+          }
+        });
     return rates;
   }
 

@@ -246,10 +246,8 @@ record TopicReports(
     List<PartitionRetention> all =
         replicasOf(topic).stream()
             .filter(TopicReports::leads)
-            .filter(
-                replica ->
-                    query.partition().stream()
-                        .allMatch(number -> number == replica.id().partition()))
+            .filter(replica ->
+                query.partition().stream().allMatch(number -> number == replica.id().partition()))
             .map(replica -> storage.directories().of(replica.log()).retentionOf(replica.log()))
             .sorted(Comparator.comparingLong(PartitionRetention::bytes).reversed())
             .toList();

@@ -85,14 +85,13 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
   private DescribedGroup describe(GroupsState state, String group) {
     return ConsumerReads.describe(
             state, group, images.get(), ConsumerGroupSettings.limits(settings.values()))
-        .orElseGet(
-            () ->
-                refused(group, Errors.GROUP_ID_NOT_FOUND)
-                    .setErrorMessage(
-                        (GroupReads.exists(state, group)
-                                ? "Group %s is not a consumer group."
-                                : "Group %s not found.")
-                            .formatted(group)));
+        .orElseGet(() ->
+            refused(group, Errors.GROUP_ID_NOT_FOUND)
+                .setErrorMessage(
+                    (GroupReads.exists(state, group)
+                            ? "Group %s is not a consumer group."
+                            : "Group %s not found.")
+                        .formatted(group)));
   }
 
   private static DescribedGroup refused(String group, Errors error) {

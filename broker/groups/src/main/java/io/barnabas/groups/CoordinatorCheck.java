@@ -103,26 +103,24 @@ final class CoordinatorCheck {
   private static Set<TopicIdPartition> unchanged(
       Map<TopicIdPartition, PartitionImage> led, ClusterImage newest) {
     Set<TopicIdPartition> same = new HashSet<>();
-    led.forEach(
-        (id, known) ->
-            newest
-                .partition(id.topicId(), id.partition())
-                .filter(now -> now.leaderEpoch() == known.leaderEpoch())
-                .ifPresent(_ -> same.add(id)));
+    led.forEach((id, known) ->
+        newest
+            .partition(id.topicId(), id.partition())
+            .filter(now -> now.leaderEpoch() == known.leaderEpoch())
+            .ifPresent(_ -> same.add(id)));
     return same;
   }
 
   /** The partitions of which each other replica says that it knows no newer leader epoch. */
   private Set<TopicIdPartition> byReplicas(Map<TopicIdPartition, PartitionImage> led) {
     Map<Integer, Map<TopicIdPartition, Integer>> epochsByBroker = new TreeMap<>();
-    led.forEach(
-        (id, partition) -> {
-          for (int broker : partition.replicas()) {
-            epochsByBroker
-                .computeIfAbsent(broker, _ -> new HashMap<>())
-                .put(id, partition.leaderEpoch());
-          }
-        });
+    led.forEach((id, partition) -> {
+      for (int broker : partition.replicas()) {
+        epochsByBroker
+            .computeIfAbsent(broker, _ -> new HashMap<>())
+            .put(id, partition.leaderEpoch());
+      }
+    });
     epochsByBroker.remove(nodeId);
     List<CompletableFuture<Set<TopicIdPartition>>> doubts =
         epochsByBroker.entrySet().stream()
@@ -137,12 +135,11 @@ final class CoordinatorCheck {
   private CompletableFuture<Set<TopicIdPartition>> doubtsOf(
       int broker, Map<TopicIdPartition, Integer> epochs) {
     return inTime(replicas.withoutNewerEpoch(broker, epochs))
-        .thenApply(
-            confirmed -> {
-              Set<TopicIdPartition> doubted = new HashSet<>(epochs.keySet());
-              confirmed.ifPresent(doubted::removeAll);
-              return doubted;
-            });
+        .thenApply(confirmed -> {
+          Set<TopicIdPartition> doubted = new HashSet<>(epochs.keySet());
+          confirmed.ifPresent(doubted::removeAll);
+          return doubted;
+        });
   }
 
   /**

@@ -56,14 +56,10 @@ final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
   private static DeleteGroupsResponseData respond(
       Map<String, CompletableFuture<Errors>> deletions) {
     DeleteGroupsResponseData response = new DeleteGroupsResponseData();
-    deletions.forEach(
-        (group, outcome) ->
-            response
-                .results()
-                .add(
-                    new DeletableGroupResult()
-                        .setGroupId(group)
-                        .setErrorCode(outcome.join().code())));
+    deletions.forEach((group, outcome) ->
+        response
+            .results()
+            .add(new DeletableGroupResult().setGroupId(group).setErrorCode(outcome.join().code())));
     return response;
   }
 }

@@ -61,14 +61,13 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
           group,
           state ->
               GroupReads.describe(state, group)
-                  .orElseGet(
-                      () ->
-                          missing(
-                              group,
-                              version,
-                              GroupReads.exists(state, group)
-                                  ? "Group %s is not a classic group."
-                                  : "Group %s not found.")));
+                  .orElseGet(() ->
+                      missing(
+                          group,
+                          version,
+                          GroupReads.exists(state, group)
+                              ? "Group %s is not a classic group."
+                              : "Group %s not found.")));
     } catch (ApiException e) {
       return refused(group, Errors.forException(e));
     }

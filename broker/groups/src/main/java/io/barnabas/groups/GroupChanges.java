@@ -46,16 +46,14 @@ final class GroupChanges implements Auditor {
       return Stream.of(new Change(Deed.DELETE_OFFSET, group, response.errorCode()));
     }
     return response.topics().stream()
-        .flatMap(
-            topic ->
-                topic.partitions().stream()
-                    .map(
-                        each ->
-                            new Change(
-                                Deed.DELETE_OFFSET,
-                                group,
-                                " for the " + Change.partition(topic.name(), each.partitionIndex()),
-                                Errors.forCode(each.errorCode()))));
+        .flatMap(topic ->
+            topic.partitions().stream()
+                .map(each ->
+                    new Change(
+                        Deed.DELETE_OFFSET,
+                        group,
+                        " for the " + Change.partition(topic.name(), each.partitionIndex()),
+                        Errors.forCode(each.errorCode()))));
   }
 
   private static Stream<Change> resets(
@@ -80,16 +78,15 @@ final class GroupChanges implements Auditor {
     String name = name(image, topic.name(), topic.topicId());
     Map<Integer, Long> offsets = asked.getOrDefault(name, Map.of());
     return topic.partitions().stream()
-        .map(
-            each -> {
-              Long offset = offsets.get(each.partitionIndex());
-              String partition = Change.partition(name, each.partitionIndex());
-              return new Change(
-                  Deed.RESET_OFFSET,
-                  group,
-                  " for the " + partition + (offset == null ? "" : " to " + offset),
-                  Errors.forCode(each.errorCode()));
-            });
+        .map(each -> {
+          Long offset = offsets.get(each.partitionIndex());
+          String partition = Change.partition(name, each.partitionIndex());
+          return new Change(
+              Deed.RESET_OFFSET,
+              group,
+              " for the " + partition + (offset == null ? "" : " to " + offset),
+              Errors.forCode(each.errorCode()));
+        });
   }
 
   private static String name(ClusterImage image, String given, Uuid id) {

@@ -63,14 +63,13 @@ final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
     OffsetDeleteResponseTopic response = new OffsetDeleteResponseTopic().setName(topic.name());
     topic
         .partitions()
-        .forEach(
-            partition ->
-                response
-                    .partitions()
-                    .add(
-                        new OffsetDeleteResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(error.code())));
+        .forEach(partition ->
+            response
+                .partitions()
+                .add(
+                    new OffsetDeleteResponsePartition()
+                        .setPartitionIndex(partition.partitionIndex())
+                        .setErrorCode(error.code())));
     return response;
   }
 }

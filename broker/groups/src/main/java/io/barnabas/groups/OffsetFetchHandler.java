@@ -158,14 +158,13 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     }
     request
         .topics()
-        .forEach(
-            topic ->
-                group
-                    .topics()
-                    .add(
-                        new OffsetFetchRequestTopics()
-                            .setName(topic.name())
-                            .setPartitionIndexes(topic.partitionIndexes())));
+        .forEach(topic ->
+            group
+                .topics()
+                .add(
+                    new OffsetFetchRequestTopics()
+                        .setName(topic.name())
+                        .setPartitionIndexes(topic.partitionIndexes())));
     return group;
   }
 
@@ -226,18 +225,17 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
       Committed committed, CommittedTopics topics, Access access) {
     Map<String, OffsetFetchResponseTopics> byName = new TreeMap<>();
     GroupReads.offsets(committed.state(), committed.group(), topics.image())
-        .forEach(
-            (topic, offsets) -> {
-              OffsetFetchResponseTopics topicResponse =
-                  new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.id());
-              for (int number : offsets.keySet()) {
-                TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-                topicResponse.partitions().add(committed.at(id));
-              }
-              if (AccessChecks.showsTopic(access, topic.name())) {
-                byName.put(topic.name(), topicResponse);
-              }
-            });
+        .forEach((topic, offsets) -> {
+          OffsetFetchResponseTopics topicResponse =
+              new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.id());
+          for (int number : offsets.keySet()) {
+            TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
+            topicResponse.partitions().add(committed.at(id));
+          }
+          if (AccessChecks.showsTopic(access, topic.name())) {
+            byName.put(topic.name(), topicResponse);
+          }
+        });
     return new OffsetFetchResponseGroup()
         .setGroupId(committed.group())
         .setTopics(List.copyOf(byName.values()));

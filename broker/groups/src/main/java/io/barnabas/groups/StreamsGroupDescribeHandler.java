@@ -120,14 +120,13 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
           .setErrorMessage("No ACL allows the client DESCRIBE on a topic of the group.");
     }
     Optional<DescribedGroup> found = StreamsReads.describe(state, group, images.get());
-    return found.orElseGet(
-        () ->
-            refused(group, Errors.GROUP_ID_NOT_FOUND)
-                .setErrorMessage(
-                    (GroupReads.exists(state, group)
-                            ? "Group %s is not a streams group."
-                            : "Group %s not found.")
-                        .formatted(group)));
+    return found.orElseGet(() ->
+        refused(group, Errors.GROUP_ID_NOT_FOUND)
+            .setErrorMessage(
+                (GroupReads.exists(state, group)
+                        ? "Group %s is not a streams group."
+                        : "Group %s not found.")
+                    .formatted(group)));
   }
 
   private static DescribedGroup refused(String group, Errors error) {

@@ -111,9 +111,8 @@ final class StreamsTopics {
             .setReplicationFactor(topic.replicas() == 0 ? DEFAULT : topic.replicas());
     topic
         .configs()
-        .forEach(
-            (name, value) ->
-                wanted.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
+        .forEach((name, value) ->
+            wanted.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
     return wanted;
   }
 
@@ -123,13 +122,12 @@ final class StreamsTopics {
         .topics().stream()
             .filter(topic -> topic.errorCode() != Errors.NONE.code())
             .filter(topic -> topic.errorCode() != Errors.TOPIC_ALREADY_EXISTS.code())
-            .map(
-                topic ->
-                    "The creation of %s has failed: %s"
-                        .formatted(
-                            topic.name(),
-                            Objects.requireNonNullElse(
-                                topic.errorMessage(), Errors.forCode(topic.errorCode()).message())))
+            .map(topic ->
+                "The creation of %s has failed: %s"
+                    .formatted(
+                        topic.name(),
+                        Objects.requireNonNullElse(
+                            topic.errorMessage(), Errors.forCode(topic.errorCode()).message())))
             .map(why -> why.substring(0, Math.min(why.length(), MOST_REASON_CHARACTERS)))
             .findFirst();
   }

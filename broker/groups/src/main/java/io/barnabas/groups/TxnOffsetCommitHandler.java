@@ -138,18 +138,17 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     CompletableFuture<Map<TopicPartition, Errors>> _ =
         verifier
             .verify(verification)
-            .whenComplete(
-                (errors, defect) -> {
-                  Errors error =
-                      defect == null
-                          ? errors.getOrDefault(partition, Errors.NONE)
-                          : Errors.UNKNOWN_SERVER_ERROR;
-                  if (error == Errors.NONE) {
-                    commit(call, request, guard);
-                  } else {
-                    refuse(call, request, Errors.forException(told.reason(error)));
-                  }
-                });
+            .whenComplete((errors, defect) -> {
+              Errors error =
+                  defect == null
+                      ? errors.getOrDefault(partition, Errors.NONE)
+                      : Errors.UNKNOWN_SERVER_ERROR;
+              if (error == Errors.NONE) {
+                commit(call, request, guard);
+              } else {
+                refuse(call, request, Errors.forException(told.reason(error)));
+              }
+            });
   }
 
   private void commit(Call call, TxnOffsetCommitRequestData request, VerificationGuard guard) {
@@ -179,15 +178,14 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
           new OffsetCommitRequestTopic().setName(topic.name()).setTopicId(topic.topicId());
       topic
           .partitions()
-          .forEach(
-              each ->
-                  same.partitions()
-                      .add(
-                          new OffsetCommitRequestPartition()
-                              .setPartitionIndex(each.partitionIndex())
-                              .setCommittedOffset(each.committedOffset())
-                              .setCommittedLeaderEpoch(each.committedLeaderEpoch())
-                              .setCommittedMetadata(each.committedMetadata())));
+          .forEach(each ->
+              same.partitions()
+                  .add(
+                      new OffsetCommitRequestPartition()
+                          .setPartitionIndex(each.partitionIndex())
+                          .setCommittedOffset(each.committedOffset())
+                          .setCommittedLeaderEpoch(each.committedLeaderEpoch())
+                          .setCommittedMetadata(each.committedMetadata())));
       plain.topics().add(same);
     }
     return plain;
@@ -197,23 +195,19 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
     plain
         .topics()
-        .forEach(
-            topic -> {
-              TxnOffsetCommitResponseTopic same =
-                  new TxnOffsetCommitResponseTopic()
-                      .setName(topic.name())
-                      .setTopicId(topic.topicId());
-              topic
-                  .partitions()
-                  .forEach(
-                      each ->
-                          same.partitions()
-                              .add(
-                                  new TxnOffsetCommitResponsePartition()
-                                      .setPartitionIndex(each.partitionIndex())
-                                      .setErrorCode(each.errorCode())));
-              response.topics().add(same);
-            });
+        .forEach(topic -> {
+          TxnOffsetCommitResponseTopic same =
+              new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+          topic
+              .partitions()
+              .forEach(each ->
+                  same.partitions()
+                      .add(
+                          new TxnOffsetCommitResponsePartition()
+                              .setPartitionIndex(each.partitionIndex())
+                              .setErrorCode(each.errorCode())));
+          response.topics().add(same);
+        });
     return response;
   }
 }

@@ -143,20 +143,17 @@ class GroupMemoryTest {
 
   @Test
   void storedGroupsBeyondTheBoundAreLoadedAndGoOn() {
-    run(
-        node -> {
-          coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithOffsets);
-          coordinate(
-              node,
-              MAX_BYTES / 10,
-              (_, groups) -> {
-                assertThat(groups.<Boolean>read("known", s -> GroupReads.exists(s, "known")))
-                    .isTrue();
-                assertThat(commit(node, groups, "new", 0))
-                    .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
-                assertThat(taken(i -> commit(node, groups, "known", 500 + i))).isBetween(5, 20);
-              });
-        });
+    run(node -> {
+      coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithOffsets);
+      coordinate(
+          node,
+          MAX_BYTES / 10,
+          (_, groups) -> {
+            assertThat(groups.<Boolean>read("known", s -> GroupReads.exists(s, "known"))).isTrue();
+            assertThat(commit(node, groups, "new", 0)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+            assertThat(taken(i -> commit(node, groups, "known", 500 + i))).isBetween(5, 20);
+          });
+    });
   }
 
   /** The number of attempts before the first refusal. */

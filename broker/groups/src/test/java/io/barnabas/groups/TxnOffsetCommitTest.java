@@ -43,29 +43,27 @@ class TxnOffsetCommitTest {
   private static void run(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () ->
-                DataNode.with(
-                    world,
-                    node -> {
-                      node.topic("t", 1, Map.of());
-                      node.topic(OFFSETS, 1, Map.of());
-                      NodeSettings settings =
-                          SettingCatalog.of(GroupCoordinatorSettings.ALL)
-                              .parse(Map.of("log.dirs", "/data", "node.id", "1"));
-                      try (Coordinator<GroupsState, GroupCommand> coordinator =
-                          GroupCoordination.of(
-                              node.world, settings, node.replicas, Optional.empty())) {
-                        coordinator.accept(node.image());
-                        Groups groups = new Groups(coordinator);
-                        while (commit(node, groups, 5, 99, 0) != Errors.NONE) {
-                          node.world.threads().sleep(1_000_000);
-                        }
-                        end(groups, 99, 1, false).join();
-                        node.coordinator.requests.clear();
-                        body.run(node, groups);
-                      }
-                    }));
+        world.run(() ->
+            DataNode.with(
+                world,
+                node -> {
+                  node.topic("t", 1, Map.of());
+                  node.topic(OFFSETS, 1, Map.of());
+                  NodeSettings settings =
+                      SettingCatalog.of(GroupCoordinatorSettings.ALL)
+                          .parse(Map.of("log.dirs", "/data", "node.id", "1"));
+                  try (Coordinator<GroupsState, GroupCommand> coordinator =
+                      GroupCoordination.of(node.world, settings, node.replicas, Optional.empty())) {
+                    coordinator.accept(node.image());
+                    Groups groups = new Groups(coordinator);
+                    while (commit(node, groups, 5, 99, 0) != Errors.NONE) {
+                      node.world.threads().sleep(1_000_000);
+                    }
+                    end(groups, 99, 1, false).join();
+                    node.coordinator.requests.clear();
+                    body.run(node, groups);
+                  }
+                }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -127,23 +125,22 @@ class TxnOffsetCommitTest {
   @ParameterizedTest
   @CsvSource({"0, true", "4, true", "5, false", "6, false"})
   void offsetsCountOnceTheTransactionCommits(int version, boolean verifyOnly) {
-    run(
-        (node, groups) -> {
-          assertThat(commit(node, groups, version, 5, 10)).isEqualTo(Errors.NONE);
-          assertThat(commit(node, groups, version, 5, 11)).isEqualTo(Errors.NONE);
-          assertThat(node.coordinator.requests).hasSize(1);
-          AddPartitionsToTxnTransaction asked = node.coordinator.requests.getFirst().getFirst();
-          assertThat(asked.topics().find(OFFSETS).partitions()).containsExactly(0);
-          assertThat(asked.verifyOnly()).isEqualTo(verifyOnly);
-          assertThat(committed(groups)).isEmpty();
-          assertThat(isUnstable(groups)).isTrue();
-          end(groups, 5, 0, true).join();
-          assertThat(committed(groups)).contains(11L);
-          assertThat(isUnstable(groups)).isFalse();
-          assertThat(commit(node, groups, version, 5, 12)).isEqualTo(Errors.NONE);
-          end(groups, 5, 0, false).join();
-          assertThat(committed(groups)).contains(11L);
-        });
+    run((node, groups) -> {
+      assertThat(commit(node, groups, version, 5, 10)).isEqualTo(Errors.NONE);
+      assertThat(commit(node, groups, version, 5, 11)).isEqualTo(Errors.NONE);
+      assertThat(node.coordinator.requests).hasSize(1);
+      AddPartitionsToTxnTransaction asked = node.coordinator.requests.getFirst().getFirst();
+      assertThat(asked.topics().find(OFFSETS).partitions()).containsExactly(0);
+      assertThat(asked.verifyOnly()).isEqualTo(verifyOnly);
+      assertThat(committed(groups)).isEmpty();
+      assertThat(isUnstable(groups)).isTrue();
+      end(groups, 5, 0, true).join();
+      assertThat(committed(groups)).contains(11L);
+      assertThat(isUnstable(groups)).isFalse();
+      assertThat(commit(node, groups, version, 5, 12)).isEqualTo(Errors.NONE);
+      end(groups, 5, 0, false).join();
+      assertThat(committed(groups)).contains(11L);
+    });
   }
 
   @ParameterizedTest
@@ -154,25 +151,23 @@ class TxnOffsetCommitTest {
     "COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS"
   })
   void offsetsOutsideOfTheTransactionAreRefused(Errors returned, Errors told) {
-    run(
-        (node, groups) -> {
-          node.coordinator.decides = _ -> returned;
-          assertThat(commit(node, groups, 5, 5, 10)).isEqualTo(told);
-          assertThat(isUnstable(groups)).isFalse();
-        });
+    run((node, groups) -> {
+      node.coordinator.decides = _ -> returned;
+      assertThat(commit(node, groups, 5, 5, 10)).isEqualTo(told);
+      assertThat(isUnstable(groups)).isFalse();
+    });
   }
 
   @Test
   void aMarkerThatOvertakesTheOffsetsKeepsThemOut() {
-    run(
-        (node, groups) -> {
-          CompletableFuture<Void> reply = new CompletableFuture<>();
-          node.coordinator.replies = reply;
-          FakeCall call = start(node, groups, 4, 5, 10);
-          end(groups, 5, 0, false).join();
-          reply.complete(null);
-          assertThat(error(call)).isEqualTo(Errors.INVALID_TXN_STATE);
-          assertThat(isUnstable(groups)).isFalse();
-        });
+    run((node, groups) -> {
+      CompletableFuture<Void> reply = new CompletableFuture<>();
+      node.coordinator.replies = reply;
+      FakeCall call = start(node, groups, 4, 5, 10);
+      end(groups, 5, 0, false).join();
+      reply.complete(null);
+      assertThat(error(call)).isEqualTo(Errors.INVALID_TXN_STATE);
+      assertThat(isUnstable(groups)).isFalse();
+    });
   }
 }

@@ -55,15 +55,13 @@ final class LedPartitions implements AutoCloseable {
   List<MirrorPartition> of(TopicImage topic, boolean withSealedEnd) {
     List<MirrorPartition> led = new ArrayList<>();
     new TreeMap<>(topic.partitions())
-        .forEach(
-            (number, state) ->
-                replicas
-                    .get(new TopicIdPartition(topic.id(), number, topic.name()))
-                    .filter(
-                        replica ->
-                            replica.leadsIn(state.leaderEpoch()) && replica.mirror().isMirrored())
-                    .ifPresent(
-                        replica -> led.add(describe(replica, state.leaderEpoch(), withSealedEnd))));
+        .forEach((number, state) ->
+            replicas
+                .get(new TopicIdPartition(topic.id(), number, topic.name()))
+                .filter(replica ->
+                    replica.leadsIn(state.leaderEpoch()) && replica.mirror().isMirrored())
+                .ifPresent(
+                    replica -> led.add(describe(replica, state.leaderEpoch(), withSealedEnd))));
     return led;
   }
 

@@ -90,12 +90,11 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
     List<Mirror> mirrors =
         image.mirrors().byName().values().stream()
             .filter(each -> selects(query.mirror(), each.name()))
-            .filter(
-                each ->
-                    query.topic().isEmpty()
-                        || topics(image, Optional.of(each.name()), query.topic(), access)
-                            .findAny()
-                            .isPresent())
+            .filter(each ->
+                query.topic().isEmpty()
+                    || topics(image, Optional.of(each.name()), query.topic(), access)
+                        .findAny()
+                        .isPresent())
             .toList();
     List<MirrorState> states = new ArrayList<>();
     for (Mirror each : mirrors) {
@@ -141,10 +140,9 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
     List<MirrorsReport.Stopped> stopped =
         topic.stopped().entrySet().stream()
             .limit(TopicState.MAX_STOPPED)
-            .map(
-                each ->
-                    new MirrorsReport.Stopped(
-                        each.getKey(), each.getValue().reason().name(), each.getValue().inWords()))
+            .map(each ->
+                new MirrorsReport.Stopped(
+                    each.getKey(), each.getValue().reason().name(), each.getValue().inWords()))
             .toList();
     return new TopicState(
         topic.mirror(),

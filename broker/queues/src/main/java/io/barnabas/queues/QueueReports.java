@@ -45,10 +45,8 @@ final class QueueReports implements QueueStats {
     return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         && !partitions.stream()
             .flatMap(each -> each.report().stream())
-            .allMatch(
-                each ->
-                    showsGroup(access, each.group())
-                        && AccessChecks.showsTopic(access, each.topic()));
+            .allMatch(each ->
+                showsGroup(access, each.group()) && AccessChecks.showsTopic(access, each.topic()));
   }
 
   private static boolean showsGroup(Access access, String group) {
@@ -66,18 +64,17 @@ final class QueueReports implements QueueStats {
     boolean hidesSuspects = query.suspectsOnly() && hidesSome(selected, access);
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<QueuesReport> report =
-        started.thenApply(
-            _ -> {
-              confirmUnused(asked, world.clock().nanoTime() + CONFIRM_NANOS);
-              List<QueuePartition> all =
-                  asked.stream()
-                      .flatMap(each -> each.report().stream())
-                      .filter(each -> AccessChecks.showsTopic(access, each.topic()))
-                      .toList();
-              List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
-              return new QueuesReport(
-                  fitting, fitting.size() < all.size(), hidesSuspects, lacksHeap(query, access));
-            });
+        started.thenApply(_ -> {
+          confirmUnused(asked, world.clock().nanoTime() + CONFIRM_NANOS);
+          List<QueuePartition> all =
+              asked.stream()
+                  .flatMap(each -> each.report().stream())
+                  .filter(each -> AccessChecks.showsTopic(access, each.topic()))
+                  .toList();
+          List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
+          return new QueuesReport(
+              fitting, fitting.size() < all.size(), hidesSuspects, lacksHeap(query, access));
+        });
     world.threads().startVirtual("barnabas-queue-report", () -> started.complete(null));
     return report;
   }

@@ -108,11 +108,10 @@ public final class QueuesFeature implements Feature {
     lifecycle.<AutoCloseable>add(
         "The share partitions",
         () ->
-            running.ifPresent(
-                each -> {
-                  each.parts().partitions().close();
-                  each.deadLetters().close();
-                }));
+            running.ifPresent(each -> {
+              each.parts().partitions().close();
+              each.deadLetters().close();
+            }));
   }
 
   private ShareFetchContext parts() {

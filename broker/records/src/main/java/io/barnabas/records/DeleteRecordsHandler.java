@@ -59,32 +59,29 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     List<Deleting> deleting = new ArrayList<>();
     Countdown countdown =
-        new Countdown(
-            () -> {
-              deleting.forEach(Deleting::settle);
-              translateErrors(response, call.version());
-              call.respond(response);
-            });
+        new Countdown(() -> {
+          deleting.forEach(Deleting::settle);
+          translateErrors(response, call.version());
+          call.respond(response);
+        });
     lastMentions(request)
-        .forEach(
-            (topic, partitions) -> {
-              boolean mayDelete =
-                  call.access().allows(AclOperation.DELETE, ResourceType.TOPIC, topic);
-              DeleteRecordsTopicResult topicResult = new DeleteRecordsTopicResult().setName(topic);
-              response.topics().add(topicResult);
-              for (DeleteRecordsPartition partition : partitions.values()) {
-                DeleteRecordsPartitionResult result =
-                    new DeleteRecordsPartitionResult()
-                        .setPartitionIndex(partition.partitionIndex())
-                        .setLowWatermark(UNKNOWN);
-                topicResult.partitions().add(result);
-                if (mayDelete) {
-                  delete(lookup, topic, partition, result, countdown).ifPresent(deleting::add);
-                } else {
-                  result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
-                }
-              }
-            });
+        .forEach((topic, partitions) -> {
+          boolean mayDelete = call.access().allows(AclOperation.DELETE, ResourceType.TOPIC, topic);
+          DeleteRecordsTopicResult topicResult = new DeleteRecordsTopicResult().setName(topic);
+          response.topics().add(topicResult);
+          for (DeleteRecordsPartition partition : partitions.values()) {
+            DeleteRecordsPartitionResult result =
+                new DeleteRecordsPartitionResult()
+                    .setPartitionIndex(partition.partitionIndex())
+                    .setLowWatermark(UNKNOWN);
+            topicResult.partitions().add(result);
+            if (mayDelete) {
+              delete(lookup, topic, partition, result, countdown).ifPresent(deleting::add);
+            } else {
+              result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+            }
+          }
+        });
     countdown.start(world.clock(), request.timeoutMs());
   }
 
@@ -128,14 +125,13 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     Deleting wait = new Deleting(result);
     countdown.add();
     var _ =
-        lowWatermark.whenComplete(
-            (offset, failure) -> {
-              wait.outcome =
-                  failure == null
-                      ? new Outcome(Errors.NONE, offset)
-                      : new Outcome(error(failure), UNKNOWN);
-              countdown.done();
-            });
+        lowWatermark.whenComplete((offset, failure) -> {
+          wait.outcome =
+              failure == null
+                  ? new Outcome(Errors.NONE, offset)
+                  : new Outcome(error(failure), UNKNOWN);
+          countdown.done();
+        });
     return Optional.of(wait);
   }
 

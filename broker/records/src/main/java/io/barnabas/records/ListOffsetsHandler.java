@@ -157,15 +157,14 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     }
     return Futures.within(
             world, request.timeoutMs() > 0 ? request.timeoutMs() : DEFAULT_TIMEOUT_MS, search)
-        .handle(
-            (found, failure) ->
-                failure != null
-                    ? refuse(response, errorOf(failure), version)
-                    : response
-                        .setOffset(found.offset())
-                        .setTimestamp(found.timestampMs())
-                        .setLeaderEpoch(
-                            version >= FIRST_WITH_EPOCHS ? found.leaderEpoch().orElse(-1) : -1));
+        .handle((found, failure) ->
+            failure != null
+                ? refuse(response, errorOf(failure), version)
+                : response
+                    .setOffset(found.offset())
+                    .setTimestamp(found.timestampMs())
+                    .setLeaderEpoch(
+                        version >= FIRST_WITH_EPOCHS ? found.leaderEpoch().orElse(-1) : -1));
   }
 
   private static Errors errorOf(Throwable failure) {

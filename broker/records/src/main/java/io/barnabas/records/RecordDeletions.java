@@ -29,11 +29,10 @@ final class RecordDeletions implements Auditor {
       topic.partitions().forEach(each -> offsets.put(each.partitionIndex(), each.offset()));
     }
     return response.topics().stream()
-        .flatMap(
-            topic -> {
-              Map<Integer, Long> offsets = asked.getOrDefault(topic.name(), Map.of());
-              return topic.partitions().stream().map(each -> records(topic.name(), each, offsets));
-            });
+        .flatMap(topic -> {
+          Map<Integer, Long> offsets = asked.getOrDefault(topic.name(), Map.of());
+          return topic.partitions().stream().map(each -> records(topic.name(), each, offsets));
+        });
   }
 
   private static Change records(

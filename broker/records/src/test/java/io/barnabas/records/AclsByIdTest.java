@@ -44,25 +44,23 @@ class AclsByIdTest {
 
   @Test
   void nothingIsWrittenWithoutAnAcl() {
-    withNamelessTopic(
-        (node, topic) -> {
-          FakeCall call = new FakeCall(DataNode.PRODUCE, "test", NO_RIGHTS);
-          node.handler(ApiKeys.PRODUCE).handle(Wire.produce(topic, 0, Wire.batch("forged")), call);
-          assertThat(Errors.forCode(Wire.only(call.await(ProduceResponseData.class)).errorCode()))
-              .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
-          assertThat(node.replicas.require(topic, 0).view().logEndOffset()).isEqualTo(1);
-        });
+    withNamelessTopic((node, topic) -> {
+      FakeCall call = new FakeCall(DataNode.PRODUCE, "test", NO_RIGHTS);
+      node.handler(ApiKeys.PRODUCE).handle(Wire.produce(topic, 0, Wire.batch("forged")), call);
+      assertThat(Errors.forCode(Wire.only(call.await(ProduceResponseData.class)).errorCode()))
+          .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+      assertThat(node.replicas.require(topic, 0).view().logEndOffset()).isEqualTo(1);
+    });
   }
 
   @Test
   void nothingIsReadWithoutAnAcl() {
-    withNamelessTopic(
-        (node, topic) -> {
-          FakeCall call = new FakeCall(DataNode.FETCH, "test", NO_RIGHTS);
-          node.handler(ApiKeys.FETCH).handle(Wire.fetch(topic, Wire.at(0, 0)), call);
-          FetchResponseData.PartitionData response = Wire.only(call.await(FetchResponseData.class));
-          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
-          assertThat(response.records().sizeInBytes()).isZero();
-        });
+    withNamelessTopic((node, topic) -> {
+      FakeCall call = new FakeCall(DataNode.FETCH, "test", NO_RIGHTS);
+      node.handler(ApiKeys.FETCH).handle(Wire.fetch(topic, Wire.at(0, 0)), call);
+      FetchResponseData.PartitionData response = Wire.only(call.await(FetchResponseData.class));
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+      assertThat(response.records().sizeInBytes()).isZero();
+    });
   }
 }

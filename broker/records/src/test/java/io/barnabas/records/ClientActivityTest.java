@@ -54,47 +54,43 @@ class ClientActivityTest {
 
   @Test
   void withoutFollowersAllOfAWaitIsForTheDisk() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of());
-          send(node, DataNode.PRODUCE, Wire.produce(id, 0, batch("x")).setAcks((short) -1))
-              .responded(ApiKeys.PRODUCE, 0, 200_000_000, 0, 0);
-          RequestTimes times = report().produceTimes().orElseThrow();
-          assertThat(times.diskMs()).isGreaterThan(199);
-          assertThat(times.replicasMs()).isLessThan(1);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of());
+      send(node, DataNode.PRODUCE, Wire.produce(id, 0, batch("x")).setAcks((short) -1))
+          .responded(ApiKeys.PRODUCE, 0, 200_000_000, 0, 0);
+      RequestTimes times = report().produceTimes().orElseThrow();
+      assertThat(times.diskMs()).isGreaterThan(199);
+      assertThat(times.replicasMs()).isLessThan(1);
+    });
   }
 
   @Test
   void aFullDiskIsNamedWithoutItsFiles() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of());
-          node.append(id, 0, "first");
-          world.disk().resize(1);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(2));
-          send(node, DataNode.PRODUCE, Wire.produce(id, 0, batch("x")));
-          Refusal refusal = report().refusals().getFirst();
-          assertThat(refusal.error()).isEqualTo("KAFKA_STORAGE_ERROR");
-          assertThat(refusal.topic()).contains("t");
-          assertThat(refusal.message()).contains(Refusal.DISK_FULL);
-          world.disk().resize(1L << 40);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of());
+      node.append(id, 0, "first");
+      world.disk().resize(1);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(2));
+      send(node, DataNode.PRODUCE, Wire.produce(id, 0, batch("x")));
+      Refusal refusal = report().refusals().getFirst();
+      assertThat(refusal.error()).isEqualTo("KAFKA_STORAGE_ERROR");
+      assertThat(refusal.topic()).contains("t");
+      assertThat(refusal.message()).contains(Refusal.DISK_FULL);
+      world.disk().resize(1L << 40);
+    });
   }
 
   @Test
   void eachPartitionHasItsLastFetchOffset() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 3, Map.of());
-          node.append(id, 0, "a", "b");
-          node.append(id, 2, "c");
-          send(node, DataNode.FETCH, Wire.fetch(id, at(0, 1), at(2, 1)));
-          assertThat(report().fetched().getFirst().partitions())
-              .extracting(
-                  PartitionFetch::partition, PartitionFetch::offset, PartitionFetch::wasAtEnd)
-              .containsExactly(Tuple.tuple(0, 1L, false), Tuple.tuple(2, 1L, true));
-          assertThat(report().rates().bytesOutPerSecond()).isPositive();
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 3, Map.of());
+      node.append(id, 0, "a", "b");
+      node.append(id, 2, "c");
+      send(node, DataNode.FETCH, Wire.fetch(id, at(0, 1), at(2, 1)));
+      assertThat(report().fetched().getFirst().partitions())
+          .extracting(PartitionFetch::partition, PartitionFetch::offset, PartitionFetch::wasAtEnd)
+          .containsExactly(Tuple.tuple(0, 1L, false), Tuple.tuple(2, 1L, true));
+      assertThat(report().rates().bytesOutPerSecond()).isPositive();
+    });
   }
 }

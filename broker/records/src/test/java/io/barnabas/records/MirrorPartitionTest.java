@@ -55,17 +55,16 @@ class MirrorPartitionTest {
   private static void run(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () ->
-                RecordsNode.with(
-                    world,
-                    10,
-                    node -> {
-                      Replica replica =
-                          node.replicas.require(node.topic("t", 1, Map.of("retention.ms", "1")), 0);
-                      enter(node, replica, Phase.COPYING, COPYING);
-                      body.run(node, replica);
-                    }));
+        world.run(() ->
+            RecordsNode.with(
+                world,
+                10,
+                node -> {
+                  Replica replica =
+                      node.replicas.require(node.topic("t", 1, Map.of("retention.ms", "1")), 0);
+                  enter(node, replica, Phase.COPYING, COPYING);
+                  body.run(node, replica);
+                }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -95,110 +94,103 @@ class MirrorPartitionTest {
   @ParameterizedTest
   @EnumSource(names = {"COPYING", "SEALED"})
   void clientsCannotChangeIt(Phase phase) {
-    run(
-        (node, replica) -> {
-          enter(node, replica, phase, COPYING + 1);
-          PartitionProduceResponse refusal = produce(node, replica, Wire.batch("v"));
-          assertThat(error(refusal.errorCode()).exception())
-              .isInstanceOf(PolicyViolationException.class)
-              .isNotInstanceOf(RetriableException.class);
-          assertThat(refusal.errorMessage()).contains("read-only mirror", "mirror promote");
-          assertThatThrownBy(() -> replica.deleteRecords(0).join())
-              .hasCauseInstanceOf(PolicyViolationException.class);
-          assertThatThrownBy(
-                  () ->
-                      replica.endTransaction(
-                          new TransactionEnd(1, (short) 0, 0, false, 0), OptionalInt.empty()))
-              .isInstanceOf(PolicyViolationException.class);
-        });
+    run((node, replica) -> {
+      enter(node, replica, phase, COPYING + 1);
+      PartitionProduceResponse refusal = produce(node, replica, Wire.batch("v"));
+      assertThat(error(refusal.errorCode()).exception())
+          .isInstanceOf(PolicyViolationException.class)
+          .isNotInstanceOf(RetriableException.class);
+      assertThat(refusal.errorMessage()).contains("read-only mirror", "mirror promote");
+      assertThatThrownBy(() -> replica.deleteRecords(0).join())
+          .hasCauseInstanceOf(PolicyViolationException.class);
+      assertThatThrownBy(() ->
+              replica.endTransaction(
+                  new TransactionEnd(1, (short) 0, 0, false, 0), OptionalInt.empty()))
+          .isInstanceOf(PolicyViolationException.class);
+    });
   }
 
   @Test
   void itsStartFollowsTheSourceUntilItIsPromoted() {
-    run(
-        (node, replica) -> {
-          replica.mirror().startAt(101, COPYING);
-          MemoryRecords batch = Wire.batch("deleted", "a", "b");
-          copy(replica, 100, 7, batch);
-          replica.mirror().raiseStart(101, COPYING);
-          node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
-          assertThat(replica.view().logStartOffset()).isEqualTo(101);
-          assertThat(only(node.fetch(Wire.fetch(replica.id().topicId(), at(0, 101)))).records())
-              .isEqualTo(batch);
-          enter(node, replica, Phase.PROMOTED, COPYING + 1);
-          node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
-          assertThat(replica.view().logStartOffset()).isEqualTo(103);
-        });
+    run((node, replica) -> {
+      replica.mirror().startAt(101, COPYING);
+      MemoryRecords batch = Wire.batch("deleted", "a", "b");
+      copy(replica, 100, 7, batch);
+      replica.mirror().raiseStart(101, COPYING);
+      node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
+      assertThat(replica.view().logStartOffset()).isEqualTo(101);
+      assertThat(only(node.fetch(Wire.fetch(replica.id().topicId(), at(0, 101)))).records())
+          .isEqualTo(batch);
+      enter(node, replica, Phase.PROMOTED, COPYING + 1);
+      node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
+      assertThat(replica.view().logStartOffset()).isEqualTo(103);
+    });
   }
 
   @Test
   void itsStartDoesNotPassAnOpenTransaction() {
-    run(
-        (_, replica) -> {
-          SimpleRecord record = new SimpleRecord(Wire.FIRST_TIMESTAMP, new byte[1]);
-          copy(replica, 0, 7, Wire.batch("a"));
-          copy(
-              replica,
-              1,
-              7,
-              MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
-          replica.mirror().raiseStart(2, COPYING);
-          assertThat(replica.view().logStartOffset()).isEqualTo(1);
-          EndTransactionMarker commit = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
-          copy(
-              replica,
-              2,
-              7,
-              MemoryRecords.withEndTransactionMarker(Wire.FIRST_TIMESTAMP, 5, (short) 9, commit));
-          replica.mirror().raiseStart(2, COPYING);
-          assertThat(replica.view().logStartOffset()).isEqualTo(2);
-        });
+    run((_, replica) -> {
+      SimpleRecord record = new SimpleRecord(Wire.FIRST_TIMESTAMP, new byte[1]);
+      copy(replica, 0, 7, Wire.batch("a"));
+      copy(
+          replica,
+          1,
+          7,
+          MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
+      replica.mirror().raiseStart(2, COPYING);
+      assertThat(replica.view().logStartOffset()).isEqualTo(1);
+      EndTransactionMarker commit = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
+      copy(
+          replica,
+          2,
+          7,
+          MemoryRecords.withEndTransactionMarker(Wire.FIRST_TIMESTAMP, 5, (short) 9, commit));
+      replica.mirror().raiseStart(2, COPYING);
+      assertThat(replica.view().logStartOffset()).isEqualTo(2);
+    });
   }
 
   @Test
   void epochsOfTheSourceAndOfThisClusterHaveAnEnd() {
-    run(
-        (node, replica) -> {
-          OptionalInt any = OptionalInt.empty();
-          assertThat(replica.endOffsetForEpoch(3, any)).isEqualTo(new EpochEnd(3, 0));
-          copy(replica, 0, 3, Wire.batch("a"));
-          enter(node, replica, Phase.SEALED, COPYING + 1);
-          assertThatThrownBy(() -> copy(replica, 5, 7, Wire.batch("b")))
-              .isInstanceOf(NotLeaderOrFollowerException.class);
-          enter(node, replica, Phase.COPYING, COPYING + 2);
-          copy(replica, 5, 7, Wire.batch("b"));
-          assertThat(replica.mirror().lastSourceEpoch()).hasValue(7);
-          assertThat(replica.endOffsetForEpoch(3, any)).isEqualTo(new EpochEnd(3, 5));
-          assertThat(replica.endOffsetForEpoch(COPYING, any)).isEqualTo(new EpochEnd(7, 6));
-          FetchRequestData ahead =
-              Wire.fetch(replica.id().topicId(), at(0, 9).setLastFetchedEpoch(8));
-          assertThat(only(node.fetch(ahead)).divergingEpoch().endOffset()).isEqualTo(6);
-        });
+    run((node, replica) -> {
+      OptionalInt any = OptionalInt.empty();
+      assertThat(replica.endOffsetForEpoch(3, any)).isEqualTo(new EpochEnd(3, 0));
+      copy(replica, 0, 3, Wire.batch("a"));
+      enter(node, replica, Phase.SEALED, COPYING + 1);
+      assertThatThrownBy(() -> copy(replica, 5, 7, Wire.batch("b")))
+          .isInstanceOf(NotLeaderOrFollowerException.class);
+      enter(node, replica, Phase.COPYING, COPYING + 2);
+      copy(replica, 5, 7, Wire.batch("b"));
+      assertThat(replica.mirror().lastSourceEpoch()).hasValue(7);
+      assertThat(replica.endOffsetForEpoch(3, any)).isEqualTo(new EpochEnd(3, 5));
+      assertThat(replica.endOffsetForEpoch(COPYING, any)).isEqualTo(new EpochEnd(7, 6));
+      FetchRequestData ahead = Wire.fetch(replica.id().topicId(), at(0, 9).setLastFetchedEpoch(8));
+      assertThat(only(node.fetch(ahead)).divergingEpoch().endOffset()).isEqualTo(6);
+    });
   }
 
   @Test
   void aForcedPromotionAbortsTransactionsAndFreesTheirProducerIds() {
-    run(
-        (node, replica) -> {
-          SimpleRecord record = new SimpleRecord(Wire.FIRST_TIMESTAMP, new byte[1]);
-          copy(
-              replica,
-              0,
-              7,
-              MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
-          enter(node, replica, Phase.SEALED, COPYING + 1);
-          assertThat(replica.mirror().sealedEnd()).isEmpty();
-          assertThat(replica.mirror().abortOpenTransactions(COPYING + 1)).hasSize(1);
-          assertThat(replica.mirror().abortOpenTransactions(COPYING + 1)).isEmpty();
-          node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(replica.mirror().sealedEnd()).hasValue(1);
-          enter(node, replica, Phase.PROMOTED, COPYING + 2);
-          MemoryRecords sameId =
-              MemoryRecords.withIdempotentRecords(Compression.NONE, 5, (short) 0, 0, record);
-          assertThat(produce(node, replica, sameId).baseOffset()).isEqualTo(2);
-          FetchRequestData committed =
-              Wire.fetch(replica.id().topicId(), at(0, 0)).setIsolationLevel((byte) 1);
-          assertThat(only(node.fetch(committed)).abortedTransactions()).hasSize(1);
-        });
+    run((node, replica) -> {
+      SimpleRecord record = new SimpleRecord(Wire.FIRST_TIMESTAMP, new byte[1]);
+      copy(
+          replica,
+          0,
+          7,
+          MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
+      enter(node, replica, Phase.SEALED, COPYING + 1);
+      assertThat(replica.mirror().sealedEnd()).isEmpty();
+      assertThat(replica.mirror().abortOpenTransactions(COPYING + 1)).hasSize(1);
+      assertThat(replica.mirror().abortOpenTransactions(COPYING + 1)).isEmpty();
+      node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      assertThat(replica.mirror().sealedEnd()).hasValue(1);
+      enter(node, replica, Phase.PROMOTED, COPYING + 2);
+      MemoryRecords sameId =
+          MemoryRecords.withIdempotentRecords(Compression.NONE, 5, (short) 0, 0, record);
+      assertThat(produce(node, replica, sameId).baseOffset()).isEqualTo(2);
+      FetchRequestData committed =
+          Wire.fetch(replica.id().topicId(), at(0, 0)).setIsolationLevel((byte) 1);
+      assertThat(only(node.fetch(committed)).abortedTransactions()).hasSize(1);
+    });
   }
 }

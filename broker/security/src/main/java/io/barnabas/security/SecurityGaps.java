@@ -37,11 +37,10 @@ final class SecurityGaps {
         ? settings.listeners().stream()
             .filter(listener -> !isOfNodes(listener) && isAnonymous(listener))
             .findFirst()
-            .map(
-                listener ->
-                    ("The listener %s has no authentication, and super.users has User:ANONYMOUS. So"
-                            + " each of its clients may do everything. %s")
-                        .formatted(listener.name(), ADVICE))
+            .map(listener ->
+                ("The listener %s has no authentication, and super.users has User:ANONYMOUS. So"
+                        + " each of its clients may do everything. %s")
+                    .formatted(listener.name(), ADVICE))
         : Optional.empty();
   }
 
@@ -90,11 +89,10 @@ final class SecurityGaps {
         .filter(_ -> !controller.admitsOnlyNodes())
         .filter(listener -> hasCertificatesOfUsers(listener, tls.get()))
         .findFirst()
-        .map(
-            listener ->
-                ("The listeners %s and %s trust the same certificates. Each client with one can"
-                        + " change all ACLs. %s")
-                    .formatted(listener.name(), quorum.get().name(), ADVICE));
+        .map(listener ->
+            ("The listeners %s and %s trust the same certificates. Each client with one can"
+                    + " change all ACLs. %s")
+                .formatted(listener.name(), quorum.get().name(), ADVICE));
   }
 
   private static boolean isOfThisMachine(ListenerAddress listener) {

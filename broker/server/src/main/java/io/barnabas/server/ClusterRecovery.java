@@ -109,10 +109,9 @@ public final class ClusterRecovery implements AutoCloseable {
           world
               .disk()
               .tryLock(directory.resolve(".lock"))
-              .orElseThrow(
-                  () ->
-                      new StartupException(
-                          "The node that uses %s still runs: stop it first.".formatted(directory)));
+              .orElseThrow(() ->
+                  new StartupException(
+                      "The node that uses %s still runs: stop it first.".formatted(directory)));
       boolean opened = false;
       try {
         ClusterRecovery recovery = look(world, settings, directory, lock);
@@ -176,12 +175,11 @@ public final class ClusterRecovery implements AutoCloseable {
     for (TopicImage topic : image.topics().values()) {
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                if (!state.isr().contains(nodeId) && !state.elr().contains(nodeId)) {
-                  elsewhere.add(topic.name() + "-" + number);
-                }
-              });
+          .forEach((number, state) -> {
+            if (!state.isr().contains(nodeId) && !state.elr().contains(nodeId)) {
+              elsewhere.add(topic.name() + "-" + number);
+            }
+          });
     }
     // The operator's own topics come before the fifty partitions of an internal one.
     elsewhere.sort(

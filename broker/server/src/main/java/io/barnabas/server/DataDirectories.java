@@ -269,15 +269,14 @@ final class DataDirectories {
 
   /** Logs whether each directory is new, and whether its last node stopped cleanly. */
   void logHowTheyWereLeft() {
-    opened.forEach(
-        (path, directory) ->
-            LOG.info(
-                "The data directory {} {}",
-                path.toAbsolutePath().normalize(),
-                !found.usedBefore().contains(path)
-                    ? "is new"
-                    : directory.wasCleanlyClosed()
-                        ? "was closed cleanly"
-                        : "was not closed cleanly, so its partitions are checked"));
+    opened.forEach((path, directory) ->
+        LOG.info(
+            "The data directory {} {}",
+            path.toAbsolutePath().normalize(),
+            !found.usedBefore().contains(path)
+                ? "is new"
+                : directory.wasCleanlyClosed()
+                    ? "was closed cleanly"
+                    : "was not closed cleanly, so its partitions are checked"));
   }
 }

@@ -30,12 +30,11 @@ final class MetadataCatchUp {
       throws StartupException {
     long index = readIndex(world, quorum, ended);
     CompletableFuture<Void> reached = new CompletableFuture<>();
-    controller.onImage(
-        image -> {
-          if (image.version() >= index) {
-            reached.complete(null);
-          }
-        });
+    controller.onImage(image -> {
+      if (image.version() >= index) {
+        reached.complete(null);
+      }
+    });
     CompletableFuture.anyOf(reached, ended).join();
     refuseIfEnded(ended);
     // The active controller refuses brokers whose release does not fit, but a standalone node or

@@ -76,12 +76,11 @@ final class NamedHosts implements AutoCloseable {
   private void pass() {
     ConnectionRateLimits.OfHosts given = limits.ofHosts();
     Map<String, Integer> mostOf = new HashMap<>(given.mostOf());
-    found.forEach(
-        (name, addresses) -> {
-          int most = given.mostOf().getOrDefault(name, given.most());
-          // A limit that is given for an address in digits counts more.
-          addresses.forEach(address -> mostOf.putIfAbsent(address, most));
-        });
+    found.forEach((name, addresses) -> {
+      int most = given.mostOf().getOrDefault(name, given.most());
+      // A limit that is given for an address in digits counts more.
+      addresses.forEach(address -> mostOf.putIfAbsent(address, most));
+    });
     target.accept(
         new ConnectionRateLimits(
             limits.perSecond(),

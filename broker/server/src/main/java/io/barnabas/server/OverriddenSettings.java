@@ -27,18 +27,17 @@ final class OverriddenSettings {
             .findFirst()
             .orElse("BROKER");
     return settings.overridden(image).stream()
-        .map(
-            one ->
-                ("%s is %s, as the cluster says, although this node was started with %s. To change"
-                        + " it: barnabas cluster config set --bootstrap %s%s %s=%s")
-                    .formatted(
-                        one.name(),
-                        one.value(),
-                        one.atStart(),
-                        broker,
-                        one.isOfAllNodes() ? "" : " --node " + settings.atStart().nodeId(),
-                        one.name(),
-                        one.atStart()))
+        .map(one ->
+            ("%s is %s, as the cluster says, although this node was started with %s. To change"
+                    + " it: barnabas cluster config set --bootstrap %s%s %s=%s")
+                .formatted(
+                    one.name(),
+                    one.value(),
+                    one.atStart(),
+                    broker,
+                    one.isOfAllNodes() ? "" : " --node " + settings.atStart().nodeId(),
+                    one.name(),
+                    one.atStart()))
         .toList();
   }
 }

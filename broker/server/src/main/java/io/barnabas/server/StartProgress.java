@@ -91,12 +91,11 @@ final class StartProgress {
   void logEnd(CompletableFuture<Void> ready, Replicas replicas) {
     long began = world.clock().nanoTime();
     CompletableFuture<Void> _ =
-        ready.thenRun(
-            () -> {
-              if (!replicas.all().isEmpty()) {
-                logEnd(replicas, world.clock().nanoTime() - began);
-              }
-            });
+        ready.thenRun(() -> {
+          if (!replicas.all().isEmpty()) {
+            logEnd(replicas, world.clock().nanoTime() - began);
+          }
+        });
   }
 
   private static void logEnd(Replicas replicas, long tookNanos) {

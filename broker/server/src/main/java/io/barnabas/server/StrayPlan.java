@@ -78,12 +78,11 @@ final class StrayPlan {
   /** Plans for an Apache Kafka broker in whose directories a node with this metadata has run. */
   static StrayPlan forKafka(ClusterImage image, List<Folder> all) {
     StrayPlan plan = new StrayPlan(image, all);
-    plan.folders.forEach(
-        (id, its) -> {
-          if (image.topicById(id.topicId()).isEmpty()) {
-            plan.decideKnown(id, its);
-          }
-        });
+    plan.folders.forEach((id, its) -> {
+      if (image.topicById(id.topicId()).isEmpty()) {
+        plan.decideKnown(id, its);
+      }
+    });
     return plan;
   }
 

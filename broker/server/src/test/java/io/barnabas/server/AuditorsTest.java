@@ -130,13 +130,12 @@ class AuditorsTest {
   /** The changes that the auditor of the request's route lists. */
   private static List<Change> changes(ApiMessage request, ApiMessage response) {
     List<Change> changes = new ArrayList<>();
-    run(
-        node -> {
-          Auditor auditor = node.route(ApiKeys.forId(request.apiKey())).auditor().orElseThrow();
-          if (auditor.covers(request, new FakeCall(0))) {
-            changes.addAll(auditor.list(request, response, ClusterImage.empty("cluster")));
-          }
-        });
+    run(node -> {
+      Auditor auditor = node.route(ApiKeys.forId(request.apiKey())).auditor().orElseThrow();
+      if (auditor.covers(request, new FakeCall(0))) {
+        changes.addAll(auditor.list(request, response, ClusterImage.empty("cluster")));
+      }
+    });
     return changes;
   }
 

@@ -216,18 +216,16 @@ final class ClientLoad {
           .isEqualTo(nextOf.merge(parts[0], 1, Integer::sum) - 1);
       assertThat(senders)
           .as("%s: %s was sent", where, record.value())
-          .anyMatch(
-              sender ->
-                  sender.partition == partition
-                      && sender.name.equals(parts[0])
-                      && number < sender.nextSequence + sender.inFlight.size());
+          .anyMatch(sender ->
+              sender.partition == partition
+                  && sender.name.equals(parts[0])
+                  && number < sender.nextSequence + sender.inFlight.size());
     }
     for (var memory : List.of(acknowledged.get(partition), seen.get(partition))) {
-      memory.forEach(
-          (offset, value) ->
-              assertThat(offset < all.size() ? all.get(offset.intValue()).value() : "nothing")
-                  .as("%s: partition %s, offset %s", where, partition, offset)
-                  .isEqualTo(value));
+      memory.forEach((offset, value) ->
+          assertThat(offset < all.size() ? all.get(offset.intValue()).value() : "nothing")
+              .as("%s: partition %s, offset %s", where, partition, offset)
+              .isEqualTo(value));
     }
   }
 }

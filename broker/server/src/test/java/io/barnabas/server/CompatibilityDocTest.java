@@ -42,22 +42,21 @@ class CompatibilityDocTest {
   private static ApiVersionCollection advertised() throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data"));
-    return world.call(
-        () -> {
-          // As the command does, which has a page for clients' metrics.
-          NodeWatch watch = new NodeWatch();
-          watch.receiveClientMetrics((client, metrics, isWanted, forNanos) -> {});
-          try (Node node = Node.start(world, settings, watch);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            ApiVersionsRequestData request =
-                new ApiVersionsRequestData()
-                    .setClientSoftwareName("test")
-                    .setClientSoftwareVersion("1");
-            return client
-                .call(ApiKeys.API_VERSIONS, 4, request, ApiVersionsResponseData.class)
-                .apiKeys();
-          }
-        });
+    return world.call(() -> {
+      // As the command does, which has a page for clients' metrics.
+      NodeWatch watch = new NodeWatch();
+      watch.receiveClientMetrics((client, metrics, isWanted, forNanos) -> {});
+      try (Node node = Node.start(world, settings, watch);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        ApiVersionsRequestData request =
+            new ApiVersionsRequestData()
+                .setClientSoftwareName("test")
+                .setClientSoftwareVersion("1");
+        return client
+            .call(ApiKeys.API_VERSIONS, 4, request, ApiVersionsResponseData.class)
+            .apiKeys();
+      }
+    });
   }
 
   private static String page(ApiVersionCollection advertised) {

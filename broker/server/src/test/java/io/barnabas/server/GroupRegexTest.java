@@ -55,16 +55,15 @@ class GroupRegexTest {
   private void run(long seed, Map<String, String> settingsOfRules, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              Map<String, String> settings = new HashMap<>(settingsOfRules);
-              settings.putAll(Map.of("log.dirs", "/data", "node.id", "1"));
-              try (Node node = Node.start(world, NodeCatalog.SETTINGS.parse(settings));
-                  TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-                node.awaitReady();
-                body.run(world, client);
-              }
-            });
+        world.run(() -> {
+          Map<String, String> settings = new HashMap<>(settingsOfRules);
+          settings.putAll(Map.of("log.dirs", "/data", "node.id", "1"));
+          try (Node node = Node.start(world, NodeCatalog.SETTINGS.parse(settings));
+              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+            node.awaitReady();
+            body.run(world, client);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

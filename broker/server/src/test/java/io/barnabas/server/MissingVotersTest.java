@@ -21,37 +21,36 @@ class MissingVotersTest {
   void aNodeThatLosesTheMajorityNamesTheSilentControllersAgainAndAgain() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              NodeSettings settings =
-                  NodeCatalog.SETTINGS.parse(
-                      Map.of(
-                          "node.id",
-                          "1",
-                          "listeners",
-                          "PLAINTEXT://:9092,CONTROLLER://:9093",
-                          "advertised.listeners",
-                          "PLAINTEXT://n1:9092",
-                          "controller.listener.names",
-                          "CONTROLLER",
-                          "controller.quorum.voters",
-                          "1@n1:9093,2@n2:9093,3@n3:9093"));
-              var _ = world.machine("n2").network().listen(new InetSocketAddress(9093));
-              world.machine("n3");
-              List<String> warnings = new ArrayList<>();
-              try (MissingVoters missing = new MissingVoters(world, settings, warnings::add)) {
-                missing.heard(new Leadership(OptionalInt.of(2), 1, false));
-                world.threads().sleep(60 * SECOND_NANOS);
-                assertThat(warnings).isEmpty();
-                missing.heard(new Leadership(OptionalInt.empty(), 2, false));
-                world.threads().sleep(21 * SECOND_NANOS);
-                assertThat(warnings)
-                    .hasSizeBetween(2, 4)
-                    .containsOnly(
-                        "Waiting for the cluster: of its controllers, these cannot be reached:"
-                            + " 3@n3:9093");
-              }
-            });
+        world.run(() -> {
+          NodeSettings settings =
+              NodeCatalog.SETTINGS.parse(
+                  Map.of(
+                      "node.id",
+                      "1",
+                      "listeners",
+                      "PLAINTEXT://:9092,CONTROLLER://:9093",
+                      "advertised.listeners",
+                      "PLAINTEXT://n1:9092",
+                      "controller.listener.names",
+                      "CONTROLLER",
+                      "controller.quorum.voters",
+                      "1@n1:9093,2@n2:9093,3@n3:9093"));
+          var _ = world.machine("n2").network().listen(new InetSocketAddress(9093));
+          world.machine("n3");
+          List<String> warnings = new ArrayList<>();
+          try (MissingVoters missing = new MissingVoters(world, settings, warnings::add)) {
+            missing.heard(new Leadership(OptionalInt.of(2), 1, false));
+            world.threads().sleep(60 * SECOND_NANOS);
+            assertThat(warnings).isEmpty();
+            missing.heard(new Leadership(OptionalInt.empty(), 2, false));
+            world.threads().sleep(21 * SECOND_NANOS);
+            assertThat(warnings)
+                .hasSizeBetween(2, 4)
+                .containsOnly(
+                    "Waiting for the cluster: of its controllers, these cannot be reached:"
+                        + " 3@n3:9093");
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

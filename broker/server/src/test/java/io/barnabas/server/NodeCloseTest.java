@@ -32,24 +32,23 @@ class NodeCloseTest {
   void aNodeThatCannotHandOverStopsNevertheless() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(
-            world.run(
-                () -> {
-                  SimulatedMachine machine = world.machine("n1");
-                  SimulatedQuorum all =
-                      new SimulatedQuorum(world, SimulatedQuorumOptions.defaults(), List.of(SELF));
-                  Node node =
-                      Node.start(
-                          machine,
-                          settings(),
-                          (w, settings, identity) ->
-                              new QuorumFactory.Opened(
-                                  handingOverNothing(all.open(machine, SELF)), CLUSTER_ID));
-                  world.network().connect(ADDRESS, 1_000_000_000).close();
-                  node.close();
-                  assertThatThrownBy(() -> world.network().connect(ADDRESS, 1_000_000_000))
-                      .isInstanceOf(ConnectException.class);
-                  assertThat(machine.disk().exists(Path.of("/data/.kafka_cleanshutdown"))).isTrue();
-                }))
+            world.run(() -> {
+              SimulatedMachine machine = world.machine("n1");
+              SimulatedQuorum all =
+                  new SimulatedQuorum(world, SimulatedQuorumOptions.defaults(), List.of(SELF));
+              Node node =
+                  Node.start(
+                      machine,
+                      settings(),
+                      (w, settings, identity) ->
+                          new QuorumFactory.Opened(
+                              handingOverNothing(all.open(machine, SELF)), CLUSTER_ID));
+              world.network().connect(ADDRESS, 1_000_000_000).close();
+              node.close();
+              assertThatThrownBy(() -> world.network().connect(ADDRESS, 1_000_000_000))
+                  .isInstanceOf(ConnectException.class);
+              assertThat(machine.disk().exists(Path.of("/data/.kafka_cleanshutdown"))).isTrue();
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 

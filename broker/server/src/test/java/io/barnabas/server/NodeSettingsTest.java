@@ -151,11 +151,10 @@ class NodeSettingsTest {
       throws SettingsException {
     assertThat(NodeCatalog.SETTINGS.parse(Map.of(name, value)).given())
         .singleElement()
-        .satisfies(
-            one -> {
-              assertThat(one.use()).isEqualTo(Use.IN_USE);
-              assertThat(one.sentence()).contains(says);
-            });
+        .satisfies(one -> {
+          assertThat(one.use()).isEqualTo(Use.IN_USE);
+          assertThat(one.sentence()).contains(says);
+        });
   }
 
   @Test

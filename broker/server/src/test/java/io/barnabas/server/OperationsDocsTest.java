@@ -42,12 +42,11 @@ class OperationsDocsTest {
                 "remote.storage.directory",
                 "/store"));
     operations =
-        world.call(
-            () -> {
-              try (Node node = Node.start(world, settings)) {
-                return node.operations();
-              }
-            });
+        world.call(() -> {
+          try (Node node = Node.start(world, settings)) {
+            return node.operations();
+          }
+        });
   }
 
   @Test

@@ -60,14 +60,13 @@ class OwnDirectoriesTest {
   /** Makes a node with partitions in both directories. */
   @BeforeEach
   void makePartitions() {
-    run(
-        world -> {
-          try (Node node = start(world, Map.of());
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            node.awaitReady();
-            Requests.createTopic(client, "orders", 4, Map.of());
-          }
-        });
+    run(world -> {
+      try (Node node = start(world, Map.of());
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        node.awaitReady();
+        Requests.createTopic(client, "orders", 4, Map.of());
+      }
+    });
   }
 
   private void write(Path path, String content) throws IOException {
@@ -102,11 +101,10 @@ class OwnDirectoriesTest {
 
   private void isRefused(String sentence, Map<String, String> settings) throws IOException {
     Map<String, String> before = files(Path.of("/"));
-    run(
-        world ->
-            assertThatThrownBy(() -> start(world, settings))
-                .isInstanceOf(StartupException.class)
-                .hasMessageContaining(sentence));
+    run(world ->
+        assertThatThrownBy(() -> start(world, settings))
+            .isInstanceOf(StartupException.class)
+            .hasMessageContaining(sentence));
     assertThat(files(Path.of("/"))).isEqualTo(before);
   }
 
@@ -222,13 +220,12 @@ class OwnDirectoriesTest {
   void kafkasWhereTheBrokerStillRuns() throws IOException {
     write(SECOND.resolve("__cluster_metadata-0").resolve("quorum-state"), "{}");
     Map<String, String> before = files(Path.of("/"));
-    run(
-        world -> {
-          try (Closeable _ = disk.tryLock(SECOND.resolve(".lock")).orElseThrow()) {
-            assertThatThrownBy(() -> start(world, Map.of()))
-                .hasMessage("The data directory /second is in use by another process.");
-          }
-        });
+    run(world -> {
+      try (Closeable _ = disk.tryLock(SECOND.resolve(".lock")).orElseThrow()) {
+        assertThatThrownBy(() -> start(world, Map.of()))
+            .hasMessage("The data directory /second is in use by another process.");
+      }
+    });
     assertThat(files(Path.of("/"))).isEqualTo(before);
   }
 
@@ -270,14 +267,13 @@ class OwnDirectoriesTest {
         }
       }
     }
-    run(
-        world -> {
-          try (Node node = start(world, Map.of())) {
-            node.awaitReady();
-            assertThat(node.image().topicByName("orders")).isPresent();
-            assertThat(node.offlinePartitions()).isEmpty();
-          }
-        });
+    run(world -> {
+      try (Node node = start(world, Map.of())) {
+        node.awaitReady();
+        assertThat(node.image().topicByName("orders")).isPresent();
+        assertThat(node.offlinePartitions()).isEmpty();
+      }
+    });
     assertThat(files(Path.of("/"))).containsKeys("/data/orders-0/", "/second/orders-1/");
   }
 }

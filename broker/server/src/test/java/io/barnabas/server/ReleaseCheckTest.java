@@ -50,19 +50,18 @@ class ReleaseCheckTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data"));
     RunEnd end =
-        world.run(
-            () -> {
-              String clusterId;
-              try (Node node = Node.start(world, settings)) {
-                clusterId = node.clusterId();
-              }
-              raise(world, clusterId);
-              assertThatThrownBy(() -> Node.start(world, settings))
-                  .isInstanceOf(StartupException.class)
-                  .hasMessageContaining(
-                      "The release of the node is too old: the cluster is at barnabas.version "
-                          + LATER);
-            });
+        world.run(() -> {
+          String clusterId;
+          try (Node node = Node.start(world, settings)) {
+            clusterId = node.clusterId();
+          }
+          raise(world, clusterId);
+          assertThatThrownBy(() -> Node.start(world, settings))
+              .isInstanceOf(StartupException.class)
+              .hasMessageContaining(
+                  "The release of the node is too old: the cluster is at barnabas.version "
+                      + LATER);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -127,104 +127,96 @@ class ReportTransportTest {
 
   @Test
   void aPlainRequestDoesNotTouchTheReporters() {
-    ControlNode.run(
-        node -> {
-          Fixture fixture =
-              Fixture.of(
-                  node,
-                  () -> {
-                    throw new AssertionError("asked for the operations");
-                  });
-          assertThat(
-                  fixture
-                      .send(new DescribeClusterRequestData())
-                      .await(DescribeClusterResponseData.class)
-                      .unknownTaggedFields())
-              .isEmpty();
-        });
+    ControlNode.run(node -> {
+      Fixture fixture =
+          Fixture.of(
+              node,
+              () -> {
+                throw new AssertionError("asked for the operations");
+              });
+      assertThat(
+              fixture
+                  .send(new DescribeClusterRequestData())
+                  .await(DescribeClusterResponseData.class)
+                  .unknownTaggedFields())
+          .isEmpty();
+    });
   }
 
   @Test
   void aReportComesWithTheUsualResponseAndBadQueriesAreRefused() {
-    ControlNode.run(
-        node -> {
-          Fixture fixture = Fixture.of(node, ReportTransportTest::repeating);
-          DescribeClusterResponseData response =
-              fixture.send("Repeat", "{\"times\":2}").await(DescribeClusterResponseData.class);
-          assertThat(response.clusterId()).isEqualTo("cluster");
-          assertThat(OperationFields.response(response, new Repeat(2))).contains(new Text("xx"));
+    ControlNode.run(node -> {
+      Fixture fixture = Fixture.of(node, ReportTransportTest::repeating);
+      DescribeClusterResponseData response =
+          fixture.send("Repeat", "{\"times\":2}").await(DescribeClusterResponseData.class);
+      assertThat(response.clusterId()).isEqualTo("cluster");
+      assertThat(OperationFields.response(response, new Repeat(2))).contains(new Text("xx"));
 
-          assertThat(error(fixture.send("Newer", "{}"))).isEqualTo(Errors.UNSUPPORTED_VERSION);
-          assertThat(error(fixture.send("Repeat", "{"))).isEqualTo(Errors.INVALID_REQUEST);
-          assertThat(
-                  error(
-                      fixture.send(
-                          "Repeat", "{\"times\":2}" + " ".repeat(OperationRequest.MAX_BYTES))))
-              .isEqualTo(Errors.INVALID_REQUEST);
-          assertThat(error(fixture.send(new Repeat(Query.MAX_REPORT_BYTES))))
-              .isEqualTo(Errors.MESSAGE_TOO_LARGE);
-          assertThat(error(fixture.send(new Repeat(-1)))).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
-          assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.NONE);
-        });
+      assertThat(error(fixture.send("Newer", "{}"))).isEqualTo(Errors.UNSUPPORTED_VERSION);
+      assertThat(error(fixture.send("Repeat", "{"))).isEqualTo(Errors.INVALID_REQUEST);
+      assertThat(
+              error(
+                  fixture.send("Repeat", "{\"times\":2}" + " ".repeat(OperationRequest.MAX_BYTES))))
+          .isEqualTo(Errors.INVALID_REQUEST);
+      assertThat(error(fixture.send(new Repeat(Query.MAX_REPORT_BYTES))))
+          .isEqualTo(Errors.MESSAGE_TOO_LARGE);
+      assertThat(error(fixture.send(new Repeat(-1)))).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+      assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.NONE);
+    });
   }
 
   @Test
   void theDeclaredAclIsCheckedBeforeTheHandlerRuns() {
-    ControlNode.run(
-        node -> {
-          AtomicInteger served = new AtomicInteger();
-          Operation guarded =
-              Operation.of(
-                  Repeat.class,
-                  OperationAcl.DESCRIBE_CLUSTER,
-                  (_, _) -> new Text("x".repeat(served.incrementAndGet())));
-          Fixture fixture = Fixture.of(node, () -> List.of(guarded));
-          var request = OperationFields.carrying(new Repeat(1));
-          FakeCall denied = new FakeCall(2, "c", (_, _, _) -> false);
+    ControlNode.run(node -> {
+      AtomicInteger served = new AtomicInteger();
+      Operation guarded =
+          Operation.of(
+              Repeat.class,
+              OperationAcl.DESCRIBE_CLUSTER,
+              (_, _) -> new Text("x".repeat(served.incrementAndGet())));
+      Fixture fixture = Fixture.of(node, () -> List.of(guarded));
+      var request = OperationFields.carrying(new Repeat(1));
+      FakeCall denied = new FakeCall(2, "c", (_, _, _) -> false);
 
-          fixture.handler().handle(request, denied);
+      fixture.handler().handle(request, denied);
 
-          assertThat(error(denied)).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
-          assertThat(served).hasValue(0);
-          assertThat(error(fixture.send(request))).isEqualTo(Errors.NONE);
-        });
+      assertThat(error(denied)).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
+      assertThat(served).hasValue(0);
+      assertThat(error(fixture.send(request))).isEqualTo(Errors.NONE);
+    });
   }
 
   @Test
   void slowReportsRunTwoAtATimeAndTooManyAreRefused() {
-    ControlNode.run(
-        node -> {
-          AtomicInteger begun = new AtomicInteger();
-          CompletableFuture<Text> gate = new CompletableFuture<>();
-          Fixture fixture =
-              Fixture.of(
-                  node,
-                  () ->
-                      List.of(
-                          Operation.of(
-                              Repeat.class,
-                              OperationAcl.BY_RESOURCE,
-                              (_, _) -> {
-                                begun.incrementAndGet();
-                                return gate.join();
-                              })));
-          List<FakeCall> open =
-              Stream.generate(() -> fixture.send(new Repeat(1))).limit(64).toList();
-          assertThat(error(fixture.send(new Repeat(1))))
-              .isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
-          assertThat(error(fixture.send(new DescribeClusterRequestData()))).isEqualTo(Errors.NONE);
-          assertThat(open).allMatch(FakeCall::isHeld);
+    ControlNode.run(node -> {
+      AtomicInteger begun = new AtomicInteger();
+      CompletableFuture<Text> gate = new CompletableFuture<>();
+      Fixture fixture =
+          Fixture.of(
+              node,
+              () ->
+                  List.of(
+                      Operation.of(
+                          Repeat.class,
+                          OperationAcl.BY_RESOURCE,
+                          (_, _) -> {
+                            begun.incrementAndGet();
+                            return gate.join();
+                          })));
+      List<FakeCall> open = Stream.generate(() -> fixture.send(new Repeat(1))).limit(64).toList();
+      assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
+      assertThat(error(fixture.send(new DescribeClusterRequestData()))).isEqualTo(Errors.NONE);
+      assertThat(open).allMatch(FakeCall::isHeld);
 
-          assertThat(open).allMatch(call -> error(call) == Errors.REQUEST_TIMED_OUT);
-          assertThat(begun).hasValue(2);
-          assertThat(error(fixture.send(new Repeat(1))))
-              .isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
+      assertThat(open).allMatch(call -> error(call) == Errors.REQUEST_TIMED_OUT);
+      assertThat(begun).hasValue(2);
+      assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
 
-          gate.complete(new Text(""));
-          node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(begun).as("nothing is computed for a client that has given up").hasValue(2);
-          assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.NONE);
-        });
+      gate.complete(new Text(""));
+      node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      assertThat(begun).as("nothing is computed for a client that has given up").hasValue(2);
+      assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.NONE);
+    });
   }
 
   /** Tells when it is encoded. */
@@ -240,66 +232,57 @@ class ReportTransportTest {
 
   @Test
   void reportsDoNotPileUpInTheHeapBehindOtherQueries() {
-    ControlNode.run(
-        node -> {
-          AtomicInteger inHeap = new AtomicInteger();
-          AtomicInteger most = new AtomicInteger();
-          Operation operation =
-              Operation.of(
-                  LargeQuery.class,
-                  OperationAcl.BY_RESOURCE,
-                  (_, _) -> {
-                    most.accumulateAndGet(inHeap.incrementAndGet(), Math::max);
-                    node.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
-                    return new Large("", inHeap::decrementAndGet);
-                  });
-          Fixture fixture = Fixture.of(node, () -> List.of(operation));
-          List<FakeCall> open =
-              Stream.generate(() -> fixture.send(new LargeQuery())).limit(64).toList();
-          assertThat(open).allMatch(call -> error(call) == Errors.NONE);
-          assertThat(most).hasValue(2);
-        });
+    ControlNode.run(node -> {
+      AtomicInteger inHeap = new AtomicInteger();
+      AtomicInteger most = new AtomicInteger();
+      Operation operation =
+          Operation.of(
+              LargeQuery.class,
+              OperationAcl.BY_RESOURCE,
+              (_, _) -> {
+                most.accumulateAndGet(inHeap.incrementAndGet(), Math::max);
+                node.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
+                return new Large("", inHeap::decrementAndGet);
+              });
+      Fixture fixture = Fixture.of(node, () -> List.of(operation));
+      List<FakeCall> open =
+          Stream.generate(() -> fixture.send(new LargeQuery())).limit(64).toList();
+      assertThat(open).allMatch(call -> error(call) == Errors.NONE);
+      assertThat(most).hasValue(2);
+    });
   }
 
   @Test
   void theWorkOnAReportCountsInTheRequestQuota() {
-    ControlNode.run(
-        node -> {
-          node.controller()
-              .submit(
-                  new AlterClientQuotas(
-                      List.of(
-                          new AlterClientQuotas.Alteration(
-                              new ClientQuotaEntity(Map.of("user", "ANONYMOUS")),
-                              List.of(
-                                  new AlterClientQuotas.Op(
-                                      "request_percentage", Optional.of(1.0))))),
-                      false))
-              .join();
-          Fixture fixture =
-              Fixture.of(
-                  node,
-                  () ->
-                      List.of(
-                          Operation.of(
-                              Repeat.class,
-                              OperationAcl.BY_RESOURCE,
-                              (_, _) -> {
-                                node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                                return new Text("");
-                              })));
-          assertThat(
-                  fixture
-                      .send(new Repeat(1))
-                      .await(DescribeClusterResponseData.class)
-                      .throttleTimeMs())
-              .isZero();
-          assertThat(
-                  fixture
-                      .send(new Repeat(1))
-                      .await(DescribeClusterResponseData.class)
-                      .throttleTimeMs())
-              .isPositive();
-        });
+    ControlNode.run(node -> {
+      node.controller()
+          .submit(
+              new AlterClientQuotas(
+                  List.of(
+                      new AlterClientQuotas.Alteration(
+                          new ClientQuotaEntity(Map.of("user", "ANONYMOUS")),
+                          List.of(
+                              new AlterClientQuotas.Op("request_percentage", Optional.of(1.0))))),
+                  false))
+          .join();
+      Fixture fixture =
+          Fixture.of(
+              node,
+              () ->
+                  List.of(
+                      Operation.of(
+                          Repeat.class,
+                          OperationAcl.BY_RESOURCE,
+                          (_, _) -> {
+                            node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
+                            return new Text("");
+                          })));
+      assertThat(
+              fixture.send(new Repeat(1)).await(DescribeClusterResponseData.class).throttleTimeMs())
+          .isZero();
+      assertThat(
+              fixture.send(new Repeat(1)).await(DescribeClusterResponseData.class).throttleTimeMs())
+          .isPositive();
+    });
   }
 }

@@ -81,10 +81,9 @@ final class StandaloneLife {
     for (TopicImage topic : node.image().topics().values()) {
       topic
           .partitions()
-          .forEach(
-              (number, state) ->
-                  epochs.put(
-                      new TopicIdPartition(topic.id(), number, topic.name()), state.leaderEpoch()));
+          .forEach((number, state) ->
+              epochs.put(
+                  new TopicIdPartition(topic.id(), number, topic.name()), state.leaderEpoch()));
     }
     return epochs;
   }

@@ -34,18 +34,16 @@ class StartupSentencesTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     IOException cause = ofDisk ? new NoSuchFileException(message) : new IOException(message);
     RunEnd end =
-        world.run(
-            () ->
-                assertThatThrownBy(
-                        () ->
-                            Node.start(
-                                world.machine("n1"),
-                                NodeCatalog.SETTINGS.parse(SETTINGS),
-                                (machine, settings, identity) -> {
-                                  throw cause;
-                                }))
-                    .isInstanceOf(StartupException.class)
-                    .hasMessage(told));
+        world.run(() ->
+            assertThatThrownBy(() ->
+                    Node.start(
+                        world.machine("n1"),
+                        NodeCatalog.SETTINGS.parse(SETTINGS),
+                        (machine, settings, identity) -> {
+                          throw cause;
+                        }))
+                .isInstanceOf(StartupException.class)
+                .hasMessage(told));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

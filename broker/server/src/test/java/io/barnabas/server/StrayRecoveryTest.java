@@ -90,28 +90,26 @@ class StrayRecoveryTest {
 
   @BeforeEach
   void makePartitions() throws IOException {
-    run(
-        world -> {
-          try (Node node = start(world, DATA);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            orders = createAndWrite(client, "orders", 3);
-            createAndWrite(client, LONG, 1);
-          }
-        });
+    run(world -> {
+      try (Node node = start(world, DATA);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        orders = createAndWrite(client, "orders", 3);
+        createAndWrite(client, LONG, 1);
+      }
+    });
     before = files(DATA);
   }
 
   /** Does what the first release did at a start without the metadata of these partitions. */
   private void setAllAside() {
-    run(
-        world -> {
-          NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", DATA.toString()));
-          try (LogDirectory data = LogDirectory.open(world, DATA, LogSettings.options(settings))) {
-            for (StoredPartition stored : data.stored()) {
-              data.setAside(stored);
-            }
-          }
-        });
+    run(world -> {
+      NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", DATA.toString()));
+      try (LogDirectory data = LogDirectory.open(world, DATA, LogSettings.options(settings))) {
+        for (StoredPartition stored : data.stored()) {
+          data.setAside(stored);
+        }
+      }
+    });
   }
 
   /** The metadata of a node without topics. */
@@ -151,31 +149,29 @@ class StrayRecoveryTest {
   }
 
   private void bringBack(Map<Part, Integer> expected) {
-    run(
-        world -> {
-          try (StrayRecovery recovery = StrayRecovery.open(world, List.of(DATA))) {
-            assertThat(recovery.parts()).isEqualTo(expected);
-            assertThat(recovery.isDone()).isFalse();
-            recovery.bringBack();
-          }
-          try (StrayRecovery again = StrayRecovery.open(world, List.of(DATA))) {
-            assertThat(again.isDone()).isTrue();
-          }
-        });
+    run(world -> {
+      try (StrayRecovery recovery = StrayRecovery.open(world, List.of(DATA))) {
+        assertThat(recovery.parts()).isEqualTo(expected);
+        assertThat(recovery.isDone()).isFalse();
+        recovery.bringBack();
+      }
+      try (StrayRecovery again = StrayRecovery.open(world, List.of(DATA))) {
+        assertThat(again.isDone()).isTrue();
+      }
+    });
   }
 
   private void isServed(String retentionMs) {
-    run(
-        world -> {
-          try (Node node = start(world, DATA);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            assertThat(Requests.fetchAll(client, orders, 1)).hasSize(3);
-            assertThat(Requests.produce(client, orders, 1, -1, RECORD_BYTES).code()).isZero();
-            assertThat(Requests.fetchAll(client, orders, 1)).hasSize(4);
-            ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
-            assertThat(node.image().configsOf(topic)).containsEntry("retention.ms", retentionMs);
-          }
-        });
+    run(world -> {
+      try (Node node = start(world, DATA);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        assertThat(Requests.fetchAll(client, orders, 1)).hasSize(3);
+        assertThat(Requests.produce(client, orders, 1, -1, RECORD_BYTES).code()).isZero();
+        assertThat(Requests.fetchAll(client, orders, 1)).hasSize(4);
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        assertThat(node.image().configsOf(topic)).containsEntry("retention.ms", retentionMs);
+      }
+    });
   }
 
   @ParameterizedTest
@@ -223,12 +219,11 @@ class StrayRecoveryTest {
       disk.delete(QUORUM.resolve(name));
     }
     disk.delete(QUORUM);
-    run(
-        world -> {
-          try (StrayRecovery recovery = StrayRecovery.open(world, List.of(DATA))) {
-            recovery.bringBack();
-          }
-        });
+    run(world -> {
+      try (StrayRecovery recovery = StrayRecovery.open(world, List.of(DATA))) {
+        recovery.bringBack();
+      }
+    });
     assertThat(records(files(DATA))).isEqualTo(records(before));
     isServed("-1");
   }
@@ -236,15 +231,14 @@ class StrayRecoveryTest {
   @Test
   void directoriesOfTwoNodesAreRefused() {
     Path other = Path.of("/other");
-    run(
-        world -> {
-          Node.start(
-                  world,
-                  NodeCatalog.SETTINGS.parse(Map.of("log.dirs", other.toString(), "node.id", "2")))
-              .close();
-          assertThatThrownBy(() -> StrayRecovery.open(world, List.of(DATA, other)))
-              .hasMessage("/data and /other are of different nodes.");
-        });
+    run(world -> {
+      Node.start(
+              world,
+              NodeCatalog.SETTINGS.parse(Map.of("log.dirs", other.toString(), "node.id", "2")))
+          .close();
+      assertThatThrownBy(() -> StrayRecovery.open(world, List.of(DATA, other)))
+          .hasMessage("/data and /other are of different nodes.");
+    });
   }
 
   /** The clients went on, and the node created the topic for them. */
@@ -253,13 +247,12 @@ class StrayRecoveryTest {
     byte[] old = disk.content(QUORUM.resolve(ENTRIES));
     setAllAside();
     write(QUORUM.resolve(ENTRIES), newMetadata());
-    run(
-        world -> {
-          try (Node node = start(world, DATA);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            createAndWrite(client, "orders", 1);
-          }
-        });
+    run(world -> {
+      try (Node node = start(world, DATA);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        createAndWrite(client, "orders", 1);
+      }
+    });
     write(QUORUM.resolve(ENTRIES), old);
     Map<Part, Integer> expected =
         Map.of(
@@ -300,28 +293,25 @@ class StrayRecoveryTest {
     assertThat(records(files(DATA))).isEqualTo(records(before));
     assertThat(disk.list(DATA).stream().map(Path::toString))
         .noneMatch(name -> name.equals("quorum") || name.contains("checkpoint"));
-    run(
-        world ->
-            assertThatThrownBy(() -> start(world, DATA))
-                .hasMessageContaining("is the data directory of an Apache Kafka broker"));
+    run(world ->
+        assertThatThrownBy(() -> start(world, DATA))
+            .hasMessageContaining("is the data directory of an Apache Kafka broker"));
   }
 
   @Test
   void kafkasStayWhileTheNodeHasRecordsOfItsOwn() throws IOException {
     makeItKafkas();
-    run(
-        world -> {
-          try (Node node = start(world, DATA);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            createAndWrite(client, "late", 1);
-          }
-        });
+    run(world -> {
+      try (Node node = start(world, DATA);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        createAndWrite(client, "late", 1);
+      }
+    });
     Map<String, String> all = files(DATA);
-    run(
-        world ->
-            assertThatThrownBy(() -> StrayRecovery.open(world, List.of(DATA)))
-                .isInstanceOf(StartupException.class)
-                .hasMessageContaining("it has got records for late"));
+    run(world ->
+        assertThatThrownBy(() -> StrayRecovery.open(world, List.of(DATA)))
+            .isInstanceOf(StartupException.class)
+            .hasMessageContaining("it has got records for late"));
     assertThat(files(DATA)).isEqualTo(all);
   }
 }

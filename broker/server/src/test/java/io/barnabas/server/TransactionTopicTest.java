@@ -89,40 +89,37 @@ class TransactionTopicTest {
   /** In the first release a client's request created the topic as any other. */
   @Test
   void aTopicThatWouldForgetTransactionsIsReplaced() {
-    run(
-        node -> {
-          decide(
-              node,
-              new MetadataRecord.TopicCreated(TransactionTopic.NAME, UNFIT),
-              new MetadataRecord.PartitionAdded(
-                  UNFIT, 0, new PartitionImage(List.of(1), List.of(1), 1, 0, 0)));
-          ApiHandler<ApiMessage> handler = node.handler(ApiKeys.FIND_COORDINATOR);
-          while (TransactionTopic.find(node.image()).isEmpty()) {
-            assertThat(findCoordinator(node, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
-          }
-          TopicImage topic = TransactionTopic.find(node.image()).orElseThrow();
-          assertThat(topic.id()).isNotEqualTo(UNFIT);
-          assertThat(topic.partitions()).hasSize(50);
-          assertThat(
-                  node.image()
-                      .configsOf(
-                          new ConfigResource(ConfigResource.Type.TOPIC, TransactionTopic.NAME)))
-              .containsEntry("cleanup.policy", "compact")
-              .containsEntry("unclean.leader.election.enable", "false");
-        });
+    run(node -> {
+      decide(
+          node,
+          new MetadataRecord.TopicCreated(TransactionTopic.NAME, UNFIT),
+          new MetadataRecord.PartitionAdded(
+              UNFIT, 0, new PartitionImage(List.of(1), List.of(1), 1, 0, 0)));
+      ApiHandler<ApiMessage> handler = node.handler(ApiKeys.FIND_COORDINATOR);
+      while (TransactionTopic.find(node.image()).isEmpty()) {
+        assertThat(findCoordinator(node, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+      }
+      TopicImage topic = TransactionTopic.find(node.image()).orElseThrow();
+      assertThat(topic.id()).isNotEqualTo(UNFIT);
+      assertThat(topic.partitions()).hasSize(50);
+      assertThat(
+              node.image()
+                  .configsOf(new ConfigResource(ConfigResource.Type.TOPIC, TransactionTopic.NAME)))
+          .containsEntry("cleanup.policy", "compact")
+          .containsEntry("unclean.leader.election.enable", "false");
+    });
   }
 
   @Test
   void transactionsWaitUntilNoNodeOfTheFirstReleaseCanCome() {
-    run(
-        node -> {
-          decide(node, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 0));
-          ApiHandler<ApiMessage> handler = node.handler(ApiKeys.FIND_COORDINATOR);
-          assertThat(findCoordinator(node, handler)).isEqualTo(Errors.UNSUPPORTED_VERSION);
-          decide(node, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1));
-          assertThat(findCoordinator(node, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
-          assertThat(findCoordinator(node, handler)).isNotEqualTo(Errors.UNSUPPORTED_VERSION);
-          assertThat(TransactionTopic.find(node.image())).isPresent();
-        });
+    run(node -> {
+      decide(node, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 0));
+      ApiHandler<ApiMessage> handler = node.handler(ApiKeys.FIND_COORDINATOR);
+      assertThat(findCoordinator(node, handler)).isEqualTo(Errors.UNSUPPORTED_VERSION);
+      decide(node, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1));
+      assertThat(findCoordinator(node, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+      assertThat(findCoordinator(node, handler)).isNotEqualTo(Errors.UNSUPPORTED_VERSION);
+      assertThat(TransactionTopic.find(node.image())).isPresent();
+    });
   }
 }

@@ -162,12 +162,11 @@ final class ClusterSettingsReader {
           ListenerAddress.parse(listeners.quorumName() + "://" + text.strip())
               .filter(server -> !server.isAnyAddress() && server.port() > 0)
               .filter(server -> !server.host().contains("@"))
-              .orElseThrow(
-                  () ->
-                      new SettingsException(
-                          ("The setting %s must be like host:port, with addresses that other"
-                                  + " nodes can reach, not %s.")
-                              .formatted(BOOTSTRAP_SERVERS, text))));
+              .orElseThrow(() ->
+                  new SettingsException(
+                      ("The setting %s must be like host:port, with addresses that other"
+                              + " nodes can reach, not %s.")
+                          .formatted(BOOTSTRAP_SERVERS, text))));
     }
     if (servers.size() > Quorum.MAX_VOTERS) {
       throw new SettingsException(
@@ -179,11 +178,10 @@ final class ClusterSettingsReader {
 
   private boolean isOwn(String server) {
     return ListenerAddress.parse(listeners.quorumName() + "://" + server.strip())
-        .filter(
-            named ->
-                Stream.of(listeners.quorum(), listeners.quorumAdvertised())
-                    .flatMap(Optional::stream)
-                    .anyMatch(own -> isSame(named, own)))
+        .filter(named ->
+            Stream.of(listeners.quorum(), listeners.quorumAdvertised())
+                .flatMap(Optional::stream)
+                .anyMatch(own -> isSame(named, own)))
         .isPresent();
   }
 
@@ -240,11 +238,10 @@ final class ClusterSettingsReader {
         .map(ListenerAddress::name)
         .filter(name::equalsIgnoreCase)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new SettingsException(
-                    "The setting inter.broker.listener.name is %s, which listeners does not name."
-                        .formatted(name)));
+        .orElseThrow(() ->
+            new SettingsException(
+                "The setting inter.broker.listener.name is %s, which listeners does not name."
+                    .formatted(name)));
   }
 
   private int sessionTimeoutMs() throws SettingsException {

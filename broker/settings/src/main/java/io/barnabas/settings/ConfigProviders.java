@@ -91,12 +91,11 @@ final class ConfigProviders {
                       .formatted(prefix + CLASS));
         };
     Map<String, String> parameters = new HashMap<>();
-    given.forEach(
-        (setting, value) -> {
-          if (setting.startsWith(prefix + PARAMETER)) {
-            parameters.put(setting.substring(prefix.length() + PARAMETER.length()), value);
-          }
-        });
+    given.forEach((setting, value) -> {
+      if (setting.startsWith(prefix + PARAMETER)) {
+        parameters.put(setting.substring(prefix.length() + PARAMETER.length()), value);
+      }
+    });
     provider.configure(parameters);
     return provider;
   }

@@ -199,12 +199,11 @@ public record ListenerSettings(
     }
     return (address.host().isEmpty() ? HostName.CANONICAL : Optional.<String>empty())
         .map(host -> new ListenerAddress(address.name(), host, address.port()))
-        .orElseThrow(
-            () ->
-                new SettingsException(
-                    ("Clients cannot connect to %s: set advertised.listeners to an address they can"
-                            + " reach.")
-                        .formatted(address)));
+        .orElseThrow(() ->
+            new SettingsException(
+                ("Clients cannot connect to %s: set advertised.listeners to an address they can"
+                        + " reach.")
+                    .formatted(address)));
   }
 
   private static List<ListenerAddress> addresses(Values values, Setting<List<String>> setting)

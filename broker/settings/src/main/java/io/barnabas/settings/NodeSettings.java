@@ -153,11 +153,9 @@ public final class NodeSettings {
     Map<String, String> defaults = new TreeMap<>();
     catalog
         .byTopicSetting()
-        .forEach(
-            (name, settings) ->
-                settings.forEach(
-                    setting ->
-                        forTopics(setting).ifPresent(value -> defaults.putIfAbsent(name, value))));
+        .forEach((name, settings) ->
+            settings.forEach(setting ->
+                forTopics(setting).ifPresent(value -> defaults.putIfAbsent(name, value))));
     values
         .givenText(TieredTopicSettings.SYSTEM_ENABLE)
         .filter(text -> Boolean.parseBoolean(text.trim()))
@@ -169,11 +167,10 @@ public final class NodeSettings {
     Optional<TimeUnit> unit = setting.topicDefault().orElseThrow().unit();
     return values
         .parsed(setting)
-        .map(
-            value ->
-                unit.isPresent() && value instanceof Number time
-                    ? Long.toString(Math.max(-1, unit.get().toMillis(time.longValue())))
-                    : Values.string(value));
+        .map(value ->
+            unit.isPresent() && value instanceof Number time
+                ? Long.toString(Math.max(-1, unit.get().toMillis(time.longValue())))
+                : Values.string(value));
   }
 
   /** A copy of these settings with some values replaced. */

@@ -83,18 +83,17 @@ public final class SettingDescriptions {
     return ListenerSetting.parse(catalog, name)
         .filter(_ -> values.givenText(name).isPresent())
         .map(parsed -> of(parsed.setting()))
-        .map(
-            general ->
-                new Description(
-                    name,
-                    values
-                        .givenText(name)
-                        .filter(_ -> general.type() != ConfigDef.Type.PASSWORD)
-                        .map(String::trim),
-                    Optional.empty(),
-                    true,
-                    general.type(),
-                    general.documentation()));
+        .map(general ->
+            new Description(
+                name,
+                values
+                    .givenText(name)
+                    .filter(_ -> general.type() != ConfigDef.Type.PASSWORD)
+                    .map(String::trim),
+                Optional.empty(),
+                true,
+                general.type(),
+                general.documentation()));
   }
 
   private Description ofKafka(Setting<?> setting) {

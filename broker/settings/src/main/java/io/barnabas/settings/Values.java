@@ -58,12 +58,11 @@ public final class Values {
 
   private Values overriddenBy(String prefix) {
     Map<String, String> own = new HashMap<>(given);
-    given.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix)) {
-            own.put(name.substring(prefix.length()), value);
-          }
-        });
+    given.forEach((name, value) -> {
+      if (name.startsWith(prefix)) {
+        own.put(name.substring(prefix.length()), value);
+      }
+    });
     return own.equals(given) ? this : new Values(catalog, own);
   }
 

@@ -68,13 +68,12 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
       Futures.respond(
           call,
           offsets()
-              .thenCompose(
-                  topic ->
-                      add(
-                          request,
-                          new TopicPartition(
-                              topic.name(),
-                              Coordinator.partitionOf(group, topic.partitions().size())))),
+              .thenCompose(topic ->
+                  add(
+                      request,
+                      new TopicPartition(
+                          topic.name(),
+                          Coordinator.partitionOf(group, topic.partitions().size())))),
           response -> toResponse(response.error(), call),
           error -> toResponse(error, call));
     }
@@ -94,15 +93,13 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
             .create(Topic.GROUP_METADATA_TOPIC_NAME)
             .thenCompose(created -> controller.readBarrier());
     return Futures.within(world, CREATION_LIMIT_MS, seen)
-        .handle(
-            (done, failure) ->
-                controller
-                    .image()
-                    .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
-                    .orElseThrow(
-                        () ->
-                            new CoordinatorLoadInProgressException(
-                                "The topic of the groups' offsets is not there yet")));
+        .handle((done, failure) ->
+            controller
+                .image()
+                .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
+                .orElseThrow(() ->
+                    new CoordinatorLoadInProgressException(
+                        "The topic of the groups' offsets is not there yet")));
   }
 
   private CompletableFuture<PartitionsResult> add(

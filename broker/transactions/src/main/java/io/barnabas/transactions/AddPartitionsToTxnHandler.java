@@ -68,10 +68,9 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
       Futures.respond(
           call,
           add(only, call)
-              .thenApply(
-                  errors ->
-                      new AddPartitionsToTxnResponseData()
-                          .setResultsByTopicV3AndBelow(results(errors))));
+              .thenApply(errors ->
+                  new AddPartitionsToTxnResponseData()
+                      .setResultsByTopicV3AndBelow(results(errors))));
     } else if (!call.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
       call.respond(
           new AddPartitionsToTxnResponseData()
@@ -87,19 +86,17 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
     for (AddPartitionsToTxnTransaction asked : request.transactions()) {
       results.add(
           add(asked, call)
-              .thenApply(
-                  errors ->
-                      new AddPartitionsToTxnResult()
-                          .setTransactionalId(asked.transactionalId())
-                          .setTopicResults(results(errors))));
+              .thenApply(errors ->
+                  new AddPartitionsToTxnResult()
+                      .setTransactionalId(asked.transactionalId())
+                      .setTopicResults(results(errors))));
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ -> {
-              AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-              results.forEach(result -> response.resultsByTransaction().add(result.join()));
-              return response;
-            });
+        .thenApply(_ -> {
+          AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
+          results.forEach(result -> response.resultsByTransaction().add(result.join()));
+          return response;
+        });
   }
 
   /** The error of each partition. Never fails. */
@@ -126,9 +123,8 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
                   asked.verifyOnly(),
                   isOfClient,
                   (short) Transactions.clientVersion(!isOfClient)))
-          .exceptionally(
-              failure ->
-                  new PartitionsResult(FutureFailures.error(failure), TransactionPartitions.NONE))
+          .exceptionally(failure ->
+              new PartitionsResult(FutureFailures.error(failure), TransactionPartitions.NONE))
           .thenApply(response -> with(errors, response, call.version()));
     }
     return CompletableFuture.completedFuture(errors);
@@ -178,20 +174,19 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
       Map<TopicPartition, Errors> errors) {
     AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection results =
         new AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection();
-    errors.forEach(
-        (partition, error) -> {
-          AddPartitionsToTxnTopicResult topic = results.find(partition.topic());
-          if (topic == null) {
-            topic = new AddPartitionsToTxnTopicResult().setName(partition.topic());
-            results.add(topic);
-          }
-          topic
-              .resultsByPartition()
-              .add(
-                  new AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult()
-                      .setPartitionIndex(partition.partition())
-                      .setPartitionErrorCode(error.code()));
-        });
+    errors.forEach((partition, error) -> {
+      AddPartitionsToTxnTopicResult topic = results.find(partition.topic());
+      if (topic == null) {
+        topic = new AddPartitionsToTxnTopicResult().setName(partition.topic());
+        results.add(topic);
+      }
+      topic
+          .resultsByPartition()
+          .add(
+              new AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult()
+                  .setPartitionIndex(partition.partition())
+                  .setPartitionErrorCode(error.code()));
+    });
     return results;
   }
 }

@@ -137,18 +137,17 @@ public final class HangingTransactions implements AutoCloseable {
     Map<Long, Set<TopicPartition>> found = known.of(producers).join();
     boolean isSure = before.equals(coordinators()) && before.equals(coordinators);
     Set<Suspect> stillUnknown = new HashSet<>();
-    suspects.forEach(
-        (suspect, end) -> {
-          TopicPartition partition = suspect.partition().topicPartition();
-          if (found.getOrDefault(suspect.producerId(), Set.of()).contains(partition)) {
-            return;
-          }
-          if (isSure && unknown.contains(suspect)) {
-            end(suspect, end);
-          } else {
-            stillUnknown.add(suspect);
-          }
-        });
+    suspects.forEach((suspect, end) -> {
+      TopicPartition partition = suspect.partition().topicPartition();
+      if (found.getOrDefault(suspect.producerId(), Set.of()).contains(partition)) {
+        return;
+      }
+      if (isSure && unknown.contains(suspect)) {
+        end(suspect, end);
+      } else {
+        stillUnknown.add(suspect);
+      }
+    });
     unknown = stillUnknown;
     coordinators = before;
     return true;
@@ -218,11 +217,10 @@ public final class HangingTransactions implements AutoCloseable {
     images
         .get()
         .topicByName(Topic.TRANSACTION_STATE_TOPIC_NAME)
-        .ifPresent(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach((number, partition) -> epochs.put(number, epochOf(partition))));
+        .ifPresent(topic ->
+            topic
+                .partitions()
+                .forEach((number, partition) -> epochs.put(number, epochOf(partition))));
     return epochs.containsValue(NO_EPOCH) ? Optional.empty() : Optional.of(epochs);
   }
 

@@ -69,12 +69,11 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
     } else if (hasId != hasEpoch || (transactionalId != null && !isValid(transactionalId))) {
       call.respond(refusal(Errors.INVALID_REQUEST));
     } else if (transactionalId == null) {
-      ids.next(
-          id ->
-              call.respond(
-                  id.isPresent()
-                      ? toResponse(new Producer(id.getAsLong(), FIRST_EPOCH))
-                      : refusal(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
+      ids.next(id ->
+          call.respond(
+              id.isPresent()
+                  ? toResponse(new Producer(id.getAsLong(), FIRST_EPOCH))
+                  : refusal(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     } else {
       Optional<Producer> has =
           hasId

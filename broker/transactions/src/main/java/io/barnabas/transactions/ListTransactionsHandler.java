@@ -48,12 +48,9 @@ final class ListTransactionsHandler extends Handler<ListTransactionsRequestData>
         Access access = call.access();
         response
             .transactionStates()
-            .removeIf(
-                each ->
-                    !access.shows(
-                        AclOperation.DESCRIBE,
-                        ResourceType.TRANSACTIONAL_ID,
-                        each.transactionalId()));
+            .removeIf(each ->
+                !access.shows(
+                    AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, each.transactionalId()));
       }
     } catch (ApiException e) {
       response = new ListTransactionsResponseData().setErrorCode(Errors.forException(e).code());

@@ -100,15 +100,14 @@ final class ProducerIds {
   /** The same as {@link #next(Consumer)}. Fails with COORDINATOR_LOAD_IN_PROGRESS. */
   CompletableFuture<Long> next() {
     CompletableFuture<Long> next = new CompletableFuture<>();
-    next(
-        id -> {
-          if (id.isPresent()) {
-            next.complete(id.getAsLong());
-          } else {
-            next.completeExceptionally(
-                new CoordinatorLoadInProgressException("The controller gives no producer ids now"));
-          }
-        });
+    next(id -> {
+      if (id.isPresent()) {
+        next.complete(id.getAsLong());
+      } else {
+        next.completeExceptionally(
+            new CoordinatorLoadInProgressException("The controller gives no producer ids now"));
+      }
+    });
     return next;
   }
 

@@ -81,23 +81,19 @@ final class TransactionChanges implements Auditor {
             .map(marker -> marker.producerId())
             .collect(Collectors.toSet());
     return response.markers().stream()
-        .flatMap(
-            marker ->
-                markers(
-                    committed.contains(marker.producerId()) ? Deed.COMMIT : Deed.ABORT, marker));
+        .flatMap(marker ->
+            markers(committed.contains(marker.producerId()) ? Deed.COMMIT : Deed.ABORT, marker));
   }
 
   private static Stream<Change> markers(Deed deed, WritableTxnMarkerResult marker) {
     return marker.topics().stream()
-        .flatMap(
-            topic ->
-                topic.partitions().stream()
-                    .map(
-                        each ->
-                            new Change(
-                                deed,
-                                "producer " + marker.producerId(),
-                                " in the " + Change.partition(topic.name(), each.partitionIndex()),
-                                Errors.forCode(each.errorCode()))));
+        .flatMap(topic ->
+            topic.partitions().stream()
+                .map(each ->
+                    new Change(
+                        deed,
+                        "producer " + marker.producerId(),
+                        " in the " + Change.partition(topic.name(), each.partitionIndex()),
+                        Errors.forCode(each.errorCode()))));
   }
 }

@@ -93,12 +93,11 @@ public final class TransactionCoordinators
     Map<Long, Set<TopicPartition>> known = new ConcurrentHashMap<>();
     CompletableFuture<?>[] responses =
         nodes().stream()
-            .map(
-                node ->
-                    requests
-                        .send(node, ApiKeys.LIST_TRANSACTIONS, LIST_VERSION, request, TIMEOUT_MS)
-                        .thenCompose(
-                            listed -> describe(node, (ListTransactionsResponseData) listed, known)))
+            .map(node ->
+                requests
+                    .send(node, ApiKeys.LIST_TRANSACTIONS, LIST_VERSION, request, TIMEOUT_MS)
+                    .thenCompose(
+                        listed -> describe(node, (ListTransactionsResponseData) listed, known)))
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(responses).thenApply(_ -> known);
   }
@@ -127,11 +126,10 @@ public final class TransactionCoordinators
                     .toList());
     return requests
         .send(node, ApiKeys.DESCRIBE_TRANSACTIONS, DESCRIBE_VERSION, request, TIMEOUT_MS)
-        .thenAccept(
-            described ->
-                ((DescribeTransactionsResponseData) described)
-                    .transactionStates()
-                    .forEach(each -> add(each, known)));
+        .thenAccept(described ->
+            ((DescribeTransactionsResponseData) described)
+                .transactionStates()
+                .forEach(each -> add(each, known)));
   }
 
   private static void add(TransactionState transaction, Map<Long, Set<TopicPartition>> known) {
@@ -139,11 +137,10 @@ public final class TransactionCoordinators
     Set<TopicPartition> partitions = new HashSet<>();
     transaction
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(each -> partitions.add(new TopicPartition(topic.topic(), each))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(each -> partitions.add(new TopicPartition(topic.topic(), each))));
     known.merge(
         transaction.producerId(),
         partitions,

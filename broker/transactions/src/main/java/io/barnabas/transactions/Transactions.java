@@ -29,20 +29,17 @@ record Transactions(
   /** As {@link TransactionCommand.Initialise}. */
   CompletableFuture<ProducerResult> initialise(
       String id, int timeoutMs, Optional<Producer> has, String user) {
-    return submitWithProducerId(
-        newId -> {
-          var command = new TransactionCommand.Initialise(id, timeoutMs, has, newId);
-          return ifServed(() -> coordinator.submit(id, command, user));
-        });
+    return submitWithProducerId(newId -> {
+      var command = new TransactionCommand.Initialise(id, timeoutMs, has, newId);
+      return ifServed(() -> coordinator.submit(id, command, user));
+    });
   }
 
   /** As {@link TransactionCommand.End}. */
   CompletableFuture<ProducerResult> end(
       String id, Producer producer, boolean commits, int clientVersion) {
-    return submitWithProducerId(
-        newId ->
-            submit(
-                new TransactionCommand.End(id, producer, commits, (short) clientVersion, newId)));
+    return submitWithProducerId(newId ->
+        submit(new TransactionCommand.End(id, producer, commits, (short) clientVersion, newId)));
   }
 
   /**
@@ -53,11 +50,10 @@ record Transactions(
       Function<OptionalLong, CompletableFuture<ProducerResult>> submit) {
     return submit
         .apply(OptionalLong.empty())
-        .thenCompose(
-            response ->
-                response.needsProducerId()
-                    ? producerIds.next().thenCompose(newId -> submit.apply(OptionalLong.of(newId)))
-                    : CompletableFuture.completedFuture(response));
+        .thenCompose(response ->
+            response.needsProducerId()
+                ? producerIds.next().thenCompose(newId -> submit.apply(OptionalLong.of(newId)))
+                : CompletableFuture.completedFuture(response));
   }
 
   /**

@@ -181,14 +181,13 @@ public final class TransactionsFeature implements Feature {
     CompletableFuture<Errors> replicated = new CompletableFuture<>();
     replica
         .endTransaction(marker, OptionalInt.empty())
-        .whenAcknowledged(
-            error -> {
-              if (error == Errors.NONE) {
-                replicated.complete(error);
-              } else {
-                replicated.completeExceptionally(error.exception());
-              }
-            });
+        .whenAcknowledged(error -> {
+          if (error == Errors.NONE) {
+            replicated.complete(error);
+          } else {
+            replicated.completeExceptionally(error.exception());
+          }
+        });
     return replicated;
   }
 }

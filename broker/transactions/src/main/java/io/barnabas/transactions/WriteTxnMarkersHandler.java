@@ -80,11 +80,10 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     List<Writing> all = new ArrayList<>();
     Countdown countdown =
-        new Countdown(
-            () -> {
-              all.forEach(Writing::settle);
-              call.respond(response);
-            });
+        new Countdown(() -> {
+          all.forEach(Writing::settle);
+          call.respond(response);
+        });
     for (WritableTxnMarker marker : request.markers()) {
       WritableTxnMarkerResult markerResult =
           new WritableTxnMarkerResult().setProducerId(marker.producerId());

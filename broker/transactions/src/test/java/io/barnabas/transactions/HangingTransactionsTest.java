@@ -55,24 +55,23 @@ class HangingTransactionsTest {
     SimulatedWorld world =
         new SimulatedWorld(1, SimulationOptions.defaults().withMaxSteps(50_000_000));
     RunEnd end =
-        world.run(
-            () ->
-                DataNode.with(
-                    world,
-                    node -> {
-                      node.topic("t", 1, Map.of());
-                      node.topic("__transaction_state", 2, Map.of());
-                      write(node, 0);
-                      try (HangingTransactions _ =
-                          HangingTransactions.start(
-                              node.world,
-                              node.replicas,
-                              node::image,
-                              new HangingTransactions.Coordinators(
-                                  known, ender, TimeUnit.MINUTES.toMillis(MAX_TIMEOUT_MINUTES)))) {
-                        body.run(node, node.replicas.require(PARTITION));
-                      }
-                    }));
+        world.run(() ->
+            DataNode.with(
+                world,
+                node -> {
+                  node.topic("t", 1, Map.of());
+                  node.topic("__transaction_state", 2, Map.of());
+                  write(node, 0);
+                  try (HangingTransactions _ =
+                      HangingTransactions.start(
+                          node.world,
+                          node.replicas,
+                          node::image,
+                          new HangingTransactions.Coordinators(
+                              known, ender, TimeUnit.MINUTES.toMillis(MAX_TIMEOUT_MINUTES)))) {
+                    body.run(node, node.replicas.require(PARTITION));
+                  }
+                }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

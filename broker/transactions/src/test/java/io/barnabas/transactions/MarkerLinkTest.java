@@ -20,23 +20,22 @@ class MarkerLinkTest {
   /** The caller may be the only thread of a healthy disk. */
   @Test
   void aMarkerForAHungDiskOfThisNodeDoesNotHoldItsCallerAndFailsInTime() {
-    ControlNode.run(
-        node -> {
-          Handler<WriteTxnMarkersRequestData> hung =
-              new Handler<>(ApiKeys.WRITE_TXN_MARKERS, 1, 2) {
-                @Override
-                public void handle(WriteTxnMarkersRequestData request, Call call) {
-                  node.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
-                  call.respond(new WriteTxnMarkersResponseData());
-                }
-              };
-          node.install(Route.local(hung));
-          CompletableFuture<WriteTxnMarkersResponseData> response =
-              new MarkerLink(
-                      node.world(), 1, node.client().toBrokers("markers", PeerLimits.forClients()))
-                  .write(1, new WriteTxnMarkersRequestData());
-          assertThat(response).isNotDone();
-          assertThatThrownBy(response::join).hasCauseInstanceOf(TimeoutException.class);
-        });
+    ControlNode.run(node -> {
+      Handler<WriteTxnMarkersRequestData> hung =
+          new Handler<>(ApiKeys.WRITE_TXN_MARKERS, 1, 2) {
+            @Override
+            public void handle(WriteTxnMarkersRequestData request, Call call) {
+              node.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
+              call.respond(new WriteTxnMarkersResponseData());
+            }
+          };
+      node.install(Route.local(hung));
+      CompletableFuture<WriteTxnMarkersResponseData> response =
+          new MarkerLink(
+                  node.world(), 1, node.client().toBrokers("markers", PeerLimits.forClients()))
+              .write(1, new WriteTxnMarkersRequestData());
+      assertThat(response).isNotDone();
+      assertThatThrownBy(response::join).hasCauseInstanceOf(TimeoutException.class);
+    });
   }
 }

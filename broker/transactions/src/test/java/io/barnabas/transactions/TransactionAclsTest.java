@@ -57,26 +57,24 @@ class TransactionAclsTest {
   private static void run(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () ->
-                DataNode.with(
-                    world,
-                    node -> {
-                      node.topic(TransactionTopic.NAME, 1, Map.of("cleanup.policy", "compact"));
-                      try (Coordinator<TransactionsState, TransactionCommand> coordinator =
-                          coordinator(node)) {
-                        coordinator.accept(node.image());
-                        Transactions transactions =
-                            new Transactions(
-                                node::image,
-                                coordinator,
-                                new ProducerIds(
-                                    () -> new CompletableFuture<>(),
-                                    () -> ClusterImage.empty("c")));
-                        open(node, transactions);
-                        body.run(node, transactions);
-                      }
-                    }));
+        world.run(() ->
+            DataNode.with(
+                world,
+                node -> {
+                  node.topic(TransactionTopic.NAME, 1, Map.of("cleanup.policy", "compact"));
+                  try (Coordinator<TransactionsState, TransactionCommand> coordinator =
+                      coordinator(node)) {
+                    coordinator.accept(node.image());
+                    Transactions transactions =
+                        new Transactions(
+                            node::image,
+                            coordinator,
+                            new ProducerIds(
+                                () -> new CompletableFuture<>(), () -> ClusterImage.empty("c")));
+                    open(node, transactions);
+                    body.run(node, transactions);
+                  }
+                }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -141,25 +139,22 @@ class TransactionAclsTest {
 
   @Test
   void nodesSeeAllTransactions() {
-    run(
-        (node, transactions) -> {
-          assertThat(list(node, transactions, NODE, OF_NODES)).containsExactly(ID);
-          assertThat(describe(transactions, NODE, OF_NODES).topics().find("t").partitions())
-              .containsExactly(0);
-        });
+    run((node, transactions) -> {
+      assertThat(list(node, transactions, NODE, OF_NODES)).containsExactly(ID);
+      assertThat(describe(transactions, NODE, OF_NODES).topics().find("t").partitions())
+          .containsExactly(0);
+    });
   }
 
   @Test
   void othersSeeWhatTheyMayDescribe() {
-    run(
-        (node, transactions) -> {
-          for (FakeCall each :
-              List.of(new FakeCall(0, "x", OF_NODES), new FakeCall(0, NODE, NONE))) {
-            assertThat(list(node, transactions, each.clientId(), each.access())).isEmpty();
-            assertThat(describe(transactions, each.clientId(), each.access()).errorCode())
-                .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
-          }
-          assertThat(list(node, transactions, "x", Access.UNLIMITED)).containsExactly(ID);
-        });
+    run((node, transactions) -> {
+      for (FakeCall each : List.of(new FakeCall(0, "x", OF_NODES), new FakeCall(0, NODE, NONE))) {
+        assertThat(list(node, transactions, each.clientId(), each.access())).isEmpty();
+        assertThat(describe(transactions, each.clientId(), each.access()).errorCode())
+            .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+      }
+      assertThat(list(node, transactions, "x", Access.UNLIMITED)).containsExactly(ID);
+    });
   }
 }

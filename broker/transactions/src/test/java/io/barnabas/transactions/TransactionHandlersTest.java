@@ -200,21 +200,20 @@ class TransactionHandlersTest {
 
   @Test
   void whoWantsCommittedRecordsReadsUpToTheFirstOpenTransaction() {
-    run(
-        node -> {
-          Uuid id = node.topic(TOPIC, 1, Map.of());
-          node.append(id, 0, "a");
-          write(node, 5, 0, 0, "b");
-          node.append(id, 0, "c");
-          assertThat(valuesOf(only(node.fetch(Wire.fetch(id, at(0, 0)))))).hasSize(3);
-          PartitionData stable = only(node.fetch(committed(id, 0)));
-          assertThat(valuesOf(stable)).containsExactly("a");
-          assertThat(stable.highWatermark()).isEqualTo(3);
-          assertThat(stable.lastStableOffset()).isEqualTo(1);
-          assertThat(stable.abortedTransactions()).isEmpty();
-          assertThat(latest(node, 0)).isEqualTo(3);
-          assertThat(latest(node, COMMITTED)).isEqualTo(1);
-        });
+    run(node -> {
+      Uuid id = node.topic(TOPIC, 1, Map.of());
+      node.append(id, 0, "a");
+      write(node, 5, 0, 0, "b");
+      node.append(id, 0, "c");
+      assertThat(valuesOf(only(node.fetch(Wire.fetch(id, at(0, 0)))))).hasSize(3);
+      PartitionData stable = only(node.fetch(committed(id, 0)));
+      assertThat(valuesOf(stable)).containsExactly("a");
+      assertThat(stable.highWatermark()).isEqualTo(3);
+      assertThat(stable.lastStableOffset()).isEqualTo(1);
+      assertThat(stable.abortedTransactions()).isEmpty();
+      assertThat(latest(node, 0)).isEqualTo(3);
+      assertThat(latest(node, COMMITTED)).isEqualTo(1);
+    });
   }
 
   /** The coordinator has sent it again by then, and the producer may be in its next transaction. */
@@ -249,90 +248,86 @@ class TransactionHandlersTest {
 
   @Test
   void aMarkerWakesWhoWaitsForCommittedRecordsAndSaysWhatToLeaveOut() {
-    run(
-        node -> {
-          Uuid id = node.topic(TOPIC, 1, Map.of());
-          write(node, 5, 0, 0, "a");
-          node.append(id, 0, "b");
-          FakeCall waits = node.startFetch(committed(id, 0).setMaxWaitMs(60_000));
-          FetchRequestData opening = committed(id, 0).setSessionEpoch(0);
-          FetchResponseData opened = node.fetch(opening);
-          assertThat(only(opened).records().sizeInBytes()).isZero();
-          FakeCall next =
-              node.startFetch(
-                  committed(id, 0)
-                      .setTopics(List.of())
-                      .setSessionId(opened.sessionId())
-                      .setSessionEpoch(1)
-                      .setMaxWaitMs(60_000));
-          assertThat(end(node, TOPIC, 5, 1, false)).isEqualTo(Errors.NONE);
-          for (FakeCall call : List.of(waits, next)) {
-            PartitionData read = only(call.await(FetchResponseData.class));
-            assertThat(read.lastStableOffset()).isEqualTo(3);
-            assertThat(read.records().sizeInBytes()).isPositive();
-            assertThat(read.abortedTransactions())
-                .containsExactly(new AbortedTransaction().setProducerId(5).setFirstOffset(0));
-          }
-          assertThat(only(node.fetch(Wire.fetch(id, at(0, 0)))).abortedTransactions()).isNull();
-        });
+    run(node -> {
+      Uuid id = node.topic(TOPIC, 1, Map.of());
+      write(node, 5, 0, 0, "a");
+      node.append(id, 0, "b");
+      FakeCall waits = node.startFetch(committed(id, 0).setMaxWaitMs(60_000));
+      FetchRequestData opening = committed(id, 0).setSessionEpoch(0);
+      FetchResponseData opened = node.fetch(opening);
+      assertThat(only(opened).records().sizeInBytes()).isZero();
+      FakeCall next =
+          node.startFetch(
+              committed(id, 0)
+                  .setTopics(List.of())
+                  .setSessionId(opened.sessionId())
+                  .setSessionEpoch(1)
+                  .setMaxWaitMs(60_000));
+      assertThat(end(node, TOPIC, 5, 1, false)).isEqualTo(Errors.NONE);
+      for (FakeCall call : List.of(waits, next)) {
+        PartitionData read = only(call.await(FetchResponseData.class));
+        assertThat(read.lastStableOffset()).isEqualTo(3);
+        assertThat(read.records().sizeInBytes()).isPositive();
+        assertThat(read.abortedTransactions())
+            .containsExactly(new AbortedTransaction().setProducerId(5).setFirstOffset(0));
+      }
+      assertThat(only(node.fetch(Wire.fetch(id, at(0, 0)))).abortedTransactions()).isNull();
+    });
   }
 
   @Test
   void markersThatComeLateAreRefused() {
-    run(
-        node -> {
-          node.topic(TOPIC, 1, Map.of());
-          write(node, 5, 1, 0, "a");
-          assertThat(end(node, TOPIC, 5, 1, true)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
-          assertThat(end(node, TOPIC, 5, 2, true)).isEqualTo(Errors.NONE);
-          assertThat(end(node, TOPIC, 5, 2, true)).as("repeated").isEqualTo(Errors.NONE);
-          assertThat(end(node, TOPIC, 5, 1, true)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
-          assertThat(end(node, "other", 5, 2, true)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(end(node, "__consumer_offsets", 5, 2, true))
-              .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          node.topic("__transaction_state", 1, Map.of());
-          assertThat(end(node, "__transaction_state", 5, 2, true))
-              .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-          assertThat(latest(node, COMMITTED)).isEqualTo(2);
-        });
+    run(node -> {
+      node.topic(TOPIC, 1, Map.of());
+      write(node, 5, 1, 0, "a");
+      assertThat(end(node, TOPIC, 5, 1, true)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+      assertThat(end(node, TOPIC, 5, 2, true)).isEqualTo(Errors.NONE);
+      assertThat(end(node, TOPIC, 5, 2, true)).as("repeated").isEqualTo(Errors.NONE);
+      assertThat(end(node, TOPIC, 5, 1, true)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+      assertThat(end(node, "other", 5, 2, true)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(end(node, "__consumer_offsets", 5, 2, true))
+          .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      node.topic("__transaction_state", 1, Map.of());
+      assertThat(end(node, "__transaction_state", 5, 2, true))
+          .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+      assertThat(latest(node, COMMITTED)).isEqualTo(2);
+    });
   }
 
   /** Version 1 of the request, which older brokers speak, has no transaction.version. */
   @Test
   void aMarkerWithTheNextEpochEndsItsTransactionInTheOlderRequest() {
-    run(
-        node -> {
-          node.topic(TOPIC, 1, Map.of());
-          write(node, 5, 1, 0, "a");
-          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-            WritableTxnMarker marker = marker(TOPIC, 5, 2, true);
-            assertThat(send(node, groups, marker, 1)).isEqualTo(Errors.NONE);
-            assertThat(latest(node, COMMITTED)).isEqualTo(2);
-            assertThat(send(node, groups, marker, 2)).as("repeated").isEqualTo(Errors.NONE);
-          }
-          assertThatThrownBy(() -> write(node, 5, 1, 1, "late"))
-              .isInstanceOf(InvalidProducerEpochException.class);
-        });
+    run(node -> {
+      node.topic(TOPIC, 1, Map.of());
+      write(node, 5, 1, 0, "a");
+      try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
+        WritableTxnMarker marker = marker(TOPIC, 5, 2, true);
+        assertThat(send(node, groups, marker, 1)).isEqualTo(Errors.NONE);
+        assertThat(latest(node, COMMITTED)).isEqualTo(2);
+        assertThat(send(node, groups, marker, 2)).as("repeated").isEqualTo(Errors.NONE);
+      }
+      assertThatThrownBy(() -> write(node, 5, 1, 1, "late"))
+          .isInstanceOf(InvalidProducerEpochException.class);
+    });
   }
 
   @Test
   void markersWithoutAProducerAreRefused() {
-    run(
-        node -> {
-          node.topic(TOPIC, 1, Map.of());
-          node.topic(OFFSETS, 1, Map.of());
-          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-            groups.accept(node.image());
-            while (end(node, groups, OFFSETS, 7, 1, false) != Errors.NONE) {
-              node.world.threads().sleep(1_000_000);
-            }
-            for (String topic : List.of(TOPIC, OFFSETS)) {
-              assertThat(end(node, groups, topic, -1, 0, true)).isEqualTo(Errors.INVALID_REQUEST);
-              assertThat(end(node, groups, topic, 5, -1, true)).isEqualTo(Errors.INVALID_REQUEST);
-              assertThat(end(node, groups, topic, 5, 0, true)).isEqualTo(Errors.NONE);
-            }
-          }
-        });
+    run(node -> {
+      node.topic(TOPIC, 1, Map.of());
+      node.topic(OFFSETS, 1, Map.of());
+      try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
+        groups.accept(node.image());
+        while (end(node, groups, OFFSETS, 7, 1, false) != Errors.NONE) {
+          node.world.threads().sleep(1_000_000);
+        }
+        for (String topic : List.of(TOPIC, OFFSETS)) {
+          assertThat(end(node, groups, topic, -1, 0, true)).isEqualTo(Errors.INVALID_REQUEST);
+          assertThat(end(node, groups, topic, 5, -1, true)).isEqualTo(Errors.INVALID_REQUEST);
+          assertThat(end(node, groups, topic, 5, 0, true)).isEqualTo(Errors.NONE);
+        }
+      }
+    });
   }
 
   private static PartitionResponse describe(DataNode node, String topic) {
@@ -354,27 +349,26 @@ class TransactionHandlersTest {
 
   @Test
   void producersAreDescribedWithTheirTransactions() {
-    run(
-        node -> {
-          Uuid id = node.topic(TOPIC, 1, Map.of());
-          node.append(id, 0, "a");
-          write(node, 5, 1, 0, "b");
-          ProducerState open =
-              new ProducerState()
-                  .setProducerId(5)
-                  .setProducerEpoch(1)
-                  .setLastSequence(0)
-                  .setLastTimestamp(Wire.FIRST_TIMESTAMP)
-                  .setCoordinatorEpoch(-1)
-                  .setCurrentTxnStartOffset(1);
-          assertThat(describe(node, TOPIC).activeProducers()).containsExactly(open);
-          assertThat(end(node, TOPIC, 5, 2, true)).isEqualTo(Errors.NONE);
-          ProducerState ended = describe(node, TOPIC).activeProducers().getFirst();
-          assertThat(ended.currentTxnStartOffset()).isEqualTo(-1);
-          assertThat(ended.coordinatorEpoch()).isEqualTo(7);
-          assertThat(describe(node, "other").errorCode())
-              .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-        });
+    run(node -> {
+      Uuid id = node.topic(TOPIC, 1, Map.of());
+      node.append(id, 0, "a");
+      write(node, 5, 1, 0, "b");
+      ProducerState open =
+          new ProducerState()
+              .setProducerId(5)
+              .setProducerEpoch(1)
+              .setLastSequence(0)
+              .setLastTimestamp(Wire.FIRST_TIMESTAMP)
+              .setCoordinatorEpoch(-1)
+              .setCurrentTxnStartOffset(1);
+      assertThat(describe(node, TOPIC).activeProducers()).containsExactly(open);
+      assertThat(end(node, TOPIC, 5, 2, true)).isEqualTo(Errors.NONE);
+      ProducerState ended = describe(node, TOPIC).activeProducers().getFirst();
+      assertThat(ended.currentTxnStartOffset()).isEqualTo(-1);
+      assertThat(ended.coordinatorEpoch()).isEqualTo(7);
+      assertThat(describe(node, "other").errorCode())
+          .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+    });
   }
 
   /** Commits an offset of the group g for the partition t-0, as Kafka writes it. */

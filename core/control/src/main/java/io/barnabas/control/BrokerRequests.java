@@ -68,10 +68,9 @@ public final class BrokerRequests {
       Command<A> command, Function<A, R> response, Function<Errors, R> refusal) {
     return controller
         .submit(command)
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? response.apply(result)
-                    : refusal.apply(FutureFailures.error(failure)));
+        .handle((result, failure) ->
+            failure == null
+                ? response.apply(result)
+                : refusal.apply(FutureFailures.error(failure)));
   }
 }

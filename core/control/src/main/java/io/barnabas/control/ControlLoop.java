@@ -107,15 +107,14 @@ final class ControlLoop {
   /** Queues a request, or refuses it. */
   void add(ControllerRequest<?> request) {
     Optional<ApiException> refusal =
-        monitor.locked(
-            () -> {
-              Optional<ApiException> cause = refusal(request.kind());
-              if (cause.isEmpty()) {
-                waiting.add(request);
-                monitor.signalAll();
-              }
-              return cause;
-            });
+        monitor.locked(() -> {
+          Optional<ApiException> cause = refusal(request.kind());
+          if (cause.isEmpty()) {
+            waiting.add(request);
+            monitor.signalAll();
+          }
+          return cause;
+        });
     refusal.ifPresent(request::fail);
   }
 
@@ -333,15 +332,14 @@ final class ControlLoop {
     CompletableFuture<Boolean> _ =
         quorum
             .propose(proposed.decided().base(), proposed.entry())
-            .whenComplete(
-                (taken, failure) -> {
-                  if (taken != null) {
-                    proposed.taken(taken);
-                  } else {
-                    proposed.failed(failure);
-                  }
-                  wake();
-                });
+            .whenComplete((taken, failure) -> {
+              if (taken != null) {
+                proposed.taken(taken);
+              } else {
+                proposed.failed(failure);
+              }
+              wake();
+            });
   }
 
   private void confirm(
@@ -352,11 +350,10 @@ final class ControlLoop {
     CompletableFuture<Long> _ =
         quorum
             .readIndex()
-            .whenComplete(
-                (version, failure) -> {
-                  asked.heard(version == null ? OptionalLong.empty() : OptionalLong.of(version));
-                  wake();
-                });
+            .whenComplete((version, failure) -> {
+              asked.heard(version == null ? OptionalLong.empty() : OptionalLong.of(version));
+              wake();
+            });
   }
 
   private void pendingIs(@Nullable PendingBatch decided) {

@@ -48,11 +48,10 @@ public final class ControllerEndpoints {
       ClusterImage image, int node, String listener) {
     return image
         .broker(node)
-        .flatMap(
-            broker ->
-                listener.equals(CONTROLLER_LISTENER)
-                    ? Optional.of(reverse(node))
-                    : address(broker.endpoints(), listener));
+        .flatMap(broker ->
+            listener.equals(CONTROLLER_LISTENER)
+                ? Optional.of(reverse(node))
+                : address(broker.endpoints(), listener));
   }
 
   /**

@@ -99,10 +99,8 @@ final class DecisionBatch {
       // A decision has no side effects, so the other requests are not affected.
       LOG.error("A defect: {} could not be decided", request, e);
       world.counters().count("metadata-errors").increment();
-      responses.add(
-          () ->
-              request.fail(
-                  new UnknownServerException("The controller could not decide the request.")));
+      responses.add(() ->
+          request.fail(new UnknownServerException("The controller could not decide the request.")));
     }
     return true;
   }

@@ -27,10 +27,9 @@ final class DirectoryAssignments {
       for (AssignReplicasToDirsRequestData.TopicData topic : directory.topics()) {
         topic
             .partitions()
-            .forEach(
-                each ->
-                    assignments.add(
-                        new Assignment(topic.topicId(), each.partitionIndex(), directory.id())));
+            .forEach(each ->
+                assignments.add(
+                    new Assignment(topic.topicId(), each.partitionIndex(), directory.id())));
       }
     }
     return new AssignReplicasToDirs(request.brokerId(), request.brokerEpoch(), assignments);
@@ -50,9 +49,8 @@ final class DirectoryAssignments {
                   .setErrorCode(result.error().code()));
     }
     List<DirectoryData> directories = new ArrayList<>();
-    topics.forEach(
-        (id, found) ->
-            directories.add(new DirectoryData().setId(id).setTopics(List.copyOf(found.values()))));
+    topics.forEach((id, found) ->
+        directories.add(new DirectoryData().setId(id).setTopics(List.copyOf(found.values()))));
     return new AssignReplicasToDirsResponseData().setDirectories(directories);
   }
 }

@@ -94,17 +94,16 @@ final class ImageBytes {
       case MetadataRecord.PartitionAdded added ->
           image
               .topicById(added.topicId())
-              .map(
-                  topic ->
-                      ofEntry(
-                          topic.partitions(),
-                          added.partition(),
-                          (number, partition) ->
-                              ofPartition(topic, partition, image.activeController().id())
-                                  + ofEntry(
-                                      image.balancer().pinned(),
-                                      new PartitionId(topic.id(), number),
-                                      (_, _) -> PIN_BYTES)))
+              .map(topic ->
+                  ofEntry(
+                      topic.partitions(),
+                      added.partition(),
+                      (number, partition) ->
+                          ofPartition(topic, partition, image.activeController().id())
+                              + ofEntry(
+                                  image.balancer().pinned(),
+                                  new PartitionId(topic.id(), number),
+                                  (_, _) -> PIN_BYTES)))
               .orElse(0L);
       case MetadataRecord.ConfigChanged config ->
           ofEntry(

@@ -83,12 +83,11 @@ final class ImageMemory {
     checkQueue(before, records, after);
     boolean isInternal = createsInternalTopicsOnly(records);
     ImageBytes.growth(before, records, after)
-        .forEach(
-            (share, bytes) -> {
-              if (bytes > 0) {
-                take(share, bytes, before, isInternal && bytes <= INTERNAL_TOPIC_BYTES);
-              }
-            });
+        .forEach((share, bytes) -> {
+          if (bytes > 0) {
+            take(share, bytes, before, isInternal && bytes <= INTERNAL_TOPIC_BYTES);
+          }
+        });
     refusedAt.clear();
   }
 

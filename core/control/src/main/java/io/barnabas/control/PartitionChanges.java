@@ -66,13 +66,12 @@ final class PartitionChanges {
             .setErrorCode(result.error().code());
     result
         .state()
-        .ifPresent(
-            state ->
-                data.setLeaderId(state.leader())
-                    .setLeaderEpoch(state.leaderEpoch())
-                    .setIsr(state.isr())
-                    .setLeaderRecoveryState(RECOVERED)
-                    .setPartitionEpoch(state.partitionEpoch()));
+        .ifPresent(state ->
+            data.setLeaderId(state.leader())
+                .setLeaderEpoch(state.leaderEpoch())
+                .setIsr(state.isr())
+                .setLeaderRecoveryState(RECOVERED)
+                .setPartitionEpoch(state.partitionEpoch()));
     return data;
   }
 }

@@ -108,10 +108,9 @@ public final class PreferredLeaders implements AutoCloseable {
     Map<Integer, Long> waitsNanos = waitsOfFailedBrokersNanos();
     long now = world.clock().nanoTime();
     return stillSinceNanos.entrySet().stream()
-        .filter(
-            each ->
-                now - each.getValue()
-                    >= waitsNanos.getOrDefault(each.getKey().preferred(), waitNanos(0)))
+        .filter(each ->
+            now - each.getValue()
+                >= waitsNanos.getOrDefault(each.getKey().preferred(), waitNanos(0)))
         .map(Map.Entry::getKey)
         .toList();
   }

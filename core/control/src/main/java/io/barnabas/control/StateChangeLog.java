@@ -136,21 +136,19 @@ final class StateChangeLog implements CommittedState.EventListener {
     int longest = partitions.stream().mapToInt(String::length).max().orElseThrow();
     partitions.stream()
         .gather(Gatherers.windowFixed(NAMES_CHARACTERS / (longest + 1)))
-        .map(
-            some ->
-                some.size() == 1
-                    ? "Partition %s: %s".formatted(some.getFirst(), text)
-                    : "%s partitions: %s: %s".formatted(some.size(), text, String.join(" ", some)))
+        .map(some ->
+            some.size() == 1
+                ? "Partition %s: %s".formatted(some.getFirst(), text)
+                : "%s partitions: %s: %s".formatted(some.size(), text, String.join(" ", some)))
         .forEach(output);
   }
 
   /** Waits until all events are written. */
   void drain() {
-    monitor.runLocked(
-        () -> {
-          while (writing) {
-            monitor.await();
-          }
-        });
+    monitor.runLocked(() -> {
+      while (writing) {
+        monitor.await();
+      }
+    });
   }
 }

@@ -96,9 +96,8 @@ public final class StoredMetadata {
     alone
         .brokers()
         .values()
-        .forEach(
-            broker ->
-                records.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
+        .forEach(broker ->
+            records.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
     ClusterImage image = alone.apply(records);
     return new InitialState(
         image.version(), lastEpoch, new MetadataSnapshot(image, replayed.history()).encode());

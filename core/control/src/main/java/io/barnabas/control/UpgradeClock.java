@@ -104,22 +104,21 @@ public final class UpgradeClock {
     CompletableFuture<Void> _ =
         controller
             .submit(command())
-            .handle(
-                (result, failure) -> {
-                  raising = false;
-                  TaskStatus status = world.tasks().of(BackgroundTask.FINALIZATION);
-                  if (failure != null) {
-                    status.failed(String.valueOf(failure.getMessage()));
-                    LOG.warn("{} could not be raised: {}", Features.RELEASE, failure.getMessage());
-                  } else if (result.error() == Errors.NONE) {
-                    status.succeeded();
-                    LOG.info(
-                        "{} is {} now, as all nodes run its release; older nodes cannot join",
-                        Features.RELEASE,
-                        Features.newestRelease());
-                  }
-                  return null;
-                });
+            .handle((result, failure) -> {
+              raising = false;
+              TaskStatus status = world.tasks().of(BackgroundTask.FINALIZATION);
+              if (failure != null) {
+                status.failed(String.valueOf(failure.getMessage()));
+                LOG.warn("{} could not be raised: {}", Features.RELEASE, failure.getMessage());
+              } else if (result.error() == Errors.NONE) {
+                status.succeeded();
+                LOG.info(
+                    "{} is {} now, as all nodes run its release; older nodes cannot join",
+                    Features.RELEASE,
+                    Features.newestRelease());
+              }
+              return null;
+            });
   }
 
   /** The progress of the upgrade, as the active controller knows it. */

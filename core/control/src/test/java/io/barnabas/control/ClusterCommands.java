@@ -200,9 +200,8 @@ final class ClusterCommands {
     for (String name : TOPICS) {
       image
           .topicByName(name)
-          .ifPresent(
-              topic ->
-                  all.add(new AssignReplicasToDirs.Assignment(topic.id(), 0, new Uuid(3, id))));
+          .ifPresent(topic ->
+              all.add(new AssignReplicasToDirs.Assignment(topic.id(), 0, new Uuid(3, id))));
     }
     return new AssignReplicasToDirs(id, epoch(image, id), all);
   }

@@ -192,14 +192,13 @@ final class ClusterSimulation {
     Tracked<A> tracked = new Tracked<>(command);
     CompletableFuture<A> _ =
         to.submit(tracked)
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    noting(() -> responded(to, tracked, response));
-                  } else if (failure instanceof NotControllerException) {
-                    refused.addAll(tracked.topics);
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (failure == null) {
+                noting(() -> responded(to, tracked, response));
+              } else if (failure instanceof NotControllerException) {
+                refused.addAll(tracked.topics);
+              }
+            });
   }
 
   /** Keeps the exception of a check, which a future would swallow. */
@@ -316,10 +315,9 @@ final class ClusterSimulation {
   private boolean agree() {
     return controllers.stream().anyMatch(Controller::isActive)
         && controllers.stream()
-            .allMatch(
-                controller ->
-                    controller.image().version() == history.version()
-                        && controller.image().equals(history.at(history.version())));
+            .allMatch(controller ->
+                controller.image().version() == history.version()
+                    && controller.image().equals(history.at(history.version())));
   }
 
   private void checkRefused() {

@@ -58,13 +58,12 @@ class ControllerTest {
 
   private void control(long seed, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          TwinQuorum quorum = new TwinQuorum(world, CLUSTER);
-          try (Controller controller = Controller.start(world, quorum, CLUSTER, failures::add)) {
-            body.run(world, quorum, controller);
-          }
-        });
+    world.run(() -> {
+      TwinQuorum quorum = new TwinQuorum(world, CLUSTER);
+      try (Controller controller = Controller.start(world, quorum, CLUSTER, failures::add)) {
+        body.run(world, quorum, controller);
+      }
+    });
   }
 
   @ParameterizedTest
@@ -110,11 +109,10 @@ class ControllerTest {
         (world, quorum, controller) -> {
           controller.submit(COUNT).join();
           List<Long> told = new ArrayList<>();
-          controller.onImage(
-              image -> {
-                world.threads().sleep(1_000_000);
-                told.add(image.nextProducerId());
-              });
+          controller.onImage(image -> {
+            world.threads().sleep(1_000_000);
+            told.add(image.nextProducerId());
+          });
           assertThat(told).containsExactly(1L);
           List<CompletableFuture<Void>> responses = new ArrayList<>();
           for (int i = 0; i < 30; i++) {
@@ -437,28 +435,26 @@ class ControllerTest {
     for (int life = 0; life < 5; life++) {
       int before = life;
       SimulatedWorld world = new SimulatedWorld(life, SimulationOptions.defaults(), disk);
-      world.run(
-          () -> {
-            try (Controller controller = onDisk(world, CLUSTER)) {
-              assertThat(controller.image().nextProducerId()).isEqualTo(before * 10L);
-              // Plus one for the start of the leadership.
-              assertThat(controller.image().version()).isBetween(before * 11L, before * 11L + 1);
-              for (int i = 0; i < 10; i++) {
-                controller.submit(COUNT).join();
-              }
-            }
-          });
+      world.run(() -> {
+        try (Controller controller = onDisk(world, CLUSTER)) {
+          assertThat(controller.image().nextProducerId()).isEqualTo(before * 10L);
+          // Plus one for the start of the leadership.
+          assertThat(controller.image().version()).isBetween(before * 11L, before * 11L + 1);
+          for (int i = 0; i < 10; i++) {
+            controller.submit(COUNT).join();
+          }
+        }
+      });
     }
     SimulatedWorld world = new SimulatedWorld(9, SimulationOptions.defaults(), disk);
-    world.run(
-        () -> {
-          assertThatThrownBy(() -> onDisk(world, "other"))
-              .isInstanceOf(IOException.class)
-              .hasMessage(
-                  "The metadata here is of cluster cluster,"
-                      + " but this node belongs to cluster other, by its meta.properties");
-          onDisk(world, CLUSTER).close();
-        });
+    world.run(() -> {
+      assertThatThrownBy(() -> onDisk(world, "other"))
+          .isInstanceOf(IOException.class)
+          .hasMessage(
+              "The metadata here is of cluster cluster,"
+                  + " but this node belongs to cluster other, by its meta.properties");
+      onDisk(world, CLUSTER).close();
+    });
   }
 
   private Controller onDisk(SimulatedWorld world, String clusterId) throws IOException {

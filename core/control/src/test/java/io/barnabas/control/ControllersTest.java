@@ -88,34 +88,32 @@ class ControllersTest {
 
     /** Submits a setting with a unique name and number at every node. */
     void submitEverywhere(String name) {
-      controllers.forEach(
-          (id, controller) -> {
-            if (runs(id)) {
-              submit(controller, name + "-" + id);
-            }
-          });
+      controllers.forEach((id, controller) -> {
+        if (runs(id)) {
+          submit(controller, name + "-" + id);
+        }
+      });
     }
 
     private void submit(Controller controller, String name) {
       CompletableFuture<Long> _ =
           controller
               .submit(setting(name))
-              .whenComplete(
-                  (number, failure) -> {
-                    if (failure == null) {
-                      numbers.add(number);
-                      acknowledged.add(name);
-                      if (!controller.image().configsOf(TOPIC).containsKey(name)) {
-                        violations.add(name + " is not seen where it was acknowledged");
-                      }
-                    } else if (failure instanceof NotControllerException) {
-                      refused.add(name);
-                    } else if (failure instanceof TimeoutException) {
-                      unknown.add(name);
-                    } else {
-                      violations.add(name + " failed: " + failure);
-                    }
-                  });
+              .whenComplete((number, failure) -> {
+                if (failure == null) {
+                  numbers.add(number);
+                  acknowledged.add(name);
+                  if (!controller.image().configsOf(TOPIC).containsKey(name)) {
+                    violations.add(name + " is not seen where it was acknowledged");
+                  }
+                } else if (failure instanceof NotControllerException) {
+                  refused.add(name);
+                } else if (failure instanceof TimeoutException) {
+                  unknown.add(name);
+                } else {
+                  violations.add(name + " failed: " + failure);
+                }
+              });
     }
 
     private static Command<Long> setting(String name) {
@@ -194,13 +192,12 @@ class ControllersTest {
   private static Cluster simulate(long seed, SimulatedQuorumOptions options, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     Cluster cluster = new Cluster(world, options);
-    world.run(
-        () -> {
-          for (int id = 1; id <= NODES; id++) {
-            cluster.start(id);
-          }
-          body.run(cluster);
-        });
+    world.run(() -> {
+      for (int id = 1; id <= NODES; id++) {
+        cluster.start(id);
+      }
+      body.run(cluster);
+    });
     assertThat(cluster.violations).as("seed %s", seed).isEmpty();
     return cluster;
   }

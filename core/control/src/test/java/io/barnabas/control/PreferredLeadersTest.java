@@ -70,28 +70,27 @@ class PreferredLeadersTest {
   void preferredLeadersLeadAgainAfterFiveSecondsInBatchesUntilItIsClosed() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Controller controller =
-                  Controller.start(
-                      world,
-                      new TwinQuorum(world, "cluster"),
-                      "cluster",
-                      cause -> assertThat(cause).isNull())) {
-                controller.submit(all(records())).join();
-                PreferredLeaders restoring = new PreferredLeaders(world, controller, MAX_WAIT);
-                pass(world, Duration.ofMillis(5_900));
-                assertThat(ledBy(controller, 1)).isZero();
-                Set<Long> counts = new TreeSet<>();
-                controller.onImage(_ -> counts.add(ledBy(controller, 1)));
-                pass(world, Duration.ofSeconds(2));
-                assertThat(counts).containsExactly(0L, 100L, 200L, 250L);
-                restoring.close();
-                controller.submit(all(List.of(broken()))).join();
-                pass(world, Duration.ofSeconds(30));
-                assertThat(ledBy(controller, 2)).isEqualTo(1);
-              }
-            });
+        world.run(() -> {
+          try (Controller controller =
+              Controller.start(
+                  world,
+                  new TwinQuorum(world, "cluster"),
+                  "cluster",
+                  cause -> assertThat(cause).isNull())) {
+            controller.submit(all(records())).join();
+            PreferredLeaders restoring = new PreferredLeaders(world, controller, MAX_WAIT);
+            pass(world, Duration.ofMillis(5_900));
+            assertThat(ledBy(controller, 1)).isZero();
+            Set<Long> counts = new TreeSet<>();
+            controller.onImage(_ -> counts.add(ledBy(controller, 1)));
+            pass(world, Duration.ofSeconds(2));
+            assertThat(counts).containsExactly(0L, 100L, 200L, 250L);
+            restoring.close();
+            controller.submit(all(List.of(broken()))).join();
+            pass(world, Duration.ofSeconds(30));
+            assertThat(ledBy(controller, 2)).isEqualTo(1);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

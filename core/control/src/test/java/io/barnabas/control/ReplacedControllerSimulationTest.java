@@ -124,19 +124,16 @@ class ReplacedControllerSimulationTest {
       CompletableFuture<Long> _ =
           controllers
               .get(id - 1)
-              .submit(
-                  (image, nowMs) ->
-                      new Decision<>(
-                          List.<MetadataRecord>of(), Long.valueOf(image.nextProducerId())))
-              .whenComplete(
-                  (value, failure) -> {
-                    if (failure == null) {
-                      responses++;
-                      if (value < before) {
-                        stale.add("node %s said %s after %s".formatted(id, value, before));
-                      }
-                    }
-                  });
+              .submit((image, nowMs) ->
+                  new Decision<>(List.<MetadataRecord>of(), Long.valueOf(image.nextProducerId())))
+              .whenComplete((value, failure) -> {
+                if (failure == null) {
+                  responses++;
+                  if (value < before) {
+                    stale.add("node %s said %s after %s".formatted(id, value, before));
+                  }
+                }
+              });
     }
 
     private void takeAway(int id, boolean frozen) {

@@ -41,34 +41,31 @@ class StateChangeLogTest {
             false);
     return IntStream.range(0, partitions)
         .mapToObj(number -> new TopicIdPartition(new Uuid(1, 2), number, "orders"))
-        .<ClusterEvent>map(
-            id ->
-                new ClusterEvent.OfPartition(
-                    0, ClusterEvent.Kind.ISR_SHRANK, 2, CAUSE, id, 0, transition))
+        .<ClusterEvent>map(id ->
+            new ClusterEvent.OfPartition(
+                0, ClusterEvent.Kind.ISR_SHRANK, 2, CAUSE, id, 0, transition))
         .toList();
   }
 
   private void run(Runnable body) {
     RunEnd end =
-        world.run(
-            () -> {
-              body.run();
-              assertThat(lines).as("the caller has not waited").isEmpty();
-              log.drain();
-            });
+        world.run(() -> {
+          body.run();
+          assertThat(lines).as("the caller has not waited").isEmpty();
+          log.drain();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void aReplayIsNotLoggedAndLaterOnlyWhatConcernsTheNode() {
-    run(
-        () -> {
-          log.happened(List.of(FENCED), false);
-          log.follow(3);
-          log.happened(shrinks(1), false);
-          log.happened(List.of(FENCED), false);
-          log.happened(shrinks(1), true);
-        });
+    run(() -> {
+      log.happened(List.of(FENCED), false);
+      log.follow(3);
+      log.happened(shrinks(1), false);
+      log.happened(List.of(FENCED), false);
+      log.happened(shrinks(1), true);
+    });
     assertThat(lines)
         .containsExactly(
             "Broker 2 is fenced, because " + CAUSE.inWords(),

@@ -111,11 +111,10 @@ final class TwinQuorum implements Quorum {
   /** Delivers the other nodes' entries to this node. */
   void letHear() {
     for (MetadataRecord record : List.copyOf(unheard)) {
-      later(
-          () -> {
-            commit(ofAnother(record));
-            unheard.remove(record);
-          });
+      later(() -> {
+        commit(ofAnother(record));
+        unheard.remove(record);
+      });
     }
   }
 

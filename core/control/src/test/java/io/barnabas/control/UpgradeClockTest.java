@@ -61,20 +61,19 @@ class UpgradeClockTest {
   private static void run(BiConsumer<SimulatedWorld, Controller> body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Controller controller =
-                  Controller.start(
-                      world,
-                      new TwinQuorum(world, "cluster"),
-                      "cluster",
-                      cause -> assertThat(cause).isNull())) {
-                controller
-                    .submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD)))
-                    .join();
-                body.accept(world, controller);
-              }
-            });
+        world.run(() -> {
+          try (Controller controller =
+              Controller.start(
+                  world,
+                  new TwinQuorum(world, "cluster"),
+                  "cluster",
+                  cause -> assertThat(cause).isNull())) {
+            controller
+                .submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD)))
+                .join();
+            body.accept(world, controller);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -88,76 +87,70 @@ class UpgradeClockTest {
 
   @Test
   void theLevelRisesADayAfterTheLastNodeIsNew() {
-    run(
-        (world, controller) -> {
-          List<MetadataRecord.FeatureRange> first =
-              List.of(new MetadataRecord.FeatureRange("metadata.version", (short) 33, (short) 33));
-          controller.submit(all(broker(1, first))).join();
-          UpgradeClock upgrade = controller.upgrade();
-          upgrade.start(DELAY);
-          pass(world, DELAY.plus(LOOK));
-          assertThat(upgrade.progress()).isEqualTo(waits("Broker 2 runs an older one."));
-          controller.submit(all(broker(2, Features.supported()))).join();
-          pass(world, LOOK.multipliedBy(2));
-          assertThat(upgrade.progress().leftMs().orElseThrow())
-              .isBetween(DELAY.minus(LOOK.multipliedBy(2)).toMillis(), DELAY.toMillis());
-          pass(world, DELAY.minus(LOOK.multipliedBy(3)));
-          assertThat(upgrade.progress().level()).isEqualTo(OLD);
-          pass(world, LOOK.multipliedBy(4));
-          assertThat(upgrade.progress())
-              .isEqualTo(new UpgradeProgress(NEW, NEW, OptionalLong.empty(), ""));
-        });
+    run((world, controller) -> {
+      List<MetadataRecord.FeatureRange> first =
+          List.of(new MetadataRecord.FeatureRange("metadata.version", (short) 33, (short) 33));
+      controller.submit(all(broker(1, first))).join();
+      UpgradeClock upgrade = controller.upgrade();
+      upgrade.start(DELAY);
+      pass(world, DELAY.plus(LOOK));
+      assertThat(upgrade.progress()).isEqualTo(waits("Broker 2 runs an older one."));
+      controller.submit(all(broker(2, Features.supported()))).join();
+      pass(world, LOOK.multipliedBy(2));
+      assertThat(upgrade.progress().leftMs().orElseThrow())
+          .isBetween(DELAY.minus(LOOK.multipliedBy(2)).toMillis(), DELAY.toMillis());
+      pass(world, DELAY.minus(LOOK.multipliedBy(3)));
+      assertThat(upgrade.progress().level()).isEqualTo(OLD);
+      pass(world, LOOK.multipliedBy(4));
+      assertThat(upgrade.progress())
+          .isEqualTo(new UpgradeProgress(NEW, NEW, OptionalLong.empty(), ""));
+    });
   }
 
   @Test
   void theDelayBeginsAgainAfterABrokerWasFenced() {
-    run(
-        (world, controller) -> {
-          UpgradeClock upgrade = controller.upgrade();
-          controller.submit(all(broker(1, Features.supported()))).join();
-          upgrade.start(DELAY);
-          pass(world, DELAY.dividedBy(2));
-          controller.submit(all(fenced(1, true))).join();
-          pass(world, DELAY.multipliedBy(2));
-          assertThat(upgrade.progress()).isEqualTo(waits("Broker 2 is fenced."));
-          controller.submit(all(fenced(1, false))).join();
-          pass(world, DELAY.minus(LOOK));
-          assertThat(upgrade.progress().level()).isEqualTo(OLD);
-          pass(world, LOOK.multipliedBy(3));
-          assertThat(upgrade.progress().level()).isEqualTo(NEW);
-        });
+    run((world, controller) -> {
+      UpgradeClock upgrade = controller.upgrade();
+      controller.submit(all(broker(1, Features.supported()))).join();
+      upgrade.start(DELAY);
+      pass(world, DELAY.dividedBy(2));
+      controller.submit(all(fenced(1, true))).join();
+      pass(world, DELAY.multipliedBy(2));
+      assertThat(upgrade.progress()).isEqualTo(waits("Broker 2 is fenced."));
+      controller.submit(all(fenced(1, false))).join();
+      pass(world, DELAY.minus(LOOK));
+      assertThat(upgrade.progress().level()).isEqualTo(OLD);
+      pass(world, LOOK.multipliedBy(3));
+      assertThat(upgrade.progress().level()).isEqualTo(NEW);
+    });
   }
 
   @Test
   void aLevelThatAnOperatorHasLoweredStays() {
-    run(
-        (world, controller) -> {
-          UpgradeClock upgrade = controller.upgrade();
-          upgrade.start(Duration.ofMinutes(1));
-          pass(world, Duration.ofMinutes(2));
-          assertThat(upgrade.progress().level()).isEqualTo(NEW);
-          controller.submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD))).join();
-          pass(world, Duration.ofMinutes(3));
-          assertThat(upgrade.progress())
-              .isEqualTo(
-                  waits("An operator has lowered the version, so it does not rise by itself."));
-        });
+    run((world, controller) -> {
+      UpgradeClock upgrade = controller.upgrade();
+      upgrade.start(Duration.ofMinutes(1));
+      pass(world, Duration.ofMinutes(2));
+      assertThat(upgrade.progress().level()).isEqualTo(NEW);
+      controller.submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD))).join();
+      pass(world, Duration.ofMinutes(3));
+      assertThat(upgrade.progress())
+          .isEqualTo(waits("An operator has lowered the version, so it does not rise by itself."));
+    });
   }
 
   @Test
   void theShortestAndTheLongestDelayAreSafe() {
-    run(
-        (world, controller) -> {
-          controller.upgrade().start(Duration.ofMillis(Long.MAX_VALUE));
-          pass(world, DELAY);
-          assertThat(controller.upgrade().progress().level()).isEqualTo(OLD);
-          assertThat(controller.upgrade().progress().leftMs().orElseThrow()).isPositive();
-        });
-    run(
-        (world, controller) -> {
-          controller.upgrade().start(Duration.ZERO);
-          pass(world, LOOK.multipliedBy(2));
-          assertThat(controller.upgrade().progress().level()).isEqualTo(NEW);
-        });
+    run((world, controller) -> {
+      controller.upgrade().start(Duration.ofMillis(Long.MAX_VALUE));
+      pass(world, DELAY);
+      assertThat(controller.upgrade().progress().level()).isEqualTo(OLD);
+      assertThat(controller.upgrade().progress().leftMs().orElseThrow()).isPositive();
+    });
+    run((world, controller) -> {
+      controller.upgrade().start(Duration.ZERO);
+      pass(world, LOOK.multipliedBy(2));
+      assertThat(controller.upgrade().progress().level()).isEqualTo(NEW);
+    });
   }
 }

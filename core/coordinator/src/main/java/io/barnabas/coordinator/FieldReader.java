@@ -108,12 +108,11 @@ public final class FieldReader {
   /** Reads all tagged fields, and returns the one with this tag. */
   public Optional<FieldReader> tagged(int wanted) {
     List<FieldReader> found = new ArrayList<>();
-    tagged(
-        (tag, value) -> {
-          if (tag == wanted) {
-            found.add(new FieldReader(value, 0, 0));
-          }
-        });
+    tagged((tag, value) -> {
+      if (tag == wanted) {
+        found.add(new FieldReader(value, 0, 0));
+      }
+    });
     return found.stream().findFirst();
   }
 

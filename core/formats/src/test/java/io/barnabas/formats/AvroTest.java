@@ -146,19 +146,17 @@ class AvroTest {
   void whatCouldNotBeParsedAgainOrWouldFillTheHeapIsRefused() {
     String chain =
         IntStream.range(0, 40)
-            .mapToObj(
-                i ->
-                    "{'type':'record','name':'T%s','fields':[{'name':'f','type':'T%s'}]},"
-                        .formatted(i, i + 1))
+            .mapToObj(i ->
+                "{'type':'record','name':'T%s','fields':[{'name':'f','type':'T%s'}]},"
+                    .formatted(i, i + 1))
             .collect(Collectors.joining());
     assertThatThrownBy(() -> avro("[" + chain + "{'type':'fixed','name':'T40','size':1}]"))
         .hasMessageContaining("100 levels");
-    assertThatThrownBy(
-            () ->
-                avro(
-                    "{'type':'fixed','name':'F','size':1,'aliases':['a'"
-                        + ",'a'".repeat(10_000)
-                        + "]}"))
+    assertThatThrownBy(() ->
+            avro(
+                "{'type':'fixed','name':'F','size':1,'aliases':['a'"
+                    + ",'a'".repeat(10_000)
+                    + "]}"))
         .hasMessageContaining("10000 named types and aliases");
   }
 

@@ -85,10 +85,9 @@ class FuzzTest {
         random -> {
           String json = changed(Examples.value(type), random);
           Optional<byte[]> bytes = attempt(() -> schema.encode(json, Optional.empty()));
-          bytes.ifPresent(
-              it ->
-                  assertThat(schema.encode(Examples.decode(schema, it), Optional.empty()))
-                      .isEqualTo(it));
+          bytes.ifPresent(it ->
+              assertThat(schema.encode(Examples.decode(schema, it), Optional.empty()))
+                  .isEqualTo(it));
           return bytes.isPresent();
         });
   }

@@ -158,10 +158,8 @@ class JsonSchemaTest {
     }
     String doubling =
         IntStream.range(0, 60)
-            .mapToObj(
-                i ->
-                    "'@':{'allOf':[{'$ref':'#/d/@x'},{'$ref':'#/d/@x'}]},"
-                        .replace("@", "x".repeat(i)))
+            .mapToObj(i ->
+                "'@':{'allOf':[{'$ref':'#/d/@x'},{'$ref':'#/d/@x'}]},".replace("@", "x".repeat(i)))
             .collect(
                 Collectors.joining("", "{'$ref':'#/d/x','d':{", "'" + "x".repeat(60) + "':{}}}"));
     for (String text : List.of(doubling, "{'$ref':'#'}")) {
@@ -292,10 +290,9 @@ class JsonSchemaTest {
     String form = forms.get(random.nextInt(depth < 2 ? forms.size() : 14));
     return Pattern.compile("[#@]")
         .matcher(form)
-        .replaceAll(
-            hole ->
-                hole.group().equals("#")
-                    ? Integer.toString(random.nextInt(3))
-                    : "{" + keywords(random, depth + 1) + "}");
+        .replaceAll(hole ->
+            hole.group().equals("#")
+                ? Integer.toString(random.nextInt(3))
+                : "{" + keywords(random, depth + 1) + "}");
   }
 }

@@ -187,22 +187,21 @@ final class OpenLogs {
 
   /** As {@link LogDirectory#promote}. */
   void promote(TopicIdPartition id) throws IOException {
-    alone(
-        () -> {
-          PartitionLog log = Objects.requireNonNull(logs.get(id), "an open copy");
-          if (!LogCloser.close(log)) {
-            logs.remove(id);
-            throw new KafkaStorageException("The copy of " + id + " could not be fsynced");
-          }
-          // So that the log is opened without being read, and with the high watermark that clients
-          // have seen.
-          files.watermarks().write(List.of(log.parts().flushes()));
-          directory.checkpoint();
-          logs.remove(id);
-          recovery.forgetJournal(id, files.folders().of(id));
-          rename(files.folders().future(id), files.folders().of(id));
-          return log;
-        });
+    alone(() -> {
+      PartitionLog log = Objects.requireNonNull(logs.get(id), "an open copy");
+      if (!LogCloser.close(log)) {
+        logs.remove(id);
+        throw new KafkaStorageException("The copy of " + id + " could not be fsynced");
+      }
+      // So that the log is opened without being read, and with the high watermark that clients
+      // have seen.
+      files.watermarks().write(List.of(log.parts().flushes()));
+      directory.checkpoint();
+      logs.remove(id);
+      recovery.forgetJournal(id, files.folders().of(id));
+      rename(files.folders().future(id), files.folders().of(id));
+      return log;
+    });
   }
 
   /** Durably, or not at all if no file can be opened for that. */
@@ -218,35 +217,33 @@ final class OpenLogs {
 
   /** As {@link LogDirectory#dropFuture}. */
   void dropFuture(TopicIdPartition id) throws IOException {
-    alone(
-        () -> {
-          Path folder = files.folders().future(id);
-          Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
-          if (files.disk().exists(folder)) {
-            close(id);
-            takeAway(id, folder, gone);
-            directory.later(0, () -> files.folders().remove(gone));
-          }
-          return gone;
-        });
+    alone(() -> {
+      Path folder = files.folders().future(id);
+      Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
+      if (files.disk().exists(folder)) {
+        close(id);
+        takeAway(id, folder, gone);
+        directory.later(0, () -> files.folders().remove(gone));
+      }
+      return gone;
+    });
   }
 
   /** As {@link LogDirectory#dropUnfinished}. */
   void dropUnfinished() throws IOException {
-    alone(
-        () -> {
-          // An empty folder that has had a log is a loss, which its replica reports.
-          Set<TopicPartition> known = files.bounds().partitions();
-          files.folders().named().stream()
-              .filter(partition -> !known.contains(partition))
-              .forEach(files.folders()::removeIfUnfinished);
-          List<Path> unusable = files.folders().unusableFutures();
-          for (Path folder : unusable) {
-            LOG.info("{} does not name the partition that it copies, and is removed", folder);
-            files.folders().remove(folder);
-          }
-          return unusable;
-        });
+    alone(() -> {
+      // An empty folder that has had a log is a loss, which its replica reports.
+      Set<TopicPartition> known = files.bounds().partitions();
+      files.folders().named().stream()
+          .filter(partition -> !known.contains(partition))
+          .forEach(files.folders()::removeIfUnfinished);
+      List<Path> unusable = files.folders().unusableFutures();
+      for (Path folder : unusable) {
+        LOG.info("{} does not name the partition that it copies, and is removed", folder);
+        files.folders().remove(folder);
+      }
+      return unusable;
+    });
   }
 
   private PartitionLog lookedAfter(PartitionLog log) {
@@ -315,13 +312,12 @@ final class OpenLogs {
 
   /** As {@link LogDirectory#delete}. */
   void delete(TopicIdPartition id) throws IOException {
-    alone(
-        () -> {
-          PartitionLog log = logs.get(id);
-          long delayMs = log == null ? 0 : log.config().fileDeleteDelayMs();
-          close(id);
-          return deleteClosed(id, delayMs);
-        });
+    alone(() -> {
+      PartitionLog log = logs.get(id);
+      long delayMs = log == null ? 0 : log.config().fileDeleteDelayMs();
+      close(id);
+      return deleteClosed(id, delayMs);
+    });
   }
 
   /** Returns false if the deletion has to be tried again. The caller does not ask twice. */

@@ -55,25 +55,24 @@ class CleanerTest {
   void aBatchThatCannotBeReadKeepsItsOwnLogFromBeingCompactedAlone() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(
-            world.run(
-                () -> {
-                  try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
-                    LogConfig config = config("cleanup.policy", "compact", "segment.bytes", "230");
-                    PartitionLog bad = Compacted.log(logs, ID, config);
-                    PartitionLog good = Compacted.log(logs, OTHER, config);
-                    bad.append(unreadable(), new AppendContext(0, Origin.FOLLOWER));
-                    for (int i = 0; i < 8; i++) {
-                      bad.append(batch("a", "v" + i), CLIENT);
-                      good.append(batch("a", "v" + i), CLIENT);
-                    }
-                    flushed(bad);
-                    flushed(good);
-                    world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-                    assertThat(contents(good)).contains("7 a=v7").hasSizeLessThan(8);
-                    assertThat(bad.view()).isEqualTo(new LogView(0, 9, 9));
-                    assertThat(Compacted.batches(bad)).hasSize(9);
-                  }
-                }))
+            world.run(() -> {
+              try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
+                LogConfig config = config("cleanup.policy", "compact", "segment.bytes", "230");
+                PartitionLog bad = Compacted.log(logs, ID, config);
+                PartitionLog good = Compacted.log(logs, OTHER, config);
+                bad.append(unreadable(), new AppendContext(0, Origin.FOLLOWER));
+                for (int i = 0; i < 8; i++) {
+                  bad.append(batch("a", "v" + i), CLIENT);
+                  good.append(batch("a", "v" + i), CLIENT);
+                }
+                flushed(bad);
+                flushed(good);
+                world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+                assertThat(contents(good)).contains("7 a=v7").hasSizeLessThan(8);
+                assertThat(bad.view()).isEqualTo(new LogView(0, 9, 9));
+                assertThat(Compacted.batches(bad)).hasSize(9);
+              }
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
@@ -81,22 +80,19 @@ class CleanerTest {
   void aLogIsCompactedAfterAReadErrorThatDoesNotRecur() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(
-            world.run(
-                () -> {
-                  try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
-                    LogConfig config = config("cleanup.policy", "compact", "segment.bytes", "230");
-                    PartitionLog log = Compacted.log(logs, ID, config);
-                    for (int i = 0; i < 8; i++) {
-                      log.append(batch("a", "v" + i), CLIENT);
-                    }
-                    flushed(log);
-                    world
-                        .disk()
-                        .failNext(DiskOperation.READ, path -> path.toString().endsWith(".log"));
-                    world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-                    assertThat(contents(log)).contains("7 a=v7").hasSizeLessThan(8);
-                  }
-                }))
+            world.run(() -> {
+              try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
+                LogConfig config = config("cleanup.policy", "compact", "segment.bytes", "230");
+                PartitionLog log = Compacted.log(logs, ID, config);
+                for (int i = 0; i < 8; i++) {
+                  log.append(batch("a", "v" + i), CLIENT);
+                }
+                flushed(log);
+                world.disk().failNext(DiskOperation.READ, path -> path.toString().endsWith(".log"));
+                world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+                assertThat(contents(log)).contains("7 a=v7").hasSizeLessThan(8);
+              }
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
@@ -109,35 +105,34 @@ class CleanerTest {
             1,
             SimulationOptions.defaults().withDiskDelays(DelayRange.ofMicros(0, 100), slowFsyncs));
     assertThat(
-            world.run(
-                () -> {
-                  try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
-                    LogConfig config =
-                        config(
-                            "cleanup.policy",
-                            "compact",
-                            "segment.bytes",
-                            "230",
-                            "min.cleanable.dirty.ratio",
-                            "0");
-                    PartitionLog busy = Compacted.log(logs, ID, config);
-                    PartitionLog idle = Compacted.log(logs, OTHER, config);
-                    for (int i = 0; i < 8; i++) {
-                      idle.append(batch("a", "v" + i), CLIENT);
-                    }
-                    flushed(idle);
-                    world
-                        .disk()
-                        .refuseNext(
-                            DiskOperation.CREATE,
-                            path -> path.toString().matches(".*/other-0/.*cleaned"));
-                    for (int i = 0; i < 300; i++) {
-                      busy.append(batch("a", "v" + i), CLIENT);
-                      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
-                    }
-                    assertThat(contents(idle)).contains("7 a=v7").hasSizeLessThan(8);
-                  }
-                }))
+            world.run(() -> {
+              try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
+                LogConfig config =
+                    config(
+                        "cleanup.policy",
+                        "compact",
+                        "segment.bytes",
+                        "230",
+                        "min.cleanable.dirty.ratio",
+                        "0");
+                PartitionLog busy = Compacted.log(logs, ID, config);
+                PartitionLog idle = Compacted.log(logs, OTHER, config);
+                for (int i = 0; i < 8; i++) {
+                  idle.append(batch("a", "v" + i), CLIENT);
+                }
+                flushed(idle);
+                world
+                    .disk()
+                    .refuseNext(
+                        DiskOperation.CREATE,
+                        path -> path.toString().matches(".*/other-0/.*cleaned"));
+                for (int i = 0; i < 300; i++) {
+                  busy.append(batch("a", "v" + i), CLIENT);
+                  world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
+                }
+                assertThat(contents(idle)).contains("7 a=v7").hasSizeLessThan(8);
+              }
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 }

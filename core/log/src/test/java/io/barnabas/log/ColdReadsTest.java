@@ -36,22 +36,20 @@ class ColdReadsTest {
   void fewThreadsReadForMany(int processors, int threads) {
     SimulatedMachine machine = world.machine("n1");
     machine.setProcessors(processors);
-    run(
-        () -> {
-          try (LogDirectory logs = open(machine)) {
-            Set<Thread> readers = ConcurrentHashMap.newKeySet();
-            List<WorldThread> waiting = new ArrayList<>();
-            for (int i = 0; i < 100; i++) {
-              waiting.add(
-                  world
-                      .threads()
-                      .startVirtual(
-                          "waits-" + i, () -> read(logs.services().coldReads(), readers)));
-            }
-            waiting.forEach(WorldThread::join);
-            assertThat(readers).hasSize(threads);
-          }
-        });
+    run(() -> {
+      try (LogDirectory logs = open(machine)) {
+        Set<Thread> readers = ConcurrentHashMap.newKeySet();
+        List<WorldThread> waiting = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+          waiting.add(
+              world
+                  .threads()
+                  .startVirtual("waits-" + i, () -> read(logs.services().coldReads(), readers)));
+        }
+        waiting.forEach(WorldThread::join);
+        assertThat(readers).hasSize(threads);
+      }
+    });
   }
 
   private void read(ColdReads reads, Set<Thread> readers) {
@@ -72,63 +70,58 @@ class ColdReadsTest {
 
   @Test
   void whatFailsFailsForWhoWaits() {
-    run(
-        () -> {
-          try (LogDirectory logs = open(world)) {
-            assertThatThrownBy(
-                    () ->
-                        logs.services()
-                            .coldReads()
-                            .read(
-                                () -> {
-                                  throw new IOException("cannot be read");
-                                },
-                                false))
-                .isInstanceOf(IOException.class)
-                .hasMessage("cannot be read");
-          }
-        });
+    run(() -> {
+      try (LogDirectory logs = open(world)) {
+        assertThatThrownBy(() ->
+                logs.services()
+                    .coldReads()
+                    .read(
+                        () -> {
+                          throw new IOException("cannot be read");
+                        },
+                        false))
+            .isInstanceOf(IOException.class)
+            .hasMessage("cannot be read");
+      }
+    });
   }
 
   /** Else the waiting thread would take the error for a defect and end the process. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void whatFindsNoMemoryFailsLikeADisk(boolean inMemory) {
-    run(
-        () -> {
-          try (LogDirectory logs = open(world)) {
-            assertThatThrownBy(
-                    () ->
-                        logs.services()
-                            .coldReads()
-                            .read(
-                                () -> {
-                                  throw new OutOfMemoryError("Cannot reserve direct memory");
-                                },
-                                inMemory))
-                .isInstanceOf(KafkaStorageException.class)
-                .hasRootCauseMessage("Cannot reserve direct memory");
-          }
-        });
+    run(() -> {
+      try (LogDirectory logs = open(world)) {
+        assertThatThrownBy(() ->
+                logs.services()
+                    .coldReads()
+                    .read(
+                        () -> {
+                          throw new OutOfMemoryError("Cannot reserve direct memory");
+                        },
+                        inMemory))
+            .isInstanceOf(KafkaStorageException.class)
+            .hasRootCauseMessage("Cannot reserve direct memory");
+      }
+    });
   }
 
   @Test
   void whoComesTooLateReadsByHimself() {
-    run(
-        () -> {
-          LogDirectory logs = open(world);
-          logs.close();
-          AtomicReference<Thread> reader = new AtomicReference<>();
-          logs.services()
-              .coldReads()
-              .read(
-                  () -> {
-                    reader.set(Thread.currentThread());
-                    return LogSlice.EMPTY;
-                  },
-                  false)
-              .close();
-          assertThat(reader).hasValue(Thread.currentThread());
-        });
+    run(() -> {
+      LogDirectory logs = open(world);
+      logs.close();
+      AtomicReference<Thread> reader = new AtomicReference<>();
+      logs.services()
+          .coldReads()
+          .read(
+              () -> {
+                reader.set(Thread.currentThread());
+                return LogSlice.EMPTY;
+              },
+              false)
+          .close();
+      assertThat(reader).hasValue(Thread.currentThread());
+    });
   }
 }

@@ -64,19 +64,18 @@ class CompactionPowerLossTest {
     }
     SimulatedWorld second = new SimulatedWorld(operation, SimulationOptions.defaults(), disk);
     RunEnd end =
-        second.run(
-            () -> {
-              try (LogDirectory logs = Compacted.open(second)) {
-                PartitionLog log = Compacted.log(logs, ID, CONFIG);
-                model.cut(log.view().logEndOffset());
-                check(second, log, model.end(), where);
-                assertThat(disk.list(FOLDER).toString()).doesNotContain("cleaned", "swap");
-                write(log, 2 * RECORDS);
-                Compacted.compact(second, log);
-                assertThat(clean(log)).as(where).isGreaterThan(RECORDS);
-                check(second, log, clean(log), where);
-              }
-            });
+        second.run(() -> {
+          try (LogDirectory logs = Compacted.open(second)) {
+            PartitionLog log = Compacted.log(logs, ID, CONFIG);
+            model.cut(log.view().logEndOffset());
+            check(second, log, model.end(), where);
+            assertThat(disk.list(FOLDER).toString()).doesNotContain("cleaned", "swap");
+            write(log, 2 * RECORDS);
+            Compacted.compact(second, log);
+            assertThat(clean(log)).as(where).isGreaterThan(RECORDS);
+            check(second, log, clean(log), where);
+          }
+        });
     assertThat(end).as(where).isEqualTo(RunEnd.FINISHED);
     return true;
   }
@@ -121,24 +120,23 @@ class CompactionPowerLossTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     CleanerOptions slow = new CleanerOptions(true, 1 << 20, 0.9, 100, 1_000);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = Compacted.open(world, slow)) {
-                PartitionLog log = Compacted.log(logs, ID, CONFIG);
-                write(log, RECORDS);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
-                assertThat(Compacted.contents(log)).as("at 100 bytes a second").hasSize(RECORDS);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
-                assertThat(Compacted.contents(log)).startsWith("13 1=v13");
-                log.updateConfig(config("cleanup.policy", "delete", "segment.bytes", "310"));
-                write(log, 2 * RECORDS);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(120));
-                assertThat(Compacted.contents(log)).hasSizeGreaterThan(RECORDS);
-                log.updateConfig(CONFIG);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(120));
-                assertThat(Compacted.contents(log)).hasSizeLessThan(10);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = Compacted.open(world, slow)) {
+            PartitionLog log = Compacted.log(logs, ID, CONFIG);
+            write(log, RECORDS);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
+            assertThat(Compacted.contents(log)).as("at 100 bytes a second").hasSize(RECORDS);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
+            assertThat(Compacted.contents(log)).startsWith("13 1=v13");
+            log.updateConfig(config("cleanup.policy", "delete", "segment.bytes", "310"));
+            write(log, 2 * RECORDS);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(120));
+            assertThat(Compacted.contents(log)).hasSizeGreaterThan(RECORDS);
+            log.updateConfig(CONFIG);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(120));
+            assertThat(Compacted.contents(log)).hasSizeLessThan(10);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(disk.exists(DIRECTORY.resolve("cleaner-offset-checkpoint"))).isTrue();
   }
@@ -151,22 +149,21 @@ class CompactionPowerLossTest {
     CleanerOptions patient = new CleanerOptions(true, 1 << 20, 0.9, 1e9, 86_400_000);
     CleanerOptions fast = new CleanerOptions(true, 1 << 20, 0.9, 1e9, 100);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = Compacted.open(world, slow)) {
-                PartitionLog log = Compacted.log(logs, ID, CONFIG);
-                write(log, RECORDS);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
-                assertThat(Compacted.contents(log)).hasSize(RECORDS);
-                logs.change(Compacted.options(patient));
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                assertThat(Compacted.contents(log)).startsWith("13 1=v13");
-                write(log, 2 * RECORDS);
-                logs.change(Compacted.options(fast));
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                assertThat(Compacted.contents(log)).hasSizeLessThan(10);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = Compacted.open(world, slow)) {
+            PartitionLog log = Compacted.log(logs, ID, CONFIG);
+            write(log, RECORDS);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
+            assertThat(Compacted.contents(log)).hasSize(RECORDS);
+            logs.change(Compacted.options(patient));
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            assertThat(Compacted.contents(log)).startsWith("13 1=v13");
+            write(log, 2 * RECORDS);
+            logs.change(Compacted.options(fast));
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            assertThat(Compacted.contents(log)).hasSizeLessThan(10);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -176,23 +173,22 @@ class CompactionPowerLossTest {
     CleanerOptions tiny = new CleanerOptions(true, 24 * 6, 0.7, 1e9, 100);
     CleanerOptions enough = new CleanerOptions(true, 1 << 20, 0.7, 1e9, 100);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = Compacted.open(world, tiny)) {
-                PartitionLog log = Compacted.log(logs, ID, CONFIG);
-                SimpleRecord[] keys = new SimpleRecord[10];
-                Arrays.setAll(keys, i -> Compacted.keyed(1_000, "k" + i, "old"));
-                log.append(Compacted.batch(keys), CLIENT);
-                log.append(Compacted.batch(keys), CLIENT);
-                log.append(Compacted.batch(keys), CLIENT);
-                flushed(log);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
-                assertThat(Compacted.contents(log)).hasSize(30);
-                logs.change(Compacted.options(enough));
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
-                assertThat(Compacted.contents(log)).hasSizeLessThan(30);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = Compacted.open(world, tiny)) {
+            PartitionLog log = Compacted.log(logs, ID, CONFIG);
+            SimpleRecord[] keys = new SimpleRecord[10];
+            Arrays.setAll(keys, i -> Compacted.keyed(1_000, "k" + i, "old"));
+            log.append(Compacted.batch(keys), CLIENT);
+            log.append(Compacted.batch(keys), CLIENT);
+            log.append(Compacted.batch(keys), CLIENT);
+            flushed(log);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
+            assertThat(Compacted.contents(log)).hasSize(30);
+            logs.change(Compacted.options(enough));
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
+            assertThat(Compacted.contents(log)).hasSizeLessThan(30);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -201,19 +197,18 @@ class CompactionPowerLossTest {
     SimulatedDisk disk = new SimulatedDisk(1L << 30);
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = Compacted.open(world)) {
-                PartitionLog log = Compacted.log(logs, ID, CONFIG);
-                write(log, RECORDS);
-                disk.corrupt(Samples.log(0), 70, 1);
-                assertThatThrownBy(() -> Compacted.compact(world, log))
-                    .isInstanceOf(CorruptLogException.class);
-                assertThat(log.isUsable()).isFalse();
-                assertThat(logs.failure()).isEmpty();
-                assertThat(disk.list(FOLDER).toString()).doesNotContain("swap");
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = Compacted.open(world)) {
+            PartitionLog log = Compacted.log(logs, ID, CONFIG);
+            write(log, RECORDS);
+            disk.corrupt(Samples.log(0), 70, 1);
+            assertThatThrownBy(() -> Compacted.compact(world, log))
+                .isInstanceOf(CorruptLogException.class);
+            assertThat(log.isUsable()).isFalse();
+            assertThat(logs.failure()).isEmpty();
+            assertThat(disk.list(FOLDER).toString()).doesNotContain("swap");
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -15,14 +15,13 @@ class DeferredCheckpointTest {
   @Test
   void requestsThatWaitTogetherCostAsMuchAsOne() {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = Samples.open(world)) {
-                var _ = diskOperationsOf(1, logs);
-                long ofOne = diskOperationsOf(1, logs);
-                assertThat(diskOperationsOf(20, logs)).isPositive().isEqualTo(ofOne);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = Samples.open(world)) {
+            var _ = diskOperationsOf(1, logs);
+            long ofOne = diskOperationsOf(1, logs);
+            assertThat(diskOperationsOf(20, logs)).isPositive().isEqualTo(ofOne);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

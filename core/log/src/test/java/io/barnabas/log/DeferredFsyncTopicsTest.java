@@ -71,16 +71,15 @@ class DeferredFsyncTopicsTest {
     SimulatedWorld second = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     boolean[] lost = new boolean[1];
     RunEnd end =
-        second.run(
-            () -> {
-              try (LogDirectory logs = open(second)) {
-                Set<Uuid> known = logs.deferredFsyncTopics().orElseThrow();
-                assertThat(known).doesNotContain(FLUSHING.topicId());
-                PartitionLog log = logs.openOrCreate(ID, config());
-                lost[0] = log.view().logEndOffset() < acknowledged;
-                assertThat(!lost[0] || known.contains(ID.topicId())).isTrue();
-              }
-            });
+        second.run(() -> {
+          try (LogDirectory logs = open(second)) {
+            Set<Uuid> known = logs.deferredFsyncTopics().orElseThrow();
+            assertThat(known).doesNotContain(FLUSHING.topicId());
+            PartitionLog log = logs.openOrCreate(ID, config());
+            lost[0] = log.view().logEndOffset() < acknowledged;
+            assertThat(!lost[0] || known.contains(ID.topicId())).isTrue();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     return lost[0];
   }
@@ -91,28 +90,26 @@ class DeferredFsyncTopicsTest {
     TopicIdPartition second = new TopicIdPartition(ID.topicId(), 1, ID.topic());
     TopicIdPartition other = new TopicIdPartition(new Uuid(5, 6), 0, "other");
     RunEnd end =
-        world.run(
-            () -> {
-              LogConfig weak = config("flush.messages", "1000");
-              try (LogDirectory logs = open(world)) {
-                logs.openOrCreate(ID, weak);
-                logs.openOrCreate(second, weak);
-                logs.openOrCreate(other, weak);
-                PartitionLog log = logs.openOrCreate(FLUSHING, weak);
-                log.append(batch("value"), CLIENT);
-                log.updateConfig(config());
-                logs.delete(ID);
-                assertThat(logs.deferredFsyncTopics().orElseThrow())
-                    .contains(ID.topicId(), FLUSHING.topicId());
-                logs.delete(second);
-                assertThat(logs.deferredFsyncTopics().orElseThrow())
-                    .containsExactlyInAnyOrder(other.topicId(), FLUSHING.topicId());
-              }
-              try (LogDirectory logs = open(world)) {
-                assertThat(logs.deferredFsyncTopics().orElseThrow())
-                    .containsExactly(other.topicId());
-              }
-            });
+        world.run(() -> {
+          LogConfig weak = config("flush.messages", "1000");
+          try (LogDirectory logs = open(world)) {
+            logs.openOrCreate(ID, weak);
+            logs.openOrCreate(second, weak);
+            logs.openOrCreate(other, weak);
+            PartitionLog log = logs.openOrCreate(FLUSHING, weak);
+            log.append(batch("value"), CLIENT);
+            log.updateConfig(config());
+            logs.delete(ID);
+            assertThat(logs.deferredFsyncTopics().orElseThrow())
+                .contains(ID.topicId(), FLUSHING.topicId());
+            logs.delete(second);
+            assertThat(logs.deferredFsyncTopics().orElseThrow())
+                .containsExactlyInAnyOrder(other.topicId(), FLUSHING.topicId());
+          }
+          try (LogDirectory logs = open(world)) {
+            assertThat(logs.deferredFsyncTopics().orElseThrow()).containsExactly(other.topicId());
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -122,21 +119,19 @@ class DeferredFsyncTopicsTest {
     SimulatedDisk disk = new SimulatedDisk(DISK_BYTES);
     SimulatedWorld first = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd crashed =
-        first.run(
-            () -> {
-              open(first).openOrCreate(ID, config("flush.messages", "1000"));
-              first.crash(CrashMode.LOSE_UNFLUSHED);
-            });
+        first.run(() -> {
+          open(first).openOrCreate(ID, config("flush.messages", "1000"));
+          first.crash(CrashMode.LOSE_UNFLUSHED);
+        });
     assertThat(crashed).isEqualTo(RunEnd.CRASHED);
     SimulatedWorld second = new SimulatedWorld(2, SimulationOptions.defaults(), disk);
     RunEnd end =
-        second.run(
-            () -> {
-              open(second).close();
-              try (LogDirectory logs = open(second)) {
-                assertThat(logs.deferredFsyncTopics().orElseThrow()).containsExactly(ID.topicId());
-              }
-            });
+        second.run(() -> {
+          open(second).close();
+          try (LogDirectory logs = open(second)) {
+            assertThat(logs.deferredFsyncTopics().orElseThrow()).containsExactly(ID.topicId());
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -146,19 +141,17 @@ class DeferredFsyncTopicsTest {
   void tooManyAreAll(int count) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              DeferredFsyncTopics topics = new DeferredFsyncTopics(world.disk(), Samples.DIRECTORY);
-              world.disk().createDirectories(Samples.DIRECTORY);
-              for (int i = 0; i < count; i++) {
-                topics.note(new Uuid(1, i), config("flush.messages", "2"));
-              }
-              DeferredFsyncTopics again = new DeferredFsyncTopics(world.disk(), Samples.DIRECTORY);
-              assertThat(again.known()).isEqualTo(topics.known());
-              assertThat(again.known().map(Set::size))
-                  .isEqualTo(
-                      count > DeferredFsyncTopics.MOST ? Optional.empty() : Optional.of(count));
-            });
+        world.run(() -> {
+          DeferredFsyncTopics topics = new DeferredFsyncTopics(world.disk(), Samples.DIRECTORY);
+          world.disk().createDirectories(Samples.DIRECTORY);
+          for (int i = 0; i < count; i++) {
+            topics.note(new Uuid(1, i), config("flush.messages", "2"));
+          }
+          DeferredFsyncTopics again = new DeferredFsyncTopics(world.disk(), Samples.DIRECTORY);
+          assertThat(again.known()).isEqualTo(topics.known());
+          assertThat(again.known().map(Set::size))
+              .isEqualTo(count > DeferredFsyncTopics.MOST ? Optional.empty() : Optional.of(count));
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

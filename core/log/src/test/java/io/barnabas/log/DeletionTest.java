@@ -48,40 +48,38 @@ class DeletionTest {
 
   @Test
   void manyTakeFewOperations() {
-    run(
-        () -> {
-          try (LogDirectory logs = open(world)) {
-            makeAll(logs);
-            long before = world.disk().operations();
-            for (int i = 0; i < COUNT; i++) {
-              logs.delete(partition(i));
-            }
-            assertThat(world.disk().operations() - before).isLessThan(4 * COUNT);
-          }
-        });
+    run(() -> {
+      try (LogDirectory logs = open(world)) {
+        makeAll(logs);
+        long before = world.disk().operations();
+        for (int i = 0; i < COUNT; i++) {
+          logs.delete(partition(i));
+        }
+        assertThat(world.disk().operations() - before).isLessThan(4 * COUNT);
+      }
+    });
   }
 
   @Test
   void aFullDiskHasSpaceAgain() {
-    run(
-        () -> {
-          try (LogDirectory logs = open(world)) {
-            makeAll(logs);
-            long full = world.disk().totalBytes(DIRECTORY) - world.disk().usableBytes(DIRECTORY);
-            world.disk().resize(full);
-            for (int i = 0; i < COUNT; i++) {
-              logs.delete(partition(i));
-            }
-            world.threads().sleep(100 * SECOND_NANOS);
-            assertThat(world.disk().list(DIRECTORY))
-                .noneMatch(name -> name.toString().startsWith("topic-"));
-            assertThat(world.disk().usableBytes(DIRECTORY)).isPositive();
-            assertThat(logs.failure()).isEmpty();
-            world.disk().resize(1 << 30);
-            TopicIdPartition again = new TopicIdPartition(new Uuid(3, 4), 0, "topic");
-            assertThat(logs.openOrCreate(again, config()).recoveredHighWatermark()).isZero();
-          }
-        });
+    run(() -> {
+      try (LogDirectory logs = open(world)) {
+        makeAll(logs);
+        long full = world.disk().totalBytes(DIRECTORY) - world.disk().usableBytes(DIRECTORY);
+        world.disk().resize(full);
+        for (int i = 0; i < COUNT; i++) {
+          logs.delete(partition(i));
+        }
+        world.threads().sleep(100 * SECOND_NANOS);
+        assertThat(world.disk().list(DIRECTORY))
+            .noneMatch(name -> name.toString().startsWith("topic-"));
+        assertThat(world.disk().usableBytes(DIRECTORY)).isPositive();
+        assertThat(logs.failure()).isEmpty();
+        world.disk().resize(1 << 30);
+        TopicIdPartition again = new TopicIdPartition(new Uuid(3, 4), 0, "topic");
+        assertThat(logs.openOrCreate(again, config()).recoveredHighWatermark()).isZero();
+      }
+    });
   }
 
   /** Else a moved partition could come back in its old directory, and pass for the newer copy. */
@@ -89,24 +87,22 @@ class DeletionTest {
   void aFolderThatWasTakenAwayBeforeAKillStaysAwayAfterAPowerLoss() {
     SimulatedDisk disk = world.disk();
     RunEnd killed =
-        world.run(
-            () -> {
-              LogDirectory logs = open(world);
-              var _ = logs.openOrCreate(ID, config());
-              world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-              // After the rename of the folder, before the fsync of its directory.
-              disk.crashAtOperation(disk.operations() + 1, CrashMode.KEEP_ALL);
-              logs.delete(ID);
-            });
+        world.run(() -> {
+          LogDirectory logs = open(world);
+          var _ = logs.openOrCreate(ID, config());
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          // After the rename of the folder, before the fsync of its directory.
+          disk.crashAtOperation(disk.operations() + 1, CrashMode.KEEP_ALL);
+          logs.delete(ID);
+        });
     assertThat(killed).isEqualTo(RunEnd.CRASHED);
     assertThat(disk.exists(FOLDER)).isFalse();
     SimulatedWorld next = new SimulatedWorld(2, SimulationOptions.defaults(), disk);
     RunEnd lost =
-        next.run(
-            () -> {
-              var _ = open(next);
-              next.crash(CrashMode.LOSE_UNFLUSHED);
-            });
+        next.run(() -> {
+          var _ = open(next);
+          next.crash(CrashMode.LOSE_UNFLUSHED);
+        });
     assertThat(lost).isEqualTo(RunEnd.CRASHED);
     assertThat(disk.exists(FOLDER)).isFalse();
   }
@@ -115,17 +111,16 @@ class DeletionTest {
   @Test
   void theJournalKeepsNothingOfADeletedPartition() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          try (LogDirectory logs = Samples.open(world)) {
-            var _ = logs.openOrCreate(Samples.ID, Samples.config());
-          }
-          try (LogDirectory logs = Samples.open(world)) {
-            Journal journal = logs.services().journal();
-            JournalledLog known = journal.log(Samples.ID.topicId(), "topic-0");
-            logs.delete(Samples.ID);
-            assertThat(journal.log(Samples.ID.topicId(), "topic-0")).isNotSameAs(known);
-          }
-        });
+    world.run(() -> {
+      try (LogDirectory logs = Samples.open(world)) {
+        var _ = logs.openOrCreate(Samples.ID, Samples.config());
+      }
+      try (LogDirectory logs = Samples.open(world)) {
+        Journal journal = logs.services().journal();
+        JournalledLog known = journal.log(Samples.ID.topicId(), "topic-0");
+        logs.delete(Samples.ID);
+        assertThat(journal.log(Samples.ID.topicId(), "topic-0")).isNotSameAs(known);
+      }
+    });
   }
 }

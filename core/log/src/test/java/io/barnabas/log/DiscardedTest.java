@@ -41,23 +41,21 @@ class DiscardedTest {
   private void crash(CrashMode mode, Step step) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              step.run(open(world), world);
-              world.crash(mode);
-            });
+        world.run(() -> {
+          step.run(open(world), world);
+          world.crash(mode);
+        });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
 
   private void run(Step step) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                step.run(logs, world);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            step.run(logs, world);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -153,13 +151,12 @@ class DiscardedTest {
           flushed(log);
           assertThat(log.segmentCount()).isEqualTo(1);
         });
-    run(
-        (logs, world) -> {
-          PartitionLog log = logs.openOrCreate(ID, config);
-          assertThat(log.view().logEndOffset()).isEqualTo(6);
-          Appended again = log.append(idempotent(5, 0, 1, 1), CLIENT);
-          assertThat(again.duplicate()).isFalse();
-          assertThat(again.firstOffset()).isEqualTo(6);
-        });
+    run((logs, world) -> {
+      PartitionLog log = logs.openOrCreate(ID, config);
+      assertThat(log.view().logEndOffset()).isEqualTo(6);
+      Appended again = log.append(idempotent(5, 0, 1, 1), CLIENT);
+      assertThat(again.duplicate()).isFalse();
+      assertThat(again.firstOffset()).isEqualTo(6);
+    });
   }
 }

@@ -197,12 +197,11 @@ final class EngineBounds {
   private boolean isKnown(RecordBatch batch, Batch written) {
     return model.batches().stream()
         .filter(each -> each.baseOffset() == batch.baseOffset())
-        .anyMatch(
-            each ->
-                each.equals(written)
-                    || (batch.isControlBatch()
-                        && LogCheck.isHeaderOf(batch, each)
-                        && each.marker().equals(written.marker())));
+        .anyMatch(each ->
+            each.equals(written)
+                || (batch.isControlBatch()
+                    && LogCheck.isHeaderOf(batch, each)
+                    && each.marker().equals(written.marker())));
   }
 
   private Optional<Batch> gone(RecordBatch batch) {

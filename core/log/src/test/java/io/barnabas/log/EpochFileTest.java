@@ -40,12 +40,11 @@ class EpochFileTest {
   private void untilThePowerIsLost(Life life) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              LogDirectory logs = open(world);
-              life.run(logs, logs.openOrCreate(ID, config()));
-              world.crash(CrashMode.LOSE_UNFLUSHED);
-            });
+        world.run(() -> {
+          LogDirectory logs = open(world);
+          life.run(logs, logs.openOrCreate(ID, config()));
+          world.crash(CrashMode.LOSE_UNFLUSHED);
+        });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
 
@@ -55,55 +54,52 @@ class EpochFileTest {
 
   @Test
   void anEpochIsKnownOnlyOnceItsFileIsWritten() {
-    untilThePowerIsLost(
-        (logs, log) -> {
-          fill(log, 1);
-          log.parts().flushes().saveEpochsAlone();
-          disk.slowDown(SECOND);
-          log.append(batch("value-1"), new AppendContext(5, Origin.CLIENT));
-          flushed(log);
-          // The housekeeper writes the file now, and needs longer for that than the next flush.
-          log.append(batch("value-2"), new AppendContext(5, Origin.CLIENT));
-          flushed(log);
-          disk.heal();
-          logs.services().checkpoint();
-        });
+    untilThePowerIsLost((logs, log) -> {
+      fill(log, 1);
+      log.parts().flushes().saveEpochsAlone();
+      disk.slowDown(SECOND);
+      log.append(batch("value-1"), new AppendContext(5, Origin.CLIENT));
+      flushed(log);
+      // The housekeeper writes the file now, and needs longer for that than the next flush.
+      log.append(batch("value-2"), new AppendContext(5, Origin.CLIENT));
+      flushed(log);
+      disk.heal();
+      logs.services().checkpoint();
+    });
     hasAll(3);
   }
 
   /** The next records may have an earlier epoch, if they come from another leader. */
   @Test
   void anEpochWithoutRecordsIsNotWritten() {
-    untilThePowerIsLost(
-        (logs, log) -> {
-          log.append(batch("value-0"), new AppendContext(3, Origin.CLIENT));
-          log.assignEpochStart(9);
-          flushed(log);
-          log.parts().flushes().saveEpochsAlone();
-          log.beginToFollow(10);
-          ByteBuffer fetched = batch("value-1");
-          fetched.putLong(0, 1).putInt(BatchFormat.LEADER_EPOCH, 3);
-          log.append(fetched, new AppendContext(10, Origin.FOLLOWER));
-          flushed(log);
-          log.parts().flushes().saveEpochsAlone();
-          logs.services().checkpoint();
-        });
+    untilThePowerIsLost((logs, log) -> {
+      log.append(batch("value-0"), new AppendContext(3, Origin.CLIENT));
+      log.assignEpochStart(9);
+      flushed(log);
+      log.parts().flushes().saveEpochsAlone();
+      log.beginToFollow(10);
+      ByteBuffer fetched = batch("value-1");
+      fetched.putLong(0, 1).putInt(BatchFormat.LEADER_EPOCH, 3);
+      log.append(fetched, new AppendContext(10, Origin.FOLLOWER));
+      flushed(log);
+      log.parts().flushes().saveEpochsAlone();
+      logs.services().checkpoint();
+    });
     hasAll(2);
   }
 
   /** The records at the start are fsynced only after the log is open; a batch may reach over it. */
   @Test
   void whereALogStartsIsNoRecoveryPoint() {
-    untilThePowerIsLost(
-        (logs, log) -> {
-          disk.slowDown(SECOND);
-          log.append(batch("value-0", "value-1"), Samples.CLIENT);
-          log.append(batch("value-2", "value-3"), Samples.CLIENT);
-          flushed(log);
-          // Before the epochs are written, so that the recovery point is 0.
-          log.deleteRecordsBefore(3);
-          disk.heal();
-        });
+    untilThePowerIsLost((logs, log) -> {
+      disk.slowDown(SECOND);
+      log.append(batch("value-0", "value-1"), Samples.CLIENT);
+      log.append(batch("value-2", "value-3"), Samples.CLIENT);
+      flushed(log);
+      // Before the epochs are written, so that the recovery point is 0.
+      log.deleteRecordsBefore(3);
+      disk.heal();
+    });
     untilThePowerIsLost((logs, log) -> logs.services().checkpoint());
     untilThePowerIsLost((logs, log) -> assertThat(valuesOf(log)).isEqualTo(expected(3, 4)));
   }

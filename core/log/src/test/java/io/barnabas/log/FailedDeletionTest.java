@@ -22,15 +22,14 @@ class FailedDeletionTest {
   void aFolderThatCannotBeTakenAwayFailsTheDirectory() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                var _ = logs.openOrCreate(ID, config());
-                world.disk().failNext(DiskOperation.RENAME);
-                assertThatThrownBy(() -> logs.delete(ID)).isInstanceOf(KafkaStorageException.class);
-                assertThat(logs.failure()).isPresent();
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            var _ = logs.openOrCreate(ID, config());
+            world.disk().failNext(DiskOperation.RENAME);
+            assertThatThrownBy(() -> logs.delete(ID)).isInstanceOf(KafkaStorageException.class);
+            assertThat(logs.failure()).isPresent();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -39,11 +39,10 @@ class FailedFsyncTest {
   private void live(CrashMode end, Life life) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd ended =
-        world.run(
-            () -> {
-              life.run(world);
-              world.crash(end);
-            });
+        world.run(() -> {
+          life.run(world);
+          world.crash(end);
+        });
     assertThat(ended).isEqualTo(RunEnd.CRASHED);
   }
 

@@ -39,25 +39,23 @@ class FailedOpeningTest {
   /** A log of three records, and a new start. */
   private void run(Opening body) {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                fill(logs.openOrCreate(ID, config()), 3);
-              }
-              try (LogDirectory logs = open(world)) {
-                body.run(logs);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            fill(logs.openOrCreate(ID, config()), 3);
+          }
+          try (LogDirectory logs = open(world)) {
+            body.run(logs);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   private void fails(DiskOperation operation, Predicate<Path> paths, Opening opening) {
-    run(
-        logs -> {
-          world.disk().failNext(operation, paths);
-          assertThatThrownBy(() -> opening.run(logs)).isInstanceOf(KafkaStorageException.class);
-          assertThat(logs.failure()).isPresent();
-        });
+    run(logs -> {
+      world.disk().failNext(operation, paths);
+      assertThatThrownBy(() -> opening.run(logs)).isInstanceOf(KafkaStorageException.class);
+      assertThat(logs.failure()).isPresent();
+    });
   }
 
   private static boolean isData(Path path) {
@@ -80,20 +78,17 @@ class FailedOpeningTest {
   @Test
   void nothingStaysOpenOfALogWhoseProducersCannotBeRead() {
     LogConfig small = config("segment.bytes", "100");
-    run(
-        logs -> {
-          fill(logs.openOrCreate(ID, small), 5);
-          logs.close();
-          int before = world.disk().openFiles();
-          try (LogDirectory again = open(world)) {
-            world
-                .disk()
-                .failNext(DiskOperation.READ, path -> path.toString().endsWith(".snapshot"));
-            assertThatThrownBy(() -> again.openOrCreate(ID, small))
-                .isInstanceOf(KafkaStorageException.class);
-          }
-          assertThat(world.disk().openFiles()).isEqualTo(before);
-        });
+    run(logs -> {
+      fill(logs.openOrCreate(ID, small), 5);
+      logs.close();
+      int before = world.disk().openFiles();
+      try (LogDirectory again = open(world)) {
+        world.disk().failNext(DiskOperation.READ, path -> path.toString().endsWith(".snapshot"));
+        assertThatThrownBy(() -> again.openOrCreate(ID, small))
+            .isInstanceOf(KafkaStorageException.class);
+      }
+      assertThat(world.disk().openFiles()).isEqualTo(before);
+    });
   }
 
   @Test
@@ -114,31 +109,29 @@ class FailedOpeningTest {
 
   @Test
   void aLogForWhichThereIsNoSpaceFailsNothing() {
-    run(
-        logs -> {
-          logs.delete(ID);
-          world.disk().refuseNext(DiskOperation.CREATE, FailedOpeningTest::isData);
-          assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
-              .isInstanceOf(KafkaStorageException.class);
-          assertThat(logs.failure()).isEmpty();
-          fill(logs.openOrCreate(ID, config()), 2);
-        });
+    run(logs -> {
+      logs.delete(ID);
+      world.disk().refuseNext(DiskOperation.CREATE, FailedOpeningTest::isData);
+      assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
+          .isInstanceOf(KafkaStorageException.class);
+      assertThat(logs.failure()).isEmpty();
+      fill(logs.openOrCreate(ID, config()), 2);
+    });
   }
 
   @Test
   void aFolderThatNeitherItsMarkNorACheckpointNamesIsADamagedLog() {
-    run(
-        logs -> {
-          overwrite(world, MARK, "version: 0\ntopic_id: ???");
-          logs.services().files().bounds().disown(ID);
-          assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
-              .isInstanceOf(CorruptLogException.class)
-              .hasMessageContaining(MARK.toString());
-          assertThat(logs.setCorruptAside(ID, "It was corrupt.")).isPresent();
-          PartitionLog anew = logs.openOrCreate(ID, config());
-          fill(anew, 1);
-          assertThat(valuesOf(anew)).isEqualTo(expected(0, 1));
-          assertThat(logs.failure()).isEmpty();
-        });
+    run(logs -> {
+      overwrite(world, MARK, "version: 0\ntopic_id: ???");
+      logs.services().files().bounds().disown(ID);
+      assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
+          .isInstanceOf(CorruptLogException.class)
+          .hasMessageContaining(MARK.toString());
+      assertThat(logs.setCorruptAside(ID, "It was corrupt.")).isPresent();
+      PartitionLog anew = logs.openOrCreate(ID, config());
+      fill(anew, 1);
+      assertThat(valuesOf(anew)).isEqualTo(expected(0, 1));
+      assertThat(logs.failure()).isEmpty();
+    });
   }
 }

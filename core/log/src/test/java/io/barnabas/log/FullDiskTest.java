@@ -75,56 +75,50 @@ class FullDiskTest {
   @ValueSource(longs = {17, 9, 8, 0})
   @Tag("slow")
   void aLogIsTruncatedWithWhatWasKeptForThat(long offset) {
-    run(
-        world -> {
-          LogDirectory logs = open(world);
-          PartitionLog log = logs.openOrCreate(ID, CONFIG);
-          fill(log, 20);
-          sleepSeconds(world, 70);
-          fillUp();
-          log.truncateTo(offset, 0);
-          assertThat(valuesOf(log)).isEqualTo(expected(0, (int) offset));
-          assertThat(logs.failure()).isEmpty();
-        });
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            assertThat(valuesOf(logs.openOrCreate(ID, CONFIG)))
-                .isEqualTo(expected(0, (int) offset));
-          }
-        });
+    run(world -> {
+      LogDirectory logs = open(world);
+      PartitionLog log = logs.openOrCreate(ID, CONFIG);
+      fill(log, 20);
+      sleepSeconds(world, 70);
+      fillUp();
+      log.truncateTo(offset, 0);
+      assertThat(valuesOf(log)).isEqualTo(expected(0, (int) offset));
+      assertThat(logs.failure()).isEmpty();
+    });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        assertThat(valuesOf(logs.openOrCreate(ID, CONFIG))).isEqualTo(expected(0, (int) offset));
+      }
+    });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("slow")
   void withoutThatNothingIsTruncatedUntilThereIsSpace(boolean fully) {
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, 20);
-            LogView before = log.view();
-            fillUp();
-            assertThatThrownBy(() -> cut(log, fully)).isInstanceOf(KafkaStorageException.class);
-            assertThat(log.view()).isEqualTo(before);
-            assertThat(valuesOf(log)).isEqualTo(expected(0, 20));
-            assertThat(logs.failure()).isEmpty();
-            disk.delete(OTHER);
-            cut(log, fully);
-            assertThat(log.view().logEndOffset()).isEqualTo(fully ? 30 : 9);
-            sleepSeconds(world, 2);
-            log.append(batch("more"), CLIENT);
-            flushed(log);
-          }
-        });
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            assertThat(logs.openOrCreate(ID, CONFIG).view().logEndOffset())
-                .isEqualTo(fully ? 31 : 10);
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, 20);
+        LogView before = log.view();
+        fillUp();
+        assertThatThrownBy(() -> cut(log, fully)).isInstanceOf(KafkaStorageException.class);
+        assertThat(log.view()).isEqualTo(before);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, 20));
+        assertThat(logs.failure()).isEmpty();
+        disk.delete(OTHER);
+        cut(log, fully);
+        assertThat(log.view().logEndOffset()).isEqualTo(fully ? 30 : 9);
+        sleepSeconds(world, 2);
+        log.append(batch("more"), CLIENT);
+        flushed(log);
+      }
+    });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        assertThat(logs.openOrCreate(ID, CONFIG).view().logEndOffset()).isEqualTo(fully ? 31 : 10);
+      }
+    });
   }
 
   private static void cut(PartitionLog log, boolean fully) throws IOException {
@@ -137,77 +131,74 @@ class FullDiskTest {
 
   @Test
   void itCountsAsFullUntilThereHasBeenSpaceForAWhile() {
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, 4);
-            assertThat(logs.room().isFull()).isFalse();
-            disk.resize(0);
-            sleepSeconds(world, 2);
-            assertThat(tryToAppend(log)).isFalse();
-            assertThat(logs.room().isFull()).isTrue();
-            sleepSeconds(world, 60);
-            assertThat(logs.room().isFull()).as("nobody comes with records any more").isTrue();
-            disk.resize(DISK_BYTES);
-            sleepSeconds(world, 8);
-            assertThat(logs.room().isFull()).isTrue();
-            sleepSeconds(world, 4);
-            assertThat(logs.room().isFull()).isFalse();
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, 4);
+        assertThat(logs.room().isFull()).isFalse();
+        disk.resize(0);
+        sleepSeconds(world, 2);
+        assertThat(tryToAppend(log)).isFalse();
+        assertThat(logs.room().isFull()).isTrue();
+        sleepSeconds(world, 60);
+        assertThat(logs.room().isFull()).as("nobody comes with records any more").isTrue();
+        disk.resize(DISK_BYTES);
+        sleepSeconds(world, 8);
+        assertThat(logs.room().isFull()).isTrue();
+        sleepSeconds(world, 4);
+        assertThat(logs.room().isFull()).isFalse();
+      }
+    });
   }
 
   @Test
   void deletedRecordsFreeAFullDiskBeforeTheNextRetentionCheck() {
-    run(
-        world -> {
-          try (LogDirectory logs = openWithoutJournal(world)) {
-            PartitionLog log = logs.openOrCreate(ID, config("retention.ms", "-1"));
-            disk.resize(256_000);
-            while (tryToAppend(log)) {
-              flushed(log);
-            }
-            log.deleteRecordsBefore(log.acknowledgedEnd());
-            // The files stay for file.delete.delay.ms, and the disk counts as full for ten more.
-            sleepSeconds(world, 90);
-            assertThat(logs.room().isFull()).isFalse();
-            assertThat(disk.usableBytes(DIRECTORY)).isGreaterThan(200_000);
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = openWithoutJournal(world)) {
+        PartitionLog log = logs.openOrCreate(ID, config("retention.ms", "-1"));
+        disk.resize(256_000);
+        while (tryToAppend(log)) {
+          flushed(log);
+        }
+        log.deleteRecordsBefore(log.acknowledgedEnd());
+        // The files stay for file.delete.delay.ms, and the disk counts as full for ten more.
+        sleepSeconds(world, 90);
+        assertThat(logs.room().isFull()).isFalse();
+        assertThat(disk.usableBytes(DIRECTORY)).isGreaterThan(200_000);
+      }
+    });
   }
 
   @Test
   void recordsAreRefusedALittleBeforeTheEndAndTakenWhenThereIsSpace() {
-    run(
-        world -> {
-          try (LogDirectory logs = openWithoutJournal(world)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, 4);
-            long used = disk.totalBytes(DIRECTORY) - disk.usableBytes(DIRECTORY);
-            // A 64th of it stays free.
-            disk.resize(64_000);
-            int taken = 0;
-            while (tryToAppend(log)) {
-              taken++;
-              flushed(log);
-            }
-            assertThat(taken).isGreaterThan((int) (62_000 - used) / 100);
-            assertThat(disk.usableBytes(DIRECTORY)).isBetween(500L, 2_000L);
-            assertThat(logs.openOrCreate(new TopicIdPartition(new Uuid(5, 5), 0, "new"), CONFIG))
-                .isNotNull();
-            // The records from before are fsynced, and the checkpoints have them.
-            sleepSeconds(world, 200);
-            assertThat(logs.failure()).isEmpty();
-            disk.resize(DISK_BYTES);
-            sleepSeconds(world, 2);
-            assertThat(tryToAppend(log)).isTrue();
-            flushed(log);
-          }
-          try (LogDirectory again = open(world)) {
-            assertThat(again.wasCleanlyClosed()).isTrue();
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = openWithoutJournal(world)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, 4);
+        long used = disk.totalBytes(DIRECTORY) - disk.usableBytes(DIRECTORY);
+        // A 64th of it stays free.
+        disk.resize(64_000);
+        int taken = 0;
+        while (tryToAppend(log)) {
+          taken++;
+          flushed(log);
+        }
+        assertThat(taken).isGreaterThan((int) (62_000 - used) / 100);
+        assertThat(disk.usableBytes(DIRECTORY)).isBetween(500L, 2_000L);
+        assertThat(logs.openOrCreate(new TopicIdPartition(new Uuid(5, 5), 0, "new"), CONFIG))
+            .isNotNull();
+        // The records from before are fsynced, and the checkpoints have them.
+        sleepSeconds(world, 200);
+        assertThat(logs.failure()).isEmpty();
+        disk.resize(DISK_BYTES);
+        sleepSeconds(world, 2);
+        assertThat(tryToAppend(log)).isTrue();
+        flushed(log);
+      }
+      try (LogDirectory again = open(world)) {
+        assertThat(again.wasCleanlyClosed()).isTrue();
+      }
+    });
   }
 
   private static boolean tryToAppend(PartitionLog log) throws IOException {
@@ -225,104 +216,98 @@ class FullDiskTest {
    */
   @Test
   void whatIsCompactedLeavesTheRestToNewRecords() {
-    run(
-        world -> {
-          try (LogDirectory logs = Compacted.open(world)) {
-            LogConfig config = config("segment.bytes", "230", "cleanup.policy", "compact");
-            PartitionLog log = Compacted.log(logs, ID, config);
-            for (int i = 0; i < 20; i++) {
-              log.append(Compacted.batch("key", "value-" + i), CLIENT);
-            }
-            flushed(log);
-            // Records leave a 64th of the disk free, and copies twice that.
-            fillUpTo((int) (DISK_BYTES / 64 * 3 / 2));
-            assertThatThrownBy(() -> Compacted.compact(world, log))
-                .isInstanceOf(NotWrittenException.class);
-            assertThat(logs.room().isFull()).isFalse();
-            log.append(Compacted.batch("key", "last"), CLIENT);
-            disk.delete(OTHER);
-            assertThat(Compacted.compact(world, log)).isTrue();
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = Compacted.open(world)) {
+        LogConfig config = config("segment.bytes", "230", "cleanup.policy", "compact");
+        PartitionLog log = Compacted.log(logs, ID, config);
+        for (int i = 0; i < 20; i++) {
+          log.append(Compacted.batch("key", "value-" + i), CLIENT);
+        }
+        flushed(log);
+        // Records leave a 64th of the disk free, and copies twice that.
+        fillUpTo((int) (DISK_BYTES / 64 * 3 / 2));
+        assertThatThrownBy(() -> Compacted.compact(world, log))
+            .isInstanceOf(NotWrittenException.class);
+        assertThat(logs.room().isFull()).isFalse();
+        log.append(Compacted.batch("key", "last"), CLIENT);
+        disk.delete(OTHER);
+        assertThat(Compacted.compact(world, log)).isTrue();
+      }
+    });
   }
 
   @Test
   void aSegmentThatCannotBeBegunIsBegunLater() {
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, 4);
-            disk.refuseNext(DiskOperation.CREATE, path -> path.toString().endsWith(".log"));
-            assertThatThrownBy(() -> log.append(batch("refused"), CLIENT))
-                .isInstanceOf(KafkaStorageException.class);
-            assertThat(logs.failure()).isEmpty();
-            fill(log, 8);
-            assertThat(valuesOf(log)).isEqualTo(expected(0, 8));
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, 4);
+        disk.refuseNext(DiskOperation.CREATE, path -> path.toString().endsWith(".log"));
+        assertThatThrownBy(() -> log.append(batch("refused"), CLIENT))
+            .isInstanceOf(KafkaStorageException.class);
+        assertThat(logs.failure()).isEmpty();
+        fill(log, 8);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, 8));
+      }
+    });
   }
 
   @Test
   void aFullDiskDoesNotKeepADirectoryFromBeingOpenedUsedAndClosed() {
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            fill(logs.openOrCreate(ID, CONFIG), 10);
-            sleepSeconds(world, 70);
-            fillUp();
-          }
-        });
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            assertThat(logs.room().isFull()).isTrue();
-            logs.useWithEpoch(7);
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            assertThat(valuesOf(log)).isEqualTo(expected(0, 10));
-            assertThat(tryToAppend(log)).isFalse();
-            log.deleteRecordsBefore(9);
-            sleepSeconds(world, 400);
-            assertThat(logs.failure()).isEmpty();
-            assertThat(log.segmentCount()).isEqualTo(1);
-          }
-          assertThat(open(world).usedWithEpoch()).isEqualTo(7);
-        });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        fill(logs.openOrCreate(ID, CONFIG), 10);
+        sleepSeconds(world, 70);
+        fillUp();
+      }
+    });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        assertThat(logs.room().isFull()).isTrue();
+        logs.useWithEpoch(7);
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, 10));
+        assertThat(tryToAppend(log)).isFalse();
+        log.deleteRecordsBefore(9);
+        sleepSeconds(world, 400);
+        assertThat(logs.failure()).isEmpty();
+        assertThat(log.segmentCount()).isEqualTo(1);
+      }
+      assertThat(open(world).usedWithEpoch()).isEqualTo(7);
+    });
   }
 
   /** Truncated leader epochs do not come back from the file. */
   @Test
   void epochsThatCouldNotBeWrittenAreReadFromTheBatches() {
-    run(
-        world -> {
-          LogDirectory logs = open(world);
-          PartitionLog log = logs.openOrCreate(ID, CONFIG);
-          for (int i = 0; i < 10; i++) {
-            log.append(batch("value-" + i), new AppendContext(i < 5 ? 4 : 5, Origin.CLIENT));
-          }
-          flushed(log);
-          sleepSeconds(world, 70);
-          disk.refuseAlways(
-              DiskOperation.APPEND, path -> path.toString().contains("leader-epoch-checkpoint"));
-          log.truncateTo(5, 6);
-          assertThat(logs.failure()).isEmpty();
-          for (int i = 5; i < 8; i++) {
-            ByteBuffer fetched = batch("value-" + i);
-            fetched.putLong(0, i).putInt(BatchFormat.LEADER_EPOCH, 4);
-            log.append(fetched, new AppendContext(6, Origin.FOLLOWER));
-          }
-          flushed(log);
-          assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 8));
-          disk.heal();
-        });
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            assertThat(valuesOf(log)).isEqualTo(expected(0, 8));
-            assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 8));
-            assertThat(log.latestEpoch().value()).isEqualTo(4);
-          }
-        });
+    run(world -> {
+      LogDirectory logs = open(world);
+      PartitionLog log = logs.openOrCreate(ID, CONFIG);
+      for (int i = 0; i < 10; i++) {
+        log.append(batch("value-" + i), new AppendContext(i < 5 ? 4 : 5, Origin.CLIENT));
+      }
+      flushed(log);
+      sleepSeconds(world, 70);
+      disk.refuseAlways(
+          DiskOperation.APPEND, path -> path.toString().contains("leader-epoch-checkpoint"));
+      log.truncateTo(5, 6);
+      assertThat(logs.failure()).isEmpty();
+      for (int i = 5; i < 8; i++) {
+        ByteBuffer fetched = batch("value-" + i);
+        fetched.putLong(0, i).putInt(BatchFormat.LEADER_EPOCH, 4);
+        log.append(fetched, new AppendContext(6, Origin.FOLLOWER));
+      }
+      flushed(log);
+      assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 8));
+      disk.heal();
+    });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, 8));
+        assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 8));
+        assertThat(log.latestEpoch().value()).isEqualTo(4);
+      }
+    });
   }
 }

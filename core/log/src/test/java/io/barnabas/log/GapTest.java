@@ -59,14 +59,12 @@ class GapTest {
   private void written(LogConfig config, Step step) {
     SimulatedWorld world = nextWorld();
     RunEnd end =
-        world.run(
-            () -> {
-              PartitionLog log = openWithoutJournal(world).openOrCreate(ID, config);
-              step.run(log);
-              flushed(log);
-              world.crash(
-                  config.flushMessages() == 1 ? CrashMode.LOSE_UNFLUSHED : CrashMode.KEEP_ALL);
-            });
+        world.run(() -> {
+          PartitionLog log = openWithoutJournal(world).openOrCreate(ID, config);
+          step.run(log);
+          flushed(log);
+          world.crash(config.flushMessages() == 1 ? CrashMode.LOSE_UNFLUSHED : CrashMode.KEEP_ALL);
+        });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
 
@@ -77,15 +75,13 @@ class GapTest {
   private void opens(LogConfig config, boolean isCopied, int batches) {
     SimulatedWorld world = nextWorld();
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = openWithoutJournal(world)) {
-                assertThat(
-                        valuesOf(
-                            logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.STANDALONE)))
-                    .isEqualTo(expected(0, batches));
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = openWithoutJournal(world)) {
+            assertThat(
+                    valuesOf(logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.STANDALONE)))
+                .isEqualTo(expected(0, batches));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -93,20 +89,19 @@ class GapTest {
     byte[] before = disk.content(log(0));
     SimulatedWorld world = nextWorld();
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = openWithoutJournal(world)) {
-                CorruptLogException damage =
-                    catchThrowableOfType(
-                        CorruptLogException.class, () -> logs.openOrCreate(ID, config(), COPIED));
-                assertThat(damage.firstOffset()).isEqualTo(first);
-                assertThat(damage.lastOffset()).isEqualTo(last);
-                assertThat(damage.tornEnd()).contains(new EpochEnd(0, first));
-                assertThat(damage.position()).isEqualTo(first * BATCH_BYTES);
-                assertThat(damage).hasMessageContaining(FOLDER.toString());
-                assertThat(logs.failure()).isEmpty();
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = openWithoutJournal(world)) {
+            CorruptLogException damage =
+                catchThrowableOfType(
+                    CorruptLogException.class, () -> logs.openOrCreate(ID, config(), COPIED));
+            assertThat(damage.firstOffset()).isEqualTo(first);
+            assertThat(damage.lastOffset()).isEqualTo(last);
+            assertThat(damage.tornEnd()).contains(new EpochEnd(0, first));
+            assertThat(damage.position()).isEqualTo(first * BATCH_BYTES);
+            assertThat(damage).hasMessageContaining(FOLDER.toString());
+            assertThat(logs.failure()).isEmpty();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(disk.content(log(0))).isEqualTo(before);
   }
@@ -141,13 +136,12 @@ class GapTest {
   private void cut(Path file, long size) {
     SimulatedWorld world = nextWorld();
     RunEnd end =
-        world.run(
-            () -> {
-              try (DiskFile opened = world.disk().openForAppend(file)) {
-                opened.truncate(size);
-                opened.fsync();
-              }
-            });
+        world.run(() -> {
+          try (DiskFile opened = world.disk().openForAppend(file)) {
+            opened.truncate(size);
+            opened.fsync();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -176,13 +170,12 @@ class GapTest {
     tenBatches();
     disk.corrupt(log(0), 6 * BATCH_BYTES + 72, 1);
     SimulatedWorld world = nextWorld();
-    world.run(
-        () -> {
-          RestoredCopy.declare(world.disk(), DIRECTORY);
-          overwrite(world, DIRECTORY.resolve(RestoredCopy.MARK), "");
-          openWithoutJournal(world).useWithEpoch(5);
-          world.crash(CrashMode.KEEP_ALL);
-        });
+    world.run(() -> {
+      RestoredCopy.declare(world.disk(), DIRECTORY);
+      overwrite(world, DIRECTORY.resolve(RestoredCopy.MARK), "");
+      openWithoutJournal(world).useWithEpoch(5);
+      world.crash(CrashMode.KEEP_ALL);
+    });
     opens(config(), true, 6);
   }
 

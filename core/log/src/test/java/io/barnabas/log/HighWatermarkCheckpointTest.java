@@ -40,12 +40,11 @@ class HighWatermarkCheckpointTest {
   private void run(Step step) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd _ =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                step.run(world, logs);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            step.run(world, logs);
+          }
+        });
   }
 
   private PartitionLog filled(LogDirectory logs, int upTo) throws Exception {
@@ -56,101 +55,92 @@ class HighWatermarkCheckpointTest {
   }
 
   private void recovers(long expected) {
-    run(
-        (world, logs) ->
-            assertThat(logs.openOrCreate(ID, config()).recoveredHighWatermark())
-                .isEqualTo(expected));
+    run((world, logs) ->
+        assertThat(logs.openOrCreate(ID, config()).recoveredHighWatermark()).isEqualTo(expected));
   }
 
   @ParameterizedTest
   @CsvSource({"true, 7", "false, 5"})
   void isWrittenFromTimeToTimeAndAtTheEnd(boolean clean, long expected) {
-    run(
-        (world, logs) -> {
-          filled(logs, 10);
-          watermark.set(5);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
-          watermark.set(7);
-          if (!clean) {
-            world.crash(CrashMode.LOSE_UNFLUSHED);
-          }
-        });
+    run((world, logs) -> {
+      filled(logs, 10);
+      watermark.set(5);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
+      watermark.set(7);
+      if (!clean) {
+        world.crash(CrashMode.LOSE_UNFLUSHED);
+      }
+    });
     recovers(expected);
     recovers(expected);
   }
 
   @Test
   void followsWhatIsTruncated() {
-    run(
-        (world, logs) -> {
-          PartitionLog log = filled(logs, 10);
-          watermark.set(8);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
-          log.truncateTo(3, 0);
-          fill(log, 10);
-          world.crash(CrashMode.LOSE_UNFLUSHED);
-        });
+    run((world, logs) -> {
+      PartitionLog log = filled(logs, 10);
+      watermark.set(8);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
+      log.truncateTo(3, 0);
+      fill(log, 10);
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
     recovers(3);
   }
 
   @Test
   void followsWhatAPowerLossTakes() {
     LogConfig unflushed = config("flush.messages", "100");
-    run(
-        (world, logs) -> {
-          PartitionLog log = logs.openOrCreate(ID, unflushed);
-          log.watchHighWatermark(watermark::get);
-          // Until the new file is fsynced. The records are not fsynced.
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          fill(log, 10);
-          watermark.set(8);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
-          world.crash(CrashMode.LOSE_UNFLUSHED);
-        });
-    run(
-        (world, logs) -> {
-          PartitionLog log = logs.openOrCreate(ID, unflushed);
-          assertThat(log.view().logEndOffset()).isZero();
-          fill(log, 10);
-          world.crash(CrashMode.KEEP_ALL);
-        });
+    run((world, logs) -> {
+      PartitionLog log = logs.openOrCreate(ID, unflushed);
+      log.watchHighWatermark(watermark::get);
+      // Until the new file is fsynced. The records are not fsynced.
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      fill(log, 10);
+      watermark.set(8);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
+    run((world, logs) -> {
+      PartitionLog log = logs.openOrCreate(ID, unflushed);
+      assertThat(log.view().logEndOffset()).isZero();
+      fill(log, 10);
+      world.crash(CrashMode.KEEP_ALL);
+    });
     recovers(0);
   }
 
   @Test
   void ofADeletedTopicIsNotThatOfTheNextOne() {
-    run(
-        (world, logs) -> {
-          filled(logs, 10);
-          watermark.set(8);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
-          logs.delete(ID);
-          PartitionLog next =
-              logs.openOrCreate(new TopicIdPartition(new Uuid(8, 8), 0, ID.topic()), config());
-          fill(next, 10);
-          world.crash(CrashMode.LOSE_UNFLUSHED);
-        });
-    run(
-        (world, logs) -> {
-          TopicIdPartition next = new TopicIdPartition(new Uuid(8, 8), 0, ID.topic());
-          assertThat(logs.openOrCreate(next, config()).recoveredHighWatermark()).isZero();
-        });
+    run((world, logs) -> {
+      filled(logs, 10);
+      watermark.set(8);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
+      logs.delete(ID);
+      PartitionLog next =
+          logs.openOrCreate(new TopicIdPartition(new Uuid(8, 8), 0, ID.topic()), config());
+      fill(next, 10);
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
+    run((world, logs) -> {
+      TopicIdPartition next = new TopicIdPartition(new Uuid(8, 8), 0, ID.topic());
+      assertThat(logs.openOrCreate(next, config()).recoveredHighWatermark()).isZero();
+    });
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0\n1\ntopic 0 x\n", "rubbish", ""})
   void isTheLogStartIfTheFileIsCorrupt(String content) {
     run((world, logs) -> filled(logs, 10));
-    run(
-        (world, logs) -> {
-          world.disk().delete(FILE);
-          try (DiskFile file = world.disk().openForAppend(FILE)) {
-            file.append(ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
-            file.fsync();
-          }
-          world.disk().fsyncDirectory(DIRECTORY);
-          world.crash(CrashMode.LOSE_UNFLUSHED);
-        });
+    run((world, logs) -> {
+      world.disk().delete(FILE);
+      try (DiskFile file = world.disk().openForAppend(FILE)) {
+        file.append(ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
+        file.fsync();
+      }
+      world.disk().fsyncDirectory(DIRECTORY);
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
     recovers(0);
   }
 }

@@ -79,19 +79,18 @@ class JournalDiskTest {
 
   /** All records but the first are only in the journal. Then another program fills the disk. */
   private void crashAndFill(int records, CrashMode mode) throws IOException {
-    live(
-        world -> {
-          PartitionLog log = journalled(world, open(world));
-          for (int count = 2; count <= records; count++) {
-            if (count == 17) {
-              // The second file is begun, which has the log fsynced.
-              disk.hang(MINUTE, path -> isSegment(path) && isBackground());
-            }
-            fill(log, count);
-          }
-          assertThat(log.durableEnd()).isOne();
-          world.crash(mode);
-        });
+    live(world -> {
+      PartitionLog log = journalled(world, open(world));
+      for (int count = 2; count <= records; count++) {
+        if (count == 17) {
+          // The second file is begun, which has the log fsynced.
+          disk.hang(MINUTE, path -> isSegment(path) && isBackground());
+        }
+        fill(log, count);
+      }
+      assertThat(log.durableEnd()).isOne();
+      world.crash(mode);
+    });
     disk.heal();
     disk.copyOnWrite();
     disk.resize(DISK_BYTES - disk.usableBytes(DIRECTORY));
@@ -104,13 +103,12 @@ class JournalDiskTest {
   /** A start finds all records, and they survive a power loss after it. */
   private void assertAllAreKept(int records) {
     for (int start = 0; start < 2; start++) {
-      live(
-          world -> {
-            LogDirectory logs = open(world);
-            assertThat(logs.deferredFsyncTopics()).isPresent();
-            assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, records));
-            world.crash(CrashMode.LOSE_UNFLUSHED);
-          });
+      live(world -> {
+        LogDirectory logs = open(world);
+        assertThat(logs.deferredFsyncTopics()).isPresent();
+        assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, records));
+        world.crash(CrashMode.LOSE_UNFLUSHED);
+      });
     }
   }
 
@@ -153,11 +151,10 @@ class JournalDiskTest {
 
   @Test
   void spaceIsReservedSoonAfterAStartWithBytesThatDoNotCompress() throws IOException {
-    live(
-        world -> {
-          var _ = open(world);
-          sleep(world, 5);
-        });
+    live(world -> {
+      var _ = open(world);
+      sleep(world, 5);
+    });
     byte[] reserved = disk.content(DIRECTORY.resolve("reserve"));
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (DeflaterOutputStream out = new DeflaterOutputStream(compressed)) {
@@ -176,58 +173,54 @@ class JournalDiskTest {
 
   @Test
   void aFailedFsyncOfAClosedLogFailsTheDirectory() {
-    live(
-        world -> {
-          LogDirectory logs = open(world);
-          closeWithoutFsync(world, logs);
-          disk.failNext(DiskOperation.FSYNC, JournalDiskTest::isSegment);
-          sleep(world, 30);
-          assertThat(logs.failure()).isPresent();
-        });
+    live(world -> {
+      LogDirectory logs = open(world);
+      closeWithoutFsync(world, logs);
+      disk.failNext(DiskOperation.FSYNC, JournalDiskTest::isSegment);
+      sleep(world, 30);
+      assertThat(logs.failure()).isPresent();
+    });
   }
 
   @Test
   void aClosedLogThatCannotBeOpenedIsTriedAgain() {
-    live(
-        world -> {
-          LogDirectory logs = open(world);
-          closeWithoutFsync(world, logs);
-          disk.limitOpenFiles(0);
-          sleep(world, 30);
-          assertThat(logs.failure()).isEmpty();
-        });
+    live(world -> {
+      LogDirectory logs = open(world);
+      closeWithoutFsync(world, logs);
+      disk.limitOpenFiles(0);
+      sleep(world, 30);
+      assertThat(logs.failure()).isEmpty();
+    });
   }
 
   @Test
   void aSlowFsyncOfAClosedLogIsNoHungDisk() {
-    live(
-        world -> {
-          LogDirectory logs = open(world);
-          closeWithoutFsync(world, logs);
-          disk.hang(MINUTE, FOLDER::equals);
-          sleep(world, 30);
-          assertThat(logs.busyNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
-        });
+    live(world -> {
+      LogDirectory logs = open(world);
+      closeWithoutFsync(world, logs);
+      disk.hang(MINUTE, FOLDER::equals);
+      sleep(world, 30);
+      assertThat(logs.busyNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
+    });
   }
 
   @Test
   void aSlowFsyncOfAFolderIsAHungDiskOnlyOnceRecordsWaitForIt() {
-    live(
-        world -> {
-          LogDirectory logs = open(world);
-          PartitionLog log = journalled(world, logs, "segment.bytes", "100");
-          // The new segment changes the folder.
-          log.append(batch("value-1"), CLIENT);
-          flushed(log);
-          disk.hang(MINUTE, path -> FOLDER.equals(path) && !isHousekeeper());
-          sleep(world, 30);
-          assertThat(log.durableEnd()).isOne();
-          assertThat(logs.busyNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
-          log.updateConfig(config());
-          log.append(batch("x".repeat(BLOCK_BYTES)), CLIENT);
-          sleep(world, 10);
-          assertThat(logs.busyNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
-        });
+    live(world -> {
+      LogDirectory logs = open(world);
+      PartitionLog log = journalled(world, logs, "segment.bytes", "100");
+      // The new segment changes the folder.
+      log.append(batch("value-1"), CLIENT);
+      flushed(log);
+      disk.hang(MINUTE, path -> FOLDER.equals(path) && !isHousekeeper());
+      sleep(world, 30);
+      assertThat(log.durableEnd()).isOne();
+      assertThat(logs.busyNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
+      log.updateConfig(config());
+      log.append(batch("x".repeat(BLOCK_BYTES)), CLIENT);
+      sleep(world, 10);
+      assertThat(logs.busyNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
+    });
   }
 
   private static boolean isHousekeeper() {

@@ -47,18 +47,17 @@ class JournalLossTest {
 
   /** Five records are only in the journal when the power fails, so many seconds after the last. */
   private List<JournalRounds.Round> crashAfter(int seconds) throws IOException {
-    live(
-        (world, logs) -> {
-          PartitionLog log = logs.openOrCreate(ID, config());
-          fill(log, 1);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          for (int count = 2; count <= 6; count++) {
-            fill(log, count);
-          }
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(seconds));
-          assertThat(log.durableEnd()).isOne();
-          world.crash(CrashMode.LOSE_UNFLUSHED);
-        });
+    live((world, logs) -> {
+      PartitionLog log = logs.openOrCreate(ID, config());
+      fill(log, 1);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      for (int count = 2; count <= 6; count++) {
+        fill(log, count);
+      }
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(seconds));
+      assertThat(log.durableEnd()).isOne();
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
     return JournalRounds.in(disk, DIRECTORY).reversed();
   }
 
@@ -130,11 +129,10 @@ class JournalLossTest {
       disk.crashAtOperation(disk.operations() + at, CrashMode.RANDOM);
       end = live((_, _) -> {});
       disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
-      live(
-          (_, logs) -> {
-            assertThat(logs.deferredFsyncTopics()).isPresent();
-            assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 6));
-          });
+      live((_, logs) -> {
+        assertThat(logs.deferredFsyncTopics()).isPresent();
+        assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 6));
+      });
     }
   }
 

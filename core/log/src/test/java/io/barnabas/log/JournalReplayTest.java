@@ -53,11 +53,10 @@ class JournalReplayTest {
   private void live(Life life) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              life.run(world, Samples.open(world));
-              world.crash(CrashMode.LOSE_UNFLUSHED);
-            });
+        world.run(() -> {
+          life.run(world, Samples.open(world));
+          world.crash(CrashMode.LOSE_UNFLUSHED);
+        });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
 
@@ -72,36 +71,32 @@ class JournalReplayTest {
 
   @Test
   void recordsThatWereTruncatedAfterDamageDoNotReplaceNewerOnes() {
-    live(
-        (world, logs) -> {
-          PartitionLog log = journalled(world, logs, config());
-          log.append(batch("damaged"), CLIENT);
-          flushed(log);
-          disk.corrupt(Samples.log(0), disk.size(Samples.log(0)) - 2, 1);
+    live((world, logs) -> {
+      PartitionLog log = journalled(world, logs, config());
+      log.append(batch("damaged"), CLIENT);
+      flushed(log);
+      disk.corrupt(Samples.log(0), disk.size(Samples.log(0)) - 2, 1);
 
-          assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), 0))
-              .isInstanceOf(CorruptLogException.class);
-          PartitionLog reopened =
-              logs.openOrCreate(ID, config(), Opening.STANDALONE.with(Opening.Tail.REFETCH));
+      assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), 0))
+          .isInstanceOf(CorruptLogException.class);
+      PartitionLog reopened =
+          logs.openOrCreate(ID, config(), Opening.STANDALONE.with(Opening.Tail.REFETCH));
 
-          assertThat(reopened.view().logEndOffset()).isEqualTo(1);
-          fill(reopened, 2);
-        });
-    live(
-        (world, logs) ->
-            assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 2)));
+      assertThat(reopened.view().logEndOffset()).isEqualTo(1);
+      fill(reopened, 2);
+    });
+    live((world, logs) ->
+        assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 2)));
   }
 
   @Test
   void aLogThatIsOpenedAgainLosesNothingThatOnlyTheJournalHad() {
-    live(
-        (world, logs) -> {
-          fill(journalled(world, logs, config()), 5);
-          logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE);
-        });
-    live(
-        (world, logs) ->
-            assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5)));
+    live((world, logs) -> {
+      fill(journalled(world, logs, config()), 5);
+      logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE);
+    });
+    live((world, logs) ->
+        assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5)));
   }
 
   @Test
@@ -110,11 +105,10 @@ class JournalReplayTest {
     String marking = new String(disk.content(MARK), StandardCharsets.UTF_8);
     disk.delete(MARK);
 
-    live(
-        (world, logs) -> {
-          Samples.overwrite(world, MARK, marking);
-          assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5));
-        });
+    live((world, logs) -> {
+      Samples.overwrite(world, MARK, marking);
+      assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5));
+    });
   }
 
   @Test
@@ -137,12 +131,11 @@ class JournalReplayTest {
    * without telling the journal.
    */
   private void takeJournalledFolderAway() throws IOException {
-    live(
-        (world, logs) -> {
-          PartitionLog log = journalled(world, logs, config());
-          log.truncateTo(0, 0);
-          fill(log, 3);
-        });
+    live((world, logs) -> {
+      PartitionLog log = journalled(world, logs, config());
+      log.truncateTo(0, 0);
+      fill(log, 3);
+    });
     disk.rename(FOLDER, FOLDER.resolveSibling("elsewhere"));
     disk.createDirectories(FOLDER);
   }
@@ -150,14 +143,13 @@ class JournalReplayTest {
   @Test
   void aNewTopicThatHasLostItsIdGetsNoRecordsOfAnEarlierOne() throws IOException {
     String tooLongForTheJournal = "l".repeat(200_000);
-    live(
-        (world, logs) -> {
-          fill(journalled(world, logs, config()), 5);
-          logs.delete(ID);
-          PartitionLog log = logs.openOrCreate(LATER, config());
-          log.append(batch(tooLongForTheJournal), CLIENT);
-          flushed(log);
-        });
+    live((world, logs) -> {
+      fill(journalled(world, logs, config()), 5);
+      logs.delete(ID);
+      PartitionLog log = logs.openOrCreate(LATER, config());
+      log.append(batch(tooLongForTheJournal), CLIENT);
+      flushed(log);
+    });
     byte[] before = disk.content(Samples.log(0));
     disk.delete(MARK);
 
@@ -167,26 +159,23 @@ class JournalReplayTest {
   /** A replay makes a segment again only behind one that is there. */
   @Test
   void retentionKeepsTheSegmentBeforeOneThatOnlyTheJournalHas() {
-    live(
-        (world, logs) -> {
-          PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
-          fill(log, 2);
-          log.raiseStart(2);
-          logs.services().checkpoint();
-          // The third segment begins while the removal fsyncs the second.
-          disk.hang(DelayRange.ofMicros(1_000_000, 1_000_000), Samples.log(1)::equals);
-          WorldThread removal =
-              world.threads().startPlatform("retention", () -> removeBelowStart(log));
-          world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
-          disk.heal();
-          fill(log, 3);
-          removal.join();
-          assertThat(log.durableEnd()).isEqualTo(2);
-          assertThat(log.segmentCount()).isEqualTo(2);
-        });
-    live(
-        (world, logs) ->
-            assertThat(valuesOf(logs.openOrCreate(ID, ONE_BATCH_EACH))).containsExactly("value-2"));
+    live((world, logs) -> {
+      PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
+      fill(log, 2);
+      log.raiseStart(2);
+      logs.services().checkpoint();
+      // The third segment begins while the removal fsyncs the second.
+      disk.hang(DelayRange.ofMicros(1_000_000, 1_000_000), Samples.log(1)::equals);
+      WorldThread removal = world.threads().startPlatform("retention", () -> removeBelowStart(log));
+      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
+      disk.heal();
+      fill(log, 3);
+      removal.join();
+      assertThat(log.durableEnd()).isEqualTo(2);
+      assertThat(log.segmentCount()).isEqualTo(2);
+    });
+    live((world, logs) ->
+        assertThat(valuesOf(logs.openOrCreate(ID, ONE_BATCH_EACH))).containsExactly("value-2"));
   }
 
   private static void removeBelowStart(PartitionLog log) {
@@ -200,38 +189,36 @@ class JournalReplayTest {
   /** A power loss may bring the refused bytes back, and a replay would write behind them. */
   @Test
   void nothingIsJournalledUntilTheTruncationOfARefusedBatchIsFsynced() {
-    live(
-        (world, logs) -> {
-          PartitionLog log = journalled(world, logs, config());
-          fill(log, 2);
-          disk.resize(DISK_BYTES - disk.usableBytes(DIRECTORY) + 100);
-          assertThatThrownBy(() -> log.append(batch("x".repeat(300)), CLIENT))
-              .hasMessageContaining(".log could not be written");
-          disk.resize(DISK_BYTES);
-          AppendContext unflushed = AppendContext.unflushed(0, Origin.CLIENT);
+    live((world, logs) -> {
+      PartitionLog log = journalled(world, logs, config());
+      fill(log, 2);
+      disk.resize(DISK_BYTES - disk.usableBytes(DIRECTORY) + 100);
+      assertThatThrownBy(() -> log.append(batch("x".repeat(300)), CLIENT))
+          .hasMessageContaining(".log could not be written");
+      disk.resize(DISK_BYTES);
+      AppendContext unflushed = AppendContext.unflushed(0, Origin.CLIENT);
 
-          log.append(batch("value-2"), unflushed);
-          log.append(batch("value-3"), unflushed);
-          logs.services().journal().write();
-          assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(1);
+      log.append(batch("value-2"), unflushed);
+      log.append(batch("value-3"), unflushed);
+      logs.services().journal().write();
+      assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(1);
 
-          log.flush();
-          fill(log, 5);
-          assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(2);
-        });
+      log.flush();
+      fill(log, 5);
+      assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(2);
+    });
   }
 
   /** A file stays open until it is fsynced. */
   @Test
   void manySmallSegmentsAreFsyncedWithoutWaitingForTheJournalToFill() {
-    live(
-        (world, logs) -> {
-          PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
-          for (int end = 2; end <= 100; end++) {
-            fill(log, end);
-          }
-          world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
-          assertThat(log.durableEnd()).isGreaterThan(80);
-        });
+    live((world, logs) -> {
+      PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
+      for (int end = 2; end <= 100; end++) {
+        fill(log, end);
+      }
+      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
+      assertThat(log.durableEnd()).isGreaterThan(80);
+    });
   }
 }

@@ -364,26 +364,24 @@ class JournalTest {
     SimulatedDisk disk = new SimulatedDisk(1L << 30);
     SimulatedWorld first = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd end =
-        first.run(
-            () -> {
-              PartitionLog log = open(first).openOrCreate(ID, config);
-              fill(log, 1);
-              first.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-              fill(log, 9);
-              disk.crashAtOperation(disk.operations() + operation, CrashMode.LOSE_UNFLUSHED);
-              log.truncateTo(8, 0);
-              disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
-            });
+        first.run(() -> {
+          PartitionLog log = open(first).openOrCreate(ID, config);
+          fill(log, 1);
+          first.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          fill(log, 9);
+          disk.crashAtOperation(disk.operations() + operation, CrashMode.LOSE_UNFLUSHED);
+          log.truncateTo(8, 0);
+          disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
+        });
     SimulatedWorld second = new SimulatedWorld(2, SimulationOptions.defaults(), disk);
     RunEnd found =
-        second.run(
-            () -> {
-              try (LogDirectory logs = open(second)) {
-                List<String> values = valuesOf(logs.openOrCreate(ID, config));
-                assertThat(values).as("after operation %s", operation).startsWith("value-0");
-                assertThat(values.subList(0, 8)).isEqualTo(expected(0, 8));
-              }
-            });
+        second.run(() -> {
+          try (LogDirectory logs = open(second)) {
+            List<String> values = valuesOf(logs.openOrCreate(ID, config));
+            assertThat(values).as("after operation %s", operation).startsWith("value-0");
+            assertThat(values.subList(0, 8)).isEqualTo(expected(0, 8));
+          }
+        });
     assertThat(found).isEqualTo(RunEnd.FINISHED);
     return end == RunEnd.CRASHED;
   }

@@ -121,12 +121,11 @@ class KafkaFoldersTest {
 
   private RunEnd run(Step step) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
-    return world.run(
-        () -> {
-          LogDirectory logs = Compacted.open(world);
-          step.run(world, logs);
-          logs.close();
-        });
+    return world.run(() -> {
+      LogDirectory logs = Compacted.open(world);
+      step.run(world, logs);
+      logs.close();
+    });
   }
 
   private void finishes(Step step) {
@@ -134,11 +133,10 @@ class KafkaFoldersTest {
   }
 
   private void servesAll() throws IOException {
-    finishes(
-        (_, logs) -> {
-          assertThat(contents(logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON))).isEqualTo(written);
-          assertThat(logs.damaged()).isEmpty();
-        });
+    finishes((_, logs) -> {
+      assertThat(contents(logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON))).isEqualTo(written);
+      assertThat(logs.damaged()).isEmpty();
+    });
     assertThat(damages()).isEmpty();
   }
 
@@ -172,17 +170,16 @@ class KafkaFoldersTest {
     segments.values().removeIf(String::isEmpty);
     segments.keySet().removeIf(name -> !name.toString().endsWith(".log"));
     RunEnd end =
-        run(
-            (world, logs) -> {
-              PartitionLog log = logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON);
-              assertThat(contents(log)).isEqualTo(written);
-              log.append(Compacted.batch("new", "v"), LEADER);
-              flushed(log);
-              if (crashAfterSeconds >= 0) {
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(crashAfterSeconds));
-                world.crash(CrashMode.LOSE_UNFLUSHED);
-              }
-            });
+        run((world, logs) -> {
+          PartitionLog log = logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON);
+          assertThat(contents(log)).isEqualTo(written);
+          log.append(Compacted.batch("new", "v"), LEADER);
+          flushed(log);
+          if (crashAfterSeconds >= 0) {
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(crashAfterSeconds));
+            world.crash(CrashMode.LOSE_UNFLUSHED);
+          }
+        });
     assertThat(end).isEqualTo(crashAfterSeconds < 0 ? RunEnd.FINISHED : RunEnd.CRASHED);
     written.add("42 new=v");
     servesAll();
@@ -230,41 +227,38 @@ class KafkaFoldersTest {
     servesAll();
     SegmentFiles.delete(disk, FOLDER, 10);
     assertThat(damages()).extracting(Corruption::firstOffset).containsExactly(10L);
-    finishes(
-        (_, logs) ->
-            assertThatThrownBy(() -> logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON))
-                .isInstanceOf(CorruptLogException.class));
+    finishes((_, logs) ->
+        assertThatThrownBy(() -> logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON))
+            .isInstanceOf(CorruptLogException.class));
   }
 
   @Test
   void aSearchByTimeFindsRecordsAndNoGap() throws IOException {
     compacted();
-    finishes(
-        (_, logs) -> {
-          PartitionLog log = logs.openOrCreate(ID, KEEPS_ALL);
-          List<Long> found = new ArrayList<>();
-          for (long timeMs : new long[] {0, 1_005, 1_006, 1_014, 1_015, 1_038}) {
-            found.add(log.offsetForTimestamp(timeMs).orElseThrow().offset());
-          }
-          assertThat(found).containsExactly(3L, 5L, 14L, 14L, 30L, 40L);
-          assertThat(log.maxTimestamp(42).offset()).isEqualTo(41);
-          assertThat(log.maxTimestamp(40).offset()).isEqualTo(37);
-        });
+    finishes((_, logs) -> {
+      PartitionLog log = logs.openOrCreate(ID, KEEPS_ALL);
+      List<Long> found = new ArrayList<>();
+      for (long timeMs : new long[] {0, 1_005, 1_006, 1_014, 1_015, 1_038}) {
+        found.add(log.offsetForTimestamp(timeMs).orElseThrow().offset());
+      }
+      assertThat(found).containsExactly(3L, 5L, 14L, 14L, 30L, 40L);
+      assertThat(log.maxTimestamp(42).offset()).isEqualTo(41);
+      assertThat(log.maxTimestamp(40).offset()).isEqualTo(37);
+    });
   }
 
   @Test
   void retentionPassesTheGaps() throws IOException {
     compacted();
-    finishes(
-        (world, logs) -> {
-          long ageMs = world.clock().wallTimeMillis() - 1_000;
-          // Kafka's records are too old, and the gaps have no time of their own.
-          PartitionLog log = Compacted.log(logs, ID, config("retention.ms", "" + (ageMs - 100)));
-          long nowMs = world.clock().wallTimeMillis();
-          log.append(Compacted.batch(Compacted.keyed(nowMs, "new", "v")), LEADER);
-          world.threads().sleep(TimeUnit.MINUTES.toNanos(10));
-          assertThat(log.view().logStartOffset()).isEqualTo(42);
-        });
+    finishes((world, logs) -> {
+      long ageMs = world.clock().wallTimeMillis() - 1_000;
+      // Kafka's records are too old, and the gaps have no time of their own.
+      PartitionLog log = Compacted.log(logs, ID, config("retention.ms", "" + (ageMs - 100)));
+      long nowMs = world.clock().wallTimeMillis();
+      log.append(Compacted.batch(Compacted.keyed(nowMs, "new", "v")), LEADER);
+      world.threads().sleep(TimeUnit.MINUTES.toNanos(10));
+      assertThat(log.view().logStartOffset()).isEqualTo(42);
+    });
     written.clear();
     written.add("42 new=v");
     servesAll();
@@ -273,12 +267,11 @@ class KafkaFoldersTest {
   @Test
   void compactionGoesOn() throws IOException {
     compacted();
-    finishes(
-        (world, logs) -> {
-          PartitionLog log = Compacted.log(logs, ID, config("cleanup.policy", "compact"));
-          world.threads().sleep(TimeUnit.MINUTES.toNanos(2));
-          assertThat(Compacted.compact(world, log)).isTrue();
-        });
+    finishes((world, logs) -> {
+      PartitionLog log = Compacted.log(logs, ID, config("cleanup.policy", "compact"));
+      world.threads().sleep(TimeUnit.MINUTES.toNanos(2));
+      assertThat(Compacted.compact(world, log)).isTrue();
+    });
     written.subList(0, 3).clear();
     servesAll();
   }
@@ -288,26 +281,23 @@ class KafkaFoldersTest {
     compacted();
     segment(5L << 31, 5L << 31);
     TopicIdPartition other = new TopicIdPartition(new Uuid(3, 4), 0, "copy");
-    finishes(
-        (_, logs) -> {
-          PartitionLog leader = logs.openOrCreate(ID, KEEPS_ALL);
-          PartitionLog follower = logs.openOrCreate(other, KEEPS_ALL);
-          long end = leader.view().logEndOffset();
-          while (follower.view().logEndOffset() < end) {
-            try (LogSlice slice = leader.read(follower.view().logEndOffset(), end, 200, true)) {
-              assertThat(slice.sizeBytes()).isPositive();
-              for (FileRegion region : slice.regions()) {
-                ByteBuffer bytes = ByteBuffer.allocate(region.length());
-                region.file().read(bytes, region.position());
-                follower.append(bytes.flip(), new AppendContext(EPOCH + 1, Origin.FOLLOWER));
-              }
-            }
+    finishes((_, logs) -> {
+      PartitionLog leader = logs.openOrCreate(ID, KEEPS_ALL);
+      PartitionLog follower = logs.openOrCreate(other, KEEPS_ALL);
+      long end = leader.view().logEndOffset();
+      while (follower.view().logEndOffset() < end) {
+        try (LogSlice slice = leader.read(follower.view().logEndOffset(), end, 200, true)) {
+          assertThat(slice.sizeBytes()).isPositive();
+          for (FileRegion region : slice.regions()) {
+            ByteBuffer bytes = ByteBuffer.allocate(region.length());
+            region.file().read(bytes, region.position());
+            follower.append(bytes.flip(), new AppendContext(EPOCH + 1, Origin.FOLLOWER));
           }
-        });
-    finishes(
-        (_, logs) ->
-            assertThat(contents(logs.openOrCreate(other, KEEPS_ALL, RELIED_ON)))
-                .isEqualTo(written));
+        }
+      }
+    });
+    finishes((_, logs) ->
+        assertThat(contents(logs.openOrCreate(other, KEEPS_ALL, RELIED_ON))).isEqualTo(written));
     List<Corruption> damages = new ArrayList<>();
     new Inspection(disk, damages::add).folder(DIRECTORY.resolve("copy-0"));
     assertThat(damages).isEmpty();
@@ -342,11 +332,10 @@ class KafkaFoldersTest {
     }
     Map<Path, String> before = files();
     for (Opening opening : List.of(Opening.STANDALONE, RELIED_ON)) {
-      finishes(
-          (_, logs) ->
-              assertThatThrownBy(() -> logs.openOrCreate(ID, KEEPS_ALL, opening))
-                  .isInstanceOf(CorruptLogException.class)
-                  .hasMessageContaining("format v0 or v1"));
+      finishes((_, logs) ->
+          assertThatThrownBy(() -> logs.openOrCreate(ID, KEEPS_ALL, opening))
+              .isInstanceOf(CorruptLogException.class)
+              .hasMessageContaining("format v0 or v1"));
       assertThat(files()).isEqualTo(before);
     }
   }
@@ -357,11 +346,10 @@ class KafkaFoldersTest {
     oldFormat(magic, Compression.of(codec).build(), offset);
     assertThat(damages())
         .singleElement()
-        .satisfies(
-            damage -> {
-              assertThat(damage.what()).contains("format v0 or v1");
-              assertThat(damage.firstOffset()).isEqualTo(offset);
-              assertThat(damage.lastOffset()).isEqualTo(offset + 1);
-            });
+        .satisfies(damage -> {
+          assertThat(damage.what()).contains("format v0 or v1");
+          assertThat(damage.firstOffset()).isEqualTo(offset);
+          assertThat(damage.lastOffset()).isEqualTo(offset + 1);
+        });
   }
 }

@@ -57,12 +57,11 @@ class LateFollowerTest {
 
   private static RunEnd run(SimulatedDisk disk, Step step) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
-    return world.run(
-        () -> {
-          try (LogDirectory logs = Compacted.open(world)) {
-            step.run(world, Compacted.log(logs, ID, CONFIG));
-          }
-        });
+    return world.run(() -> {
+      try (LogDirectory logs = Compacted.open(world)) {
+        step.run(world, Compacted.log(logs, ID, CONFIG));
+      }
+    });
   }
 
   @Test

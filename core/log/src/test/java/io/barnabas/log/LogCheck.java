@@ -373,11 +373,10 @@ final class LogCheck {
             "%s: %s is known for %s, start %s".formatted(where, told, producer, start));
       }
     }
-    expected.forEach(
-        (id, producer) ->
-            assertThat(producer.lastOffset())
-                .as("%s: producer %s is not known", where, id)
-                .isLessThan(Math.max(start, limits.producers)));
+    expected.forEach((id, producer) ->
+        assertThat(producer.lastOffset())
+            .as("%s: producer %s is not known", where, id)
+            .isLessThan(Math.max(start, limits.producers)));
   }
 
   private boolean isAsTold(Producer producer, ActiveProducer told) {

@@ -170,33 +170,32 @@ class LogMoveTest {
   void aLogThatIsTruncatedMeanwhileArrivesAsItIs() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.open();
-                AtomicLong flushedEnd = new AtomicLong();
-                for (int i = 0; i < BEFORE; i++) {
-                  append(log, flushedEnd);
-                }
-                LogMove move = LogMove.begin(log, node.second);
-                while (move.copy(log, STEP_BYTES) > 0) {
-                  assertThat(move.endOffset()).isPositive();
-                }
-                assertThat(move.endOffset()).isEqualTo(BEFORE);
-                log.truncateTo(6, 1);
-                log.append(batch(value(60)), new AppendContext(1, Origin.CLIENT));
-                log.append(batch(value(61)), new AppendContext(1, Origin.CLIENT));
-                log.deleteRecordsBefore(3);
-                move.finish(log, Samples.directory(log));
-                PartitionLog moved = node.open();
-                assertThat(moved.directory()).isSameAs(node.second);
-                assertThat(moved.view().logStartOffset()).isEqualTo(3);
-                assertThat(moved.latestEpoch().value()).isEqualTo(1);
-                assertThat(moved.endOffsetForEpoch(0).endOffset()).isEqualTo(6);
-                assertThat(values(moved))
-                    .containsExactly("value-3", "value-4", "value-5", "value-60", "value-61");
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.open();
+            AtomicLong flushedEnd = new AtomicLong();
+            for (int i = 0; i < BEFORE; i++) {
+              append(log, flushedEnd);
+            }
+            LogMove move = LogMove.begin(log, node.second);
+            while (move.copy(log, STEP_BYTES) > 0) {
+              assertThat(move.endOffset()).isPositive();
+            }
+            assertThat(move.endOffset()).isEqualTo(BEFORE);
+            log.truncateTo(6, 1);
+            log.append(batch(value(60)), new AppendContext(1, Origin.CLIENT));
+            log.append(batch(value(61)), new AppendContext(1, Origin.CLIENT));
+            log.deleteRecordsBefore(3);
+            move.finish(log, Samples.directory(log));
+            PartitionLog moved = node.open();
+            assertThat(moved.directory()).isSameAs(node.second);
+            assertThat(moved.view().logStartOffset()).isEqualTo(3);
+            assertThat(moved.latestEpoch().value()).isEqualTo(1);
+            assertThat(moved.endOffsetForEpoch(0).endOffset()).isEqualTo(6);
+            assertThat(values(moved))
+                .containsExactly("value-3", "value-4", "value-5", "value-60", "value-61");
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -205,26 +204,25 @@ class LogMoveTest {
   void aLogThatIsBegunAnewFurtherDownArrivesWhole() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.open();
-                log.truncateFullyAndStartAt(8, 1);
-                LogMove move = LogMove.begin(log, node.second);
-                assertThat(move.copy(log, STEP_BYTES)).isZero();
-                log.truncateFullyAndStartAt(5, 2);
-                for (int i = 0; i < BEFORE; i++) {
-                  log.append(batch(value(i)), new AppendContext(2, Origin.CLIENT));
-                }
-                List<String> expected = values(log);
-                assertThat(expected).hasSize(BEFORE);
-                move.finish(log, Samples.directory(log));
-                PartitionLog moved = node.open();
-                assertThat(moved.directory()).isSameAs(node.second);
-                assertThat(moved.view().logStartOffset()).isEqualTo(5);
-                assertThat(values(moved)).isEqualTo(expected);
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.open();
+            log.truncateFullyAndStartAt(8, 1);
+            LogMove move = LogMove.begin(log, node.second);
+            assertThat(move.copy(log, STEP_BYTES)).isZero();
+            log.truncateFullyAndStartAt(5, 2);
+            for (int i = 0; i < BEFORE; i++) {
+              log.append(batch(value(i)), new AppendContext(2, Origin.CLIENT));
+            }
+            List<String> expected = values(log);
+            assertThat(expected).hasSize(BEFORE);
+            move.finish(log, Samples.directory(log));
+            PartitionLog moved = node.open();
+            assertThat(moved.directory()).isSameAs(node.second);
+            assertThat(moved.view().logStartOffset()).isEqualTo(5);
+            assertThat(values(moved)).isEqualTo(expected);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -235,33 +233,31 @@ class LogMoveTest {
             Map.of("segment.bytes", "400", "retention.bytes", "300", "retention.ms", "-1"));
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.first.openOrCreate(ID, small);
-                log.watchHighWatermark(() -> log.view().logEndOffset());
-                for (int i = 0; i < BEFORE; i++) {
-                  log.append(batch(value(i)), CLIENT);
-                }
-                LogMove move = LogMove.begin(log, node.second);
-                while (move.copy(log, STEP_BYTES) > 0) {
-                  assertThat(move.endOffset()).isPositive();
-                }
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                long copied = move.sizeBytes();
-                node.second.clean();
-                assertThat(move.sizeBytes()).isLessThan(copied);
-                assertThat(move.copy(log, 1 << 20)).isZero();
-                assertThat(move.sizeBytes()).isLessThan(copied);
-                move.finish(log, Samples.directory(log));
-                PartitionLog moved = node.second.openOrCreate(ID, small);
-                long start = moved.view().logStartOffset();
-                assertThat(start).isBetween(1L, BEFORE - 1L);
-                assertThat(values(moved))
-                    .isEqualTo(
-                        LongStream.range(start, BEFORE).mapToObj(LogMoveTest::value).toList());
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.first.openOrCreate(ID, small);
+            log.watchHighWatermark(() -> log.view().logEndOffset());
+            for (int i = 0; i < BEFORE; i++) {
+              log.append(batch(value(i)), CLIENT);
+            }
+            LogMove move = LogMove.begin(log, node.second);
+            while (move.copy(log, STEP_BYTES) > 0) {
+              assertThat(move.endOffset()).isPositive();
+            }
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            long copied = move.sizeBytes();
+            node.second.clean();
+            assertThat(move.sizeBytes()).isLessThan(copied);
+            assertThat(move.copy(log, 1 << 20)).isZero();
+            assertThat(move.sizeBytes()).isLessThan(copied);
+            move.finish(log, Samples.directory(log));
+            PartitionLog moved = node.second.openOrCreate(ID, small);
+            long start = moved.view().logStartOffset();
+            assertThat(start).isBetween(1L, BEFORE - 1L);
+            assertThat(values(moved))
+                .isEqualTo(LongStream.range(start, BEFORE).mapToObj(LogMoveTest::value).toList());
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -269,33 +265,32 @@ class LogMoveTest {
   void damageToTheCopyIsNotTheLogs() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                List<TopicIdPartition> heard = new ArrayList<>();
-                node.second.onCorruption((id, damage) -> heard.add(id));
-                PartitionLog log = node.open();
-                AtomicLong flushedEnd = new AtomicLong();
-                for (int i = 0; i < BEFORE; i++) {
-                  append(log, flushedEnd);
-                }
-                LogMove move = LogMove.begin(log, node.second);
-                while (move.copy(log, STEP_BYTES) > 0) {
-                  assertThat(log.compaction().isMoving()).isTrue();
-                }
-                world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-                Path copied = node.second.futures().getFirst().folder();
-                Samples.overwrite(world, copied.resolve(Segment.name(0, ".log")), "other");
-                log.truncateTo(2, 1);
-                assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
-                    .isInstanceOf(KafkaStorageException.class);
-                assertThat(heard).isEmpty();
-                assertThat(node.second.failure()).isEmpty();
-                assertThat(log.isUsable()).isTrue();
-                move.cancel();
-                assertThat(log.compaction().isMoving()).isFalse();
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            List<TopicIdPartition> heard = new ArrayList<>();
+            node.second.onCorruption((id, damage) -> heard.add(id));
+            PartitionLog log = node.open();
+            AtomicLong flushedEnd = new AtomicLong();
+            for (int i = 0; i < BEFORE; i++) {
+              append(log, flushedEnd);
+            }
+            LogMove move = LogMove.begin(log, node.second);
+            while (move.copy(log, STEP_BYTES) > 0) {
+              assertThat(log.compaction().isMoving()).isTrue();
+            }
+            world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+            Path copied = node.second.futures().getFirst().folder();
+            Samples.overwrite(world, copied.resolve(Segment.name(0, ".log")), "other");
+            log.truncateTo(2, 1);
+            assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
+                .isInstanceOf(KafkaStorageException.class);
+            assertThat(heard).isEmpty();
+            assertThat(node.second.failure()).isEmpty();
+            assertThat(log.isUsable()).isTrue();
+            move.cancel();
+            assertThat(log.compaction().isMoving()).isFalse();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -304,20 +299,19 @@ class LogMoveTest {
   void damageToTheLogIsNoticedWhenItsCopyRefusesIt() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.open();
-                append(log, new AtomicLong());
-                LogMove move = LogMove.begin(log, node.second);
-                Path file = node.first.path().resolve("topic-0").resolve(Segment.name(0, ".log"));
-                world.disk().corrupt(file, world.disk().size(file) - 1, 1);
-                assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
-                    .isInstanceOf(CorruptLogException.class);
-                assertThat(log.isUsable()).isFalse();
-                assertThat(move.isPossible()).isTrue();
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.open();
+            append(log, new AtomicLong());
+            LogMove move = LogMove.begin(log, node.second);
+            Path file = node.first.path().resolve("topic-0").resolve(Segment.name(0, ".log"));
+            world.disk().corrupt(file, world.disk().size(file) - 1, 1);
+            assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
+                .isInstanceOf(CorruptLogException.class);
+            assertThat(log.isUsable()).isFalse();
+            assertThat(move.isPossible()).isTrue();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -327,27 +321,26 @@ class LogMoveTest {
     LogConfig compacted = LogConfig.of(Map.of("cleanup.policy", "compact"));
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.first.openOrCreate(ID, compacted);
-                for (int i = 0; i < BEFORE; i++) {
-                  log.append(Compacted.batch("key-" + i, "v"), CLIENT);
-                }
-                LogMove move = LogMove.begin(log, node.second);
-                move.copy(log, 1 << 20);
-                log.truncateTo(BEFORE - 2, 1);
-                ByteBuffer fetched = Compacted.batch("key", "v");
-                fetched.putLong(0, BEFORE);
-                fetched.putInt(BatchFormat.LEADER_EPOCH, 1);
-                log.append(fetched, new AppendContext(1, Origin.FOLLOWER));
-                List<String> expected = Compacted.contents(log);
-                assertThat(expected).hasSize(BEFORE - 1);
-                move.finish(log, Samples.directory(log));
-                PartitionLog moved = node.second.openOrCreate(ID, compacted);
-                assertThat(Compacted.contents(moved)).isEqualTo(expected);
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.first.openOrCreate(ID, compacted);
+            for (int i = 0; i < BEFORE; i++) {
+              log.append(Compacted.batch("key-" + i, "v"), CLIENT);
+            }
+            LogMove move = LogMove.begin(log, node.second);
+            move.copy(log, 1 << 20);
+            log.truncateTo(BEFORE - 2, 1);
+            ByteBuffer fetched = Compacted.batch("key", "v");
+            fetched.putLong(0, BEFORE);
+            fetched.putInt(BatchFormat.LEADER_EPOCH, 1);
+            log.append(fetched, new AppendContext(1, Origin.FOLLOWER));
+            List<String> expected = Compacted.contents(log);
+            assertThat(expected).hasSize(BEFORE - 1);
+            move.finish(log, Samples.directory(log));
+            PartitionLog moved = node.second.openOrCreate(ID, compacted);
+            assertThat(Compacted.contents(moved)).isEqualTo(expected);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -356,35 +349,33 @@ class LogMoveTest {
   void aTransactionFromBeforeTheLogWasBegunAnewIsNotOpenAfterTheMove() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.open();
-                SimpleRecord record = new SimpleRecord(1_000, new byte[1]);
-                Samples.appendVerified(
-                    log,
-                    MemoryRecords.withTransactionalRecords(
-                            Compression.NONE, 5, (short) 0, 0, record)
-                        .buffer());
-                log.append(batch(value(1)), CLIENT);
-                log.append(batch(value(2)), CLIENT);
-                LogMove move = LogMove.begin(log, node.second);
-                assertThat(move.copy(log, 1 << 20)).isPositive();
-                log.truncateFullyAndStartAt(2, 1);
-                // A new segment has a snapshot of the producers.
-                while (log.segmentCount() < 2) {
-                  log.append(batch(value(3)), new AppendContext(1, Origin.CLIENT));
-                }
-                long logEnd = log.view().logEndOffset();
-                assertThat(log.lastStableOffset(logEnd)).isEqualTo(logEnd);
-                move.finish(log, Samples.directory(log));
-                PartitionLog moved = node.open();
-                assertThat(moved.directory()).isSameAs(node.second);
-                assertThat(moved.view().logStartOffset()).isEqualTo(2);
-                assertThat(moved.lastStableOffset(logEnd)).isEqualTo(logEnd);
-                assertThat(moved.producers()).isEmpty();
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.open();
+            SimpleRecord record = new SimpleRecord(1_000, new byte[1]);
+            Samples.appendVerified(
+                log,
+                MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 0, 0, record)
+                    .buffer());
+            log.append(batch(value(1)), CLIENT);
+            log.append(batch(value(2)), CLIENT);
+            LogMove move = LogMove.begin(log, node.second);
+            assertThat(move.copy(log, 1 << 20)).isPositive();
+            log.truncateFullyAndStartAt(2, 1);
+            // A new segment has a snapshot of the producers.
+            while (log.segmentCount() < 2) {
+              log.append(batch(value(3)), new AppendContext(1, Origin.CLIENT));
+            }
+            long logEnd = log.view().logEndOffset();
+            assertThat(log.lastStableOffset(logEnd)).isEqualTo(logEnd);
+            move.finish(log, Samples.directory(log));
+            PartitionLog moved = node.open();
+            assertThat(moved.directory()).isSameAs(node.second);
+            assertThat(moved.view().logStartOffset()).isEqualTo(2);
+            assertThat(moved.lastStableOffset(logEnd)).isEqualTo(logEnd);
+            assertThat(moved.producers()).isEmpty();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -394,25 +385,24 @@ class LogMoveTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     LogConfig compacted = LogConfig.of(Map.of("cleanup.policy", "compact"));
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.first.openOrCreate(ID, compacted);
-                for (int i = 0; i < BEFORE; i++) {
-                  SimpleRecord record = Compacted.keyed(1_000, "key-" + i, "value");
-                  log.append(MemoryRecords.withRecords(Compression.NONE, record).buffer(), CLIENT);
-                }
-                LogMove move = LogMove.begin(log, node.second);
-                assertThat(move.copy(log, Integer.MAX_VALUE)).isPositive();
-                assertThat(move.endOffset()).isEqualTo(BEFORE);
-              }
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.first.openOrCreate(ID, compacted);
-                LogMove move = LogMove.begin(log, node.second);
-                assertThat(move.copy(log, 1)).isPositive();
-                assertThat(move.endOffset()).isEqualTo(1);
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.first.openOrCreate(ID, compacted);
+            for (int i = 0; i < BEFORE; i++) {
+              SimpleRecord record = Compacted.keyed(1_000, "key-" + i, "value");
+              log.append(MemoryRecords.withRecords(Compression.NONE, record).buffer(), CLIENT);
+            }
+            LogMove move = LogMove.begin(log, node.second);
+            assertThat(move.copy(log, Integer.MAX_VALUE)).isPositive();
+            assertThat(move.endOffset()).isEqualTo(BEFORE);
+          }
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.first.openOrCreate(ID, compacted);
+            LogMove move = LogMove.begin(log, node.second);
+            assertThat(move.copy(log, 1)).isPositive();
+            assertThat(move.endOffset()).isEqualTo(1);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -420,21 +410,20 @@ class LogMoveTest {
   void aCopyThatWasHardlyBegunIsRemoved() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              Path folder = Path.of("/b", "topic-0." + ID.topicId() + "-future");
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.open();
-                append(log, new AtomicLong());
-                LogMove move = LogMove.begin(log, node.second);
-                node.second.dropUnfinished();
-                assertThat(node.second.futures()).hasSize(1);
-                move.cancel();
-                world.disk().createDirectories(folder);
-                node.second.dropUnfinished();
-                assertThat(world.disk().exists(folder)).isFalse();
-              }
-            });
+        world.run(() -> {
+          Path folder = Path.of("/b", "topic-0." + ID.topicId() + "-future");
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.open();
+            append(log, new AtomicLong());
+            LogMove move = LogMove.begin(log, node.second);
+            node.second.dropUnfinished();
+            assertThat(node.second.futures()).hasSize(1);
+            move.cancel();
+            world.disk().createDirectories(folder);
+            node.second.dropUnfinished();
+            assertThat(world.disk().exists(folder)).isFalse();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -442,22 +431,21 @@ class LogMoveTest {
   void tellsWhetherMuchMayHaveToBeCopiedAgain() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node node = new Node(world)) {
-                PartitionLog log = node.open();
-                append(log, new AtomicLong());
-                append(log, new AtomicLong());
-                LogMove move = LogMove.begin(log, node.second);
-                assertThat(move.isFollowing(log)).isFalse();
-                assertThat(move.copy(log, 1 << 20)).isPositive();
-                assertThat(move.isFollowing(log)).isTrue();
-                log.truncateTo(1, 0);
-                assertThat(move.isFollowing(log)).isFalse();
-                var _ = move.copy(log, 1 << 20);
-                assertThat(move.isFollowing(log)).isTrue();
-              }
-            });
+        world.run(() -> {
+          try (Node node = new Node(world)) {
+            PartitionLog log = node.open();
+            append(log, new AtomicLong());
+            append(log, new AtomicLong());
+            LogMove move = LogMove.begin(log, node.second);
+            assertThat(move.isFollowing(log)).isFalse();
+            assertThat(move.copy(log, 1 << 20)).isPositive();
+            assertThat(move.isFollowing(log)).isTrue();
+            log.truncateTo(1, 0);
+            assertThat(move.isFollowing(log)).isFalse();
+            var _ = move.copy(log, 1 << 20);
+            assertThat(move.isFollowing(log)).isTrue();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

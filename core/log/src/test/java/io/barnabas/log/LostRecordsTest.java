@@ -65,17 +65,16 @@ class LostRecordsTest {
   private void run(Stop stop, Step step) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              LogDirectory logs = openWithoutJournal(world);
-              step.run(world, logs);
-              if (stop == Stop.CLEAN) {
-                logs.close();
-              } else {
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(stop == Stop.CRASH ? 6 : 0));
-                world.crash(CrashMode.LOSE_UNFLUSHED);
-              }
-            });
+        world.run(() -> {
+          LogDirectory logs = openWithoutJournal(world);
+          step.run(world, logs);
+          if (stop == Stop.CLEAN) {
+            logs.close();
+          } else {
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(stop == Stop.CRASH ? 6 : 0));
+            world.crash(CrashMode.LOSE_UNFLUSHED);
+          }
+        });
     assertThat(end).isEqualTo(stop == Stop.CLEAN ? RunEnd.FINISHED : RunEnd.CRASHED);
   }
 
@@ -299,16 +298,15 @@ class LostRecordsTest {
       SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
       long cut = operation;
       end =
-          world.run(
-              () -> {
-                LogDirectory logs = openWithoutJournal(world);
-                disk.crashAtOperation(disk.operations() + cut, CrashMode.RANDOM);
-                PartitionLog log = logs.acceptLoss(ID, CONFIG, 1, 0);
-                assertThat(valuesOf(log)).isEqualTo(left);
-                assertThat(log.view().logEndOffset()).isEqualTo(10);
-                logs.close();
-                disk.crashAtOperation(Long.MAX_VALUE, CrashMode.RANDOM);
-              });
+          world.run(() -> {
+            LogDirectory logs = openWithoutJournal(world);
+            disk.crashAtOperation(disk.operations() + cut, CrashMode.RANDOM);
+            PartitionLog log = logs.acceptLoss(ID, CONFIG, 1, 0);
+            assertThat(valuesOf(log)).isEqualTo(left);
+            assertThat(log.view().logEndOffset()).isEqualTo(10);
+            logs.close();
+            disk.crashAtOperation(Long.MAX_VALUE, CrashMode.RANDOM);
+          });
     }
     opensWith(left);
     assertThat(bytesSetAside()).isGreaterThanOrEqualTo(BATCH_BYTES);

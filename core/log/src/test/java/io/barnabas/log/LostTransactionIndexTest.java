@@ -58,12 +58,11 @@ class LostTransactionIndexTest {
   private void withLog(Step step) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = Compacted.open(world)) {
-                step.run(world, Compacted.log(logs, ID, CONFIG));
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = Compacted.open(world)) {
+            step.run(world, Compacted.log(logs, ID, CONFIG));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -93,38 +92,35 @@ class LostTransactionIndexTest {
   @ParameterizedTest
   @EnumSource(Loss.class)
   void aRunningLogRebuildsTheIndexThatAReaderNeeds(Loss loss) {
-    withLog(
-        (world, log) -> {
-          write(log, 8);
-          log.seal();
-          lose(loss, files(".txnindex").get(1));
-          assertThat(read(log)).isEqualTo(committed);
-        });
+    withLog((world, log) -> {
+      write(log, 8);
+      log.seal();
+      lose(loss, files(".txnindex").get(1));
+      assertThat(read(log)).isEqualTo(committed);
+    });
   }
 
   /** An old snapshot has a transaction open, whose records and marker are compacted away. */
   @Test
   void aRebuildInACompactedLogLeavesNoTransactionOpen() throws IOException {
-    withLog(
-        (world, log) -> {
-          write(log, 1);
-          Samples.appendVerified(log, transactional(9, 0, keyed(1_000, "gone", "v")));
-          write(log, 3);
-          log.append(marker(9, new EndTransactionMarker(ControlRecordType.ABORT, 0)), COORDINATOR);
-          for (int pass = 0; pass < 4; pass++) {
-            world.threads().sleep(1_000_000);
-            write(log, 2);
-            assertThat(Compacted.compact(world, log)).isTrue();
-          }
-          write(log, 4);
-        });
+    withLog((world, log) -> {
+      write(log, 1);
+      Samples.appendVerified(log, transactional(9, 0, keyed(1_000, "gone", "v")));
+      write(log, 3);
+      log.append(marker(9, new EndTransactionMarker(ControlRecordType.ABORT, 0)), COORDINATOR);
+      for (int pass = 0; pass < 4; pass++) {
+        world.threads().sleep(1_000_000);
+        write(log, 2);
+        assertThat(Compacted.compact(world, log)).isTrue();
+      }
+      write(log, 4);
+    });
     lose(Loss.ALL_INDEXES, FOLDER);
-    withLog(
-        (world, log) -> {
-          long end = log.view().logEndOffset();
-          assertThat(log.lastStableOffset(end)).isEqualTo(end);
-          assertThat(read(log)).isEqualTo(committed);
-        });
+    withLog((world, log) -> {
+      long end = log.view().logEndOffset();
+      assertThat(log.lastStableOffset(end)).isEqualTo(end);
+      assertThat(read(log)).isEqualTo(committed);
+    });
     assertThat(damage()).isEmpty();
   }
 

@@ -41,12 +41,11 @@ class ManyAbortsTest {
   private RunEnd run(Step step) {
     SimulationOptions options = SimulationOptions.defaults().withMaxSteps(20_000_000);
     SimulatedWorld world = new SimulatedWorld(1, options, disk);
-    return world.run(
-        () -> {
-          try (LogDirectory logs = Compacted.open(world)) {
-            step.run(world, Compacted.log(logs, ID, CONFIG));
-          }
-        });
+    return world.run(() -> {
+      try (LogDirectory logs = Compacted.open(world)) {
+        step.run(world, Compacted.log(logs, ID, CONFIG));
+      }
+    });
   }
 
   private void withLog(Step step) {
@@ -55,42 +54,39 @@ class ManyAbortsTest {
 
   @Test
   void theHeapDoesNotGrowWithThem() {
-    withLog(
-        (world, log) -> {
-          write(log, ABORTS);
-          assertThat(Retained.bytes(log)).isLessThan(ABORTS * 8);
-        });
+    withLog((world, log) -> {
+      write(log, ABORTS);
+      assertThat(Retained.bytes(log)).isLessThan(ABORTS * 8);
+    });
     withLog((world, log) -> assertThat(Retained.bytes(log)).isLessThan(ABORTS * 8));
   }
 
   @Test
   void readersSkipThemAfterATruncationARestartAndACompaction() {
-    withLog(
-        (world, log) -> {
-          write(log, ABORTS);
-          check(log);
-          try (LogSlice slice = log.readCommitted(0, log.view().logEndOffset(), 200_000, true)) {
-            assertThat(slice.abortedTransactions()).hasSizeBetween(100, 200);
-            assertThat(slice.isCut()).isTrue();
-          }
-          long end = log.view().logEndOffset();
-          int[] before = sequences.clone();
-          write(log, 100);
-          log.truncateTo(end, 0);
-          committed.removeIf(offset -> offset >= end);
-          System.arraycopy(before, 0, sequences, 0, before.length);
-          committed.add(log.append(batch("other offsets", "v"), CLIENT).firstOffset());
-          write(log, 100);
-          check(log);
-        });
-    withLog(
-        (world, log) -> {
-          check(log);
-          long bytes = log.sizeBytes();
-          assertThat(Compacted.compact(world, log)).isTrue();
-          assertThat(log.sizeBytes()).isLessThan(bytes - ABORTS * 50);
-          check(log);
-        });
+    withLog((world, log) -> {
+      write(log, ABORTS);
+      check(log);
+      try (LogSlice slice = log.readCommitted(0, log.view().logEndOffset(), 200_000, true)) {
+        assertThat(slice.abortedTransactions()).hasSizeBetween(100, 200);
+        assertThat(slice.isCut()).isTrue();
+      }
+      long end = log.view().logEndOffset();
+      int[] before = sequences.clone();
+      write(log, 100);
+      log.truncateTo(end, 0);
+      committed.removeIf(offset -> offset >= end);
+      System.arraycopy(before, 0, sequences, 0, before.length);
+      committed.add(log.append(batch("other offsets", "v"), CLIENT).firstOffset());
+      write(log, 100);
+      check(log);
+    });
+    withLog((world, log) -> {
+      check(log);
+      long bytes = log.sizeBytes();
+      assertThat(Compacted.compact(world, log)).isTrue();
+      assertThat(log.sizeBytes()).isLessThan(bytes - ABORTS * 50);
+      check(log);
+    });
     withLog((world, log) -> check(log));
   }
 
@@ -98,11 +94,10 @@ class ManyAbortsTest {
   void aPowerLossMayTearTheEndOfTheFile() {
     for (CrashMode mode : CrashMode.values()) {
       RunEnd end =
-          run(
-              (world, log) -> {
-                write(log, 150);
-                disk.crashAtOperation(disk.operations(), mode);
-              });
+          run((world, log) -> {
+            write(log, 150);
+            disk.crashAtOperation(disk.operations(), mode);
+          });
       assertThat(end).isEqualTo(RunEnd.CRASHED);
       withLog((world, log) -> check(log));
     }

@@ -50,73 +50,65 @@ class MirroredLogTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 10})
   void aReusedProducerIdIsNoDuplicateAfterAReplayOrFromASnapshot(int laterRecords) {
-    restarted.run(
-        log -> {
-          for (int i = 0; i < 4; i++) {
-            copy(log, at(i, 7, Samples.idempotent(5, 0, i, 1)));
-          }
-        });
-    restarted.run(
-        log -> {
-          log.assignEpochStart(OWN + 1);
-          assertThat(log.append(Samples.idempotent(5, 0, 0, 1), CLIENT).firstOffset()).isEqualTo(4);
-          for (int i = 0; i < laterRecords; i++) {
-            log.append(Samples.batch("v"), CLIENT);
-          }
-        });
-    restarted.run(
-        log -> {
-          log.assignEpochStart(OWN + 1);
-          assertThat(log.append(Samples.idempotent(5, 0, 0, 1), CLIENT).firstOffset()).isEqualTo(4);
-          assertThat(log.append(Samples.idempotent(5, 0, 1, 1), CLIENT).firstOffset())
-              .isEqualTo(5 + laterRecords);
-        });
+    restarted.run(log -> {
+      for (int i = 0; i < 4; i++) {
+        copy(log, at(i, 7, Samples.idempotent(5, 0, i, 1)));
+      }
+    });
+    restarted.run(log -> {
+      log.assignEpochStart(OWN + 1);
+      assertThat(log.append(Samples.idempotent(5, 0, 0, 1), CLIENT).firstOffset()).isEqualTo(4);
+      for (int i = 0; i < laterRecords; i++) {
+        log.append(Samples.batch("v"), CLIENT);
+      }
+    });
+    restarted.run(log -> {
+      log.assignEpochStart(OWN + 1);
+      assertThat(log.append(Samples.idempotent(5, 0, 0, 1), CLIENT).firstOffset()).isEqualTo(4);
+      assertThat(log.append(Samples.idempotent(5, 0, 1, 1), CLIENT).firstOffset())
+          .isEqualTo(5 + laterRecords);
+    });
   }
 
   @Test
   void unusualBatchesSurviveARestartAndAMove() {
     long far = 5L << 30;
-    restarted.run(
-        log -> {
-          copy(log, at(3, -1, Samples.batch("converted")));
-          copy(log, at(4, -1, Samples.batch("x".repeat(2 << 20))));
-          copy(log, at(5, 2, otherControlBatch()));
-          copy(log, at(6, -1, Samples.batch("converted later")));
-          copy(log, at(far, 3, Samples.batch("far")));
-        });
-    restarted.run(
-        log -> {
-          restarted.move(
-              log,
-              moved -> {
-                assertThat(Samples.records(moved, 5))
-                    .extracting(each -> each.offset())
-                    .containsExactly(5L, 6L, far);
-                assertThat(moved.sizeBytes()).isEqualTo(log.sizeBytes());
-                assertThat(moved.epochOf(4)).isEqualTo(LeaderEpoch.NONE);
-                assertThat(moved.epochOf(6).value()).isEqualTo(2);
-              });
-        });
+    restarted.run(log -> {
+      copy(log, at(3, -1, Samples.batch("converted")));
+      copy(log, at(4, -1, Samples.batch("x".repeat(2 << 20))));
+      copy(log, at(5, 2, otherControlBatch()));
+      copy(log, at(6, -1, Samples.batch("converted later")));
+      copy(log, at(far, 3, Samples.batch("far")));
+    });
+    restarted.run(log -> {
+      restarted.move(
+          log,
+          moved -> {
+            assertThat(Samples.records(moved, 5))
+                .extracting(each -> each.offset())
+                .containsExactly(5L, 6L, far);
+            assertThat(moved.sizeBytes()).isEqualTo(log.sizeBytes());
+            assertThat(moved.epochOf(4)).isEqualTo(LeaderEpoch.NONE);
+            assertThat(moved.epochOf(6).value()).isEqualTo(2);
+          });
+    });
   }
 
   @Test
   void batchesThatTheLogCannotHoldAreRefusedBeforeTheyAreWritten() {
-    restarted.run(
-        log -> {
-          ByteBuffer unknownMarker = otherControlBatch().putLong(BatchFormat.PRODUCER_ID, 5);
-          assertThatThrownBy(() -> copy(log, unknownMarker))
-              .isInstanceOf(CorruptRecordException.class);
-          unknownMarker.putInt(BatchFormat.CRC, BatchFormat.crc(unknownMarker, 0));
-          assertThatThrownBy(() -> copy(log, unknownMarker))
-              .hasMessageContaining("no commit or abort");
-          assertThatThrownBy(() -> copy(log, at(1L << 60, 0, Samples.batch("v"))))
-              .hasMessageContaining("too wide a gap");
-          assertThatThrownBy(() -> copy(log, at(Long.MAX_VALUE, 0, Samples.batch("v"))))
-              .hasMessageContaining("impossible header");
-          assertThatThrownBy(() -> copy(log, at(0, OWN, Samples.batch("v"))))
-              .hasMessageContaining("yet to be raised");
-          assertThat(log.sizeBytes()).isZero();
-        });
+    restarted.run(log -> {
+      ByteBuffer unknownMarker = otherControlBatch().putLong(BatchFormat.PRODUCER_ID, 5);
+      assertThatThrownBy(() -> copy(log, unknownMarker)).isInstanceOf(CorruptRecordException.class);
+      unknownMarker.putInt(BatchFormat.CRC, BatchFormat.crc(unknownMarker, 0));
+      assertThatThrownBy(() -> copy(log, unknownMarker)).hasMessageContaining("no commit or abort");
+      assertThatThrownBy(() -> copy(log, at(1L << 60, 0, Samples.batch("v"))))
+          .hasMessageContaining("too wide a gap");
+      assertThatThrownBy(() -> copy(log, at(Long.MAX_VALUE, 0, Samples.batch("v"))))
+          .hasMessageContaining("impossible header");
+      assertThatThrownBy(() -> copy(log, at(0, OWN, Samples.batch("v"))))
+          .hasMessageContaining("yet to be raised");
+      assertThat(log.sizeBytes()).isZero();
+    });
   }
 
   @ParameterizedTest
@@ -144,16 +136,15 @@ class MirroredLogTest {
 
   @Test
   void aNewCopyStartsAtAnOffsetWithoutWaitingForTheCheckpoint() {
-    restarted.run(
-        log -> {
-          CompletableFuture<Void> started = new CompletableFuture<>();
-          log.parts().context().directory.later(0, started::join);
-          log.beginToFollow(OWN);
-          log.truncateFullyAndStartAt(50, OWN);
-          long checkpointed = log.startOnDisk();
-          started.complete(null);
-          assertThat(checkpointed).isZero();
-        });
+    restarted.run(log -> {
+      CompletableFuture<Void> started = new CompletableFuture<>();
+      log.parts().context().directory.later(0, started::join);
+      log.beginToFollow(OWN);
+      log.truncateFullyAndStartAt(50, OWN);
+      long checkpointed = log.startOnDisk();
+      started.complete(null);
+      assertThat(checkpointed).isZero();
+    });
     restarted.run(log -> assertThat(log.view().logStartOffset()).isEqualTo(50));
   }
 

@@ -71,10 +71,8 @@ class PowerLossTest {
     }
     SimulatedWorld second = new SimulatedWorld(seed + 1, SimulationOptions.defaults(), disk);
     RunEnd again =
-        second.run(
-            () ->
-                check(
-                    second, flushedEnd.get(), "seed %s, operation %s".formatted(seed, operation)));
+        second.run(() ->
+            check(second, flushedEnd.get(), "seed %s, operation %s".formatted(seed, operation)));
     assertThat(again).isEqualTo(RunEnd.FINISHED);
     return true;
   }

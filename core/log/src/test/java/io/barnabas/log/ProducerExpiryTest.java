@@ -59,46 +59,41 @@ class ProducerExpiryTest {
   void restartsRenewNoLifetime(String segmentBytes) {
     config = config("retention.ms", "-1", "segment.bytes", segmentBytes);
     RunEnd end =
-        world.run(
-            () -> {
-              withLog(
-                  log -> {
-                    log.append(idempotent(7, 0, 0, 1), CLIENT);
-                    log.endTransaction(new TransactionEnd(8, (short) 0, 0, true, 0), 0);
-                    log.append(idempotent(9, 0, 0, 1), CLIENT);
-                    sleep(world, 6);
-                    log.append(idempotent(9, 0, 1, 1), CLIENT);
-                  });
-              withLog(
-                  log -> {
-                    assertThat(known(log))
-                        .as("whose records have old timestamps")
-                        .containsExactly(7L, 8L, 9L);
-                    sleep(world, 6);
-                    assertThat(known(log)).containsExactly(9L);
-                  });
-              withLog(log -> assertThat(known(log)).containsExactly(9L));
-              sleep(world, 6);
-              withLog(log -> assertThat(known(log)).isEmpty());
-            });
+        world.run(() -> {
+          withLog(log -> {
+            log.append(idempotent(7, 0, 0, 1), CLIENT);
+            log.endTransaction(new TransactionEnd(8, (short) 0, 0, true, 0), 0);
+            log.append(idempotent(9, 0, 0, 1), CLIENT);
+            sleep(world, 6);
+            log.append(idempotent(9, 0, 1, 1), CLIENT);
+          });
+          withLog(log -> {
+            assertThat(known(log))
+                .as("whose records have old timestamps")
+                .containsExactly(7L, 8L, 9L);
+            sleep(world, 6);
+            assertThat(known(log)).containsExactly(9L);
+          });
+          withLog(log -> assertThat(known(log)).containsExactly(9L));
+          sleep(world, 6);
+          withLog(log -> assertThat(known(log)).isEmpty());
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void aTruncationRenewsNoLifetime() {
     RunEnd end =
-        world.run(
-            () ->
-                withLog(
-                    log -> {
-                      log.append(idempotent(7, 0, 0, 1), CLIENT);
-                      sleep(world, 6);
-                      log.append(idempotent(8, 0, 0, 1), CLIENT);
-                      log.append(idempotent(8, 0, 1, 1), CLIENT);
-                      log.truncateTo(2, 0);
-                      sleep(world, 6);
-                      assertThat(known(log)).containsExactly(8L);
-                    }));
+        world.run(() ->
+            withLog(log -> {
+              log.append(idempotent(7, 0, 0, 1), CLIENT);
+              sleep(world, 6);
+              log.append(idempotent(8, 0, 0, 1), CLIENT);
+              log.append(idempotent(8, 0, 1, 1), CLIENT);
+              log.truncateTo(2, 0);
+              sleep(world, 6);
+              assertThat(known(log)).containsExactly(8L);
+            }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -107,22 +102,20 @@ class ProducerExpiryTest {
   void aProducerThatIsNewerThanTheNotedTimesStaysKnown() {
     Path times = FOLDER.resolve("producer-times");
     RunEnd end =
-        world.run(
-            () -> {
-              withLog(log -> log.append(idempotent(7, 0, 0, 1), CLIENT));
-              byte[] older = disk.content(times);
-              sleep(world, 11);
-              withLog(log -> log.append(idempotent(8, 0, 0, 1), CLIENT));
-              disk.delete(times);
-              try (DiskFile file = disk.openForAppend(times)) {
-                file.append(ByteBuffer.wrap(older));
-              }
-              withLog(
-                  log -> {
-                    assertThat(known(log)).containsExactly(8L);
-                    assertThat(log.append(idempotent(8, 0, 0, 1), CLIENT).duplicate()).isTrue();
-                  });
-            });
+        world.run(() -> {
+          withLog(log -> log.append(idempotent(7, 0, 0, 1), CLIENT));
+          byte[] older = disk.content(times);
+          sleep(world, 11);
+          withLog(log -> log.append(idempotent(8, 0, 0, 1), CLIENT));
+          disk.delete(times);
+          try (DiskFile file = disk.openForAppend(times)) {
+            file.append(ByteBuffer.wrap(older));
+          }
+          withLog(log -> {
+            assertThat(known(log)).containsExactly(8L);
+            assertThat(log.append(idempotent(8, 0, 0, 1), CLIENT).duplicate()).isTrue();
+          });
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -39,12 +39,11 @@ class RecompressionTest {
   private static void withLog(LogConfig config, Step step) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                step.run(logs.openOrCreate(ID, config));
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            step.run(logs.openOrCreate(ID, config));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

@@ -40,17 +40,16 @@ final class RestartedLog {
 
   private RunEnd attempt(Step step) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
-    return world.run(
-        () -> {
-          try (LogDirectory directory = Samples.open(world)) {
-            step.run(directory.openOrCreate(Samples.ID, config));
-          }
-          List<Corruption> found = new ArrayList<>();
-          if (world.disk().exists(Samples.FOLDER)) {
-            new Inspection(world.disk(), found::add).folder(Samples.FOLDER);
-          }
-          assertThat(found).isEmpty();
-        });
+    return world.run(() -> {
+      try (LogDirectory directory = Samples.open(world)) {
+        step.run(directory.openOrCreate(Samples.ID, config));
+      }
+      List<Corruption> found = new ArrayList<>();
+      if (world.disk().exists(Samples.FOLDER)) {
+        new Inspection(world.disk(), found::add).folder(Samples.FOLDER);
+      }
+      assertThat(found).isEmpty();
+    });
   }
 
   /** Moves the log to another directory, and checks it there. */

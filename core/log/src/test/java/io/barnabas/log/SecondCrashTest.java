@@ -59,12 +59,11 @@ class SecondCrashTest {
 
   /** Ten batches in three segments, closed cleanly. */
   private void closedLog() {
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            fill(logs.openOrCreate(ID, FOUR_A_SEGMENT), 10);
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        fill(logs.openOrCreate(ID, FOUR_A_SEGMENT), 10);
+      }
+    });
   }
 
   /** Before the second start nothing has fsynced the folder of the log's file. */
@@ -78,22 +77,20 @@ class SecondCrashTest {
       fresh.crashAtOperation(-1, CrashMode.KEEP_ALL);
       SimulatedWorld next = new SimulatedWorld(operation, SimulationOptions.defaults(), fresh);
       RunEnd end =
-          next.run(
-              () -> {
-                fill(open(next).openOrCreate(ID, FOUR_A_SEGMENT), 2);
-                next.crash(CrashMode.LOSE_UNFLUSHED);
-              });
+          next.run(() -> {
+            fill(open(next).openOrCreate(ID, FOUR_A_SEGMENT), 2);
+            next.crash(CrashMode.LOSE_UNFLUSHED);
+          });
       assertThat(end).isEqualTo(RunEnd.CRASHED);
       SimulatedWorld last = new SimulatedWorld(operation, SimulationOptions.defaults(), fresh);
       String where = "killed at operation " + operation;
       end =
-          last.run(
-              () -> {
-                try (LogDirectory logs = open(last)) {
-                  PartitionLog log = logs.openOrCreate(ID, FOUR_A_SEGMENT);
-                  assertThat(valuesOf(log)).as(where).isEqualTo(expected(0, 2));
-                }
-              });
+          last.run(() -> {
+            try (LogDirectory logs = open(last)) {
+              PartitionLog log = logs.openOrCreate(ID, FOUR_A_SEGMENT);
+              assertThat(valuesOf(log)).as(where).isEqualTo(expected(0, 2));
+            }
+          });
       assertThat(end).isEqualTo(RunEnd.FINISHED);
     }
   }
@@ -103,16 +100,15 @@ class SecondCrashTest {
   void filesFromBehindTheEndDoNotComeBack() {
     closedLog();
     List<Path> stale = List.of(log(12), FOLDER.resolve(Segment.name(12, ".snapshot")));
-    run(
-        world -> {
-          for (Path file : stale) {
-            try (var created = world.disk().openForAppend(file)) {
-              created.append(batch("of another leader"));
-              created.fsync();
-            }
-          }
-          world.disk().fsyncDirectory(FOLDER);
-        });
+    run(world -> {
+      for (Path file : stale) {
+        try (var created = world.disk().openForAppend(file)) {
+          created.append(batch("of another leader"));
+          created.fsync();
+        }
+      }
+      world.disk().fsyncDirectory(FOLDER);
+    });
     run(
         RunEnd.CRASHED,
         world -> {
@@ -120,36 +116,33 @@ class SecondCrashTest {
           world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     assertThat(stale).noneMatch(disk::exists);
-    run(
-        world -> {
-          try (LogDirectory logs = open(world)) {
-            assertThat(valuesOf(logs.openOrCreate(ID, FOUR_A_SEGMENT))).isEqualTo(expected(0, 10));
-          }
-        });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        assertThat(valuesOf(logs.openOrCreate(ID, FOUR_A_SEGMENT))).isEqualTo(expected(0, 10));
+      }
+    });
   }
 
   /** Else an index without data would mean that data was lost. */
   @Test
   void ofALogThatHasLostAllAboveItsStartNothingIsIndexed() throws IOException {
     closedLog();
-    run(
-        world -> {
-          overwrite(world, DIRECTORY.resolve("log-start-offset-checkpoint"), "0\n1\ntopic 0 7\n");
-          overwrite(world, DIRECTORY.resolve("recovery-point-offset-checkpoint"), "0\n0\n");
-          world.disk().delete(DIRECTORY.resolve(".kafka_cleanshutdown"));
-        });
+    run(world -> {
+      overwrite(world, DIRECTORY.resolve("log-start-offset-checkpoint"), "0\n1\ntopic 0 7\n");
+      overwrite(world, DIRECTORY.resolve("recovery-point-offset-checkpoint"), "0\n0\n");
+      world.disk().delete(DIRECTORY.resolve(".kafka_cleanshutdown"));
+    });
     disk.corrupt(log(4), 2 * BATCH_BYTES + LENGTH_FIELD, 0x40);
     for (int start = 0; start < 2; start++) {
-      run(
-          world -> {
-            try (LogDirectory logs = open(world)) {
-              LogView view = logs.openOrCreate(ID, FOUR_A_SEGMENT).view();
-              assertThat(view.logStartOffset()).isEqualTo(7);
-              assertThat(view.logEndOffset()).isEqualTo(7);
-              world.threads().sleep(TimeUnit.SECONDS.toNanos(100));
-              assertThat(world.disk().exists(FOLDER.resolve(Segment.name(4, ".index")))).isFalse();
-            }
-          });
+      run(world -> {
+        try (LogDirectory logs = open(world)) {
+          LogView view = logs.openOrCreate(ID, FOUR_A_SEGMENT).view();
+          assertThat(view.logStartOffset()).isEqualTo(7);
+          assertThat(view.logEndOffset()).isEqualTo(7);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(100));
+          assertThat(world.disk().exists(FOLDER.resolve(Segment.name(4, ".index")))).isFalse();
+        }
+      });
     }
   }
 
@@ -159,26 +152,24 @@ class SecondCrashTest {
    */
   @Test
   void aFileOfAnEarlierLeaderDoesNotFollowThoseOfALaterOne() {
-    run(
-        world -> {
-          PartitionLog log = open(world).openOrCreate(ID, FOUR_A_SEGMENT);
-          for (int i = 0; i < 4; i++) {
-            log.append(batch("value-" + i), new AppendContext(5, Origin.CLIENT));
-          }
-        });
-    run(
-        world -> {
-          ByteBuffer old = batch("of an earlier leader");
-          old.putLong(0, 4);
-          old.putInt(BatchFormat.LEADER_EPOCH, 3);
-          try (var file = world.disk().openForAppend(log(4))) {
-            file.append(old);
-          }
-          try (LogDirectory logs = open(world)) {
-            PartitionLog log = logs.openOrCreate(ID, FOUR_A_SEGMENT);
-            assertThat(valuesOf(log)).isEqualTo(expected(0, 4));
-            assertThat(log.latestEpoch().value()).isEqualTo(5);
-          }
-        });
+    run(world -> {
+      PartitionLog log = open(world).openOrCreate(ID, FOUR_A_SEGMENT);
+      for (int i = 0; i < 4; i++) {
+        log.append(batch("value-" + i), new AppendContext(5, Origin.CLIENT));
+      }
+    });
+    run(world -> {
+      ByteBuffer old = batch("of an earlier leader");
+      old.putLong(0, 4);
+      old.putInt(BatchFormat.LEADER_EPOCH, 3);
+      try (var file = world.disk().openForAppend(log(4))) {
+        file.append(old);
+      }
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, FOUR_A_SEGMENT);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, 4));
+        assertThat(log.latestEpoch().value()).isEqualTo(5);
+      }
+    });
   }
 }

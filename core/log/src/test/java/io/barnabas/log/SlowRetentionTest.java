@@ -76,12 +76,11 @@ class SlowRetentionTest {
   @Test
   void appendsGoOnMeanwhile() {
     assertThat(
-            world.run(
-                () -> {
-                  Removal removal = remove();
-                  assertThat(removal.tookMs).isGreaterThan(50 * CALL_MS);
-                  assertThat(removal.slowestAppendMs).isPositive().isLessThan(20 * CALL_MS);
-                }))
+            world.run(() -> {
+              Removal removal = remove();
+              assertThat(removal.tookMs).isGreaterThan(50 * CALL_MS);
+              assertThat(removal.slowestAppendMs).isPositive().isLessThan(20 * CALL_MS);
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -64,23 +64,20 @@ class SlowTruncationTest {
   @Test
   void aLongTruncationIsNotAHungDisk() {
     assertThat(
-            world.run(
-                () -> {
-                  Cut cut = cut(100);
-                  assertThat(cut.nanos).isGreaterThan(5_000 * MILLISECOND);
-                  assertThat(cut.longestNanos)
-                      .isBetween(90 * MILLISECOND, 100 * MILLISECOND + TURNS);
-                }))
+            world.run(() -> {
+              Cut cut = cut(100);
+              assertThat(cut.nanos).isGreaterThan(5_000 * MILLISECOND);
+              assertThat(cut.longestNanos).isBetween(90 * MILLISECOND, 100 * MILLISECOND + TURNS);
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void aCallThatDoesNotReturnIs() {
     assertThat(
-            world.run(
-                () ->
-                    assertThat(cut(2_000).longestNanos)
-                        .isBetween(1_900 * MILLISECOND, 2_000 * MILLISECOND + TURNS)))
+            world.run(() ->
+                assertThat(cut(2_000).longestNanos)
+                    .isBetween(1_900 * MILLISECOND, 2_000 * MILLISECOND + TURNS)))
         .isEqualTo(RunEnd.FINISHED);
   }
 }

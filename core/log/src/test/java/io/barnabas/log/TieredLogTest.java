@@ -52,98 +52,91 @@ class TieredLogTest {
 
   @Test
   void anUploadGoesFromTheTieredEndOrTheLogStartToTheEndOfAStableSegment() {
-    restarted.run(
-        log -> {
-          fill(log);
-          assertThat(log.uploads().next(0, 3)).isEmpty();
-          assertThat(log.uploads().next(8, 10)).isEmpty();
-          assertThat(log.uploads().backlog(4)).isEqualTo(new UploadBacklog(1, 300, 450, 1_000));
-          try (Upload upload = log.uploads().next(2, 10).orElseThrow()) {
-            assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(2L, 4L);
-            assertThat(upload.batches().sizeBytes()).isEqualTo(150);
-          }
-          log.deleteRecordsBefore(5);
-          try (Upload upload = log.uploads().next(2, 10).orElseThrow()) {
-            assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(5L, 8L);
-          }
-        });
+    restarted.run(log -> {
+      fill(log);
+      assertThat(log.uploads().next(0, 3)).isEmpty();
+      assertThat(log.uploads().next(8, 10)).isEmpty();
+      assertThat(log.uploads().backlog(4)).isEqualTo(new UploadBacklog(1, 300, 450, 1_000));
+      try (Upload upload = log.uploads().next(2, 10).orElseThrow()) {
+        assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(2L, 4L);
+        assertThat(upload.batches().sizeBytes()).isEqualTo(150);
+      }
+      log.deleteRecordsBefore(5);
+      try (Upload upload = log.uploads().next(2, 10).orElseThrow()) {
+        assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(5L, 8L);
+      }
+    });
   }
 
   @Test
   void anUploadHasTheTransactionsThatAreAbortedInLaterSegments() {
-    restarted.run(
-        log -> {
-          Samples.appendVerified(
-              log,
-              MemoryRecords.withTransactionalRecords(
-                      Compression.NONE, 9, (short) 0, 0, new SimpleRecord(1_000, new byte[1]))
-                  .buffer());
-          Samples.fill(log, 10);
-          log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
-          try (Upload upload = log.uploads().next(0, log.lastStableOffset(11)).orElseThrow()) {
-            assertThat(upload.batches().abortedTransactions())
-                .extracting(each -> each.lastOffset())
-                .containsExactly(10L);
-            log.truncateFullyAndStartAt(upload.endOffset(), Optional.of(upload.producers()), 0);
-          }
-          assertThat(log.producers().getFirst().currentTxnStartOffset()).isZero();
-        });
+    restarted.run(log -> {
+      Samples.appendVerified(
+          log,
+          MemoryRecords.withTransactionalRecords(
+                  Compression.NONE, 9, (short) 0, 0, new SimpleRecord(1_000, new byte[1]))
+              .buffer());
+      Samples.fill(log, 10);
+      log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
+      try (Upload upload = log.uploads().next(0, log.lastStableOffset(11)).orElseThrow()) {
+        assertThat(upload.batches().abortedTransactions())
+            .extracting(each -> each.lastOffset())
+            .containsExactly(10L);
+        log.truncateFullyAndStartAt(upload.endOffset(), Optional.of(upload.producers()), 0);
+      }
+      assertThat(log.producers().getFirst().currentTxnStartOffset()).isZero();
+    });
   }
 
   @Test
   void expiredRecordsStayUntilTheyAreUploadedOrNoTieredOnesPrecedeThem() {
-    restarted.run(
-        log -> {
-          fill(log);
-          Samples.directory(log).clean();
-          assertThat(log.view().logStartOffset()).isZero();
-          assertThat(log.uploads().backlog(8).closedSegments()).as("the idle segment").isOne();
-          assertThat(startAfterRetention(log, OptionalLong.of(6))).isEqualTo(6);
-        });
-    restarted.run(
-        log -> {
-          assertThat(Samples.valuesOf(log)).isEqualTo(Samples.expected(6, 10));
-          assertThat(startAfterRetention(log, OptionalLong.empty())).isEqualTo(10);
-        });
+    restarted.run(log -> {
+      fill(log);
+      Samples.directory(log).clean();
+      assertThat(log.view().logStartOffset()).isZero();
+      assertThat(log.uploads().backlog(8).closedSegments()).as("the idle segment").isOne();
+      assertThat(startAfterRetention(log, OptionalLong.of(6))).isEqualTo(6);
+    });
+    restarted.run(log -> {
+      assertThat(Samples.valuesOf(log)).isEqualTo(Samples.expected(6, 10));
+      assertThat(startAfterRetention(log, OptionalLong.empty())).isEqualTo(10);
+    });
   }
 
   @Test
   void anInheritedPolicyNeitherCompactsNorExpiresATieredLog() {
     new RestartedLog(Samples.config("cleanup.policy", "compact", "remote.storage.enable", "true"))
-        .run(
-            log -> {
-              assertThat(log.config().compacted()).isFalse();
-              fill(log);
-              assertThat(startAfterRetention(log, OptionalLong.empty())).isZero();
-            });
+        .run(log -> {
+          assertThat(log.config().compacted()).isFalse();
+          fill(log);
+          assertThat(startAfterRetention(log, OptionalLong.empty())).isZero();
+        });
   }
 
   @Test
   void aMoveKeepsTheProducersOfTieredRecords() {
-    restarted.run(
-        log -> {
-          fill(log);
-          log.seal();
-          startAfterRetention(log, OptionalLong.of(6));
-          restarted.move(
-              log,
-              moved -> {
-                assertThat(Samples.valuesOf(moved)).isEqualTo(Samples.expected(6, 10));
-                assertKnowsTheFirstBatch(moved);
-              });
-        });
+    restarted.run(log -> {
+      fill(log);
+      log.seal();
+      startAfterRetention(log, OptionalLong.of(6));
+      restarted.move(
+          log,
+          moved -> {
+            assertThat(Samples.valuesOf(moved)).isEqualTo(Samples.expected(6, 10));
+            assertKnowsTheFirstBatch(moved);
+          });
+    });
   }
 
   @Test
   void aCorruptSnapshotLeavesTheLogAsItIs() {
-    restarted.run(
-        log -> {
-          fill(log);
-          assertThatThrownBy(
-                  () -> log.truncateFullyAndStartAt(20, Optional.of(ByteBuffer.allocate(30)), 0))
-              .hasMessageContaining("corrupt");
-          assertThat(log.view().logEndOffset()).isEqualTo(10);
-        });
+    restarted.run(log -> {
+      fill(log);
+      assertThatThrownBy(
+              () -> log.truncateFullyAndStartAt(20, Optional.of(ByteBuffer.allocate(30)), 0))
+          .hasMessageContaining("corrupt");
+      assertThat(log.view().logEndOffset()).isEqualTo(10);
+    });
   }
 
   @Test
@@ -151,22 +144,21 @@ class TieredLogTest {
     SimulatedWorld world =
         new SimulatedWorld(1, SimulationOptions.defaults(), new SimulatedDisk(4 << 20));
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory directory = Samples.openWithoutJournal(world)) {
-                PartitionLog log = directory.openOrCreate(Samples.ID, Samples.config());
-                String value = "v".repeat(8_000);
-                assertThatThrownBy(
-                        () -> {
-                          for (int i = 0; i < 1_000; i++) {
-                            log.append(Samples.batch(value), CLIENT);
-                          }
-                        })
-                    .hasMessageContaining("the disk is full");
-                log.allowReserve();
-                log.append(Samples.batch(value), CLIENT);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory directory = Samples.openWithoutJournal(world)) {
+            PartitionLog log = directory.openOrCreate(Samples.ID, Samples.config());
+            String value = "v".repeat(8_000);
+            assertThatThrownBy(
+                    () -> {
+                      for (int i = 0; i < 1_000; i++) {
+                        log.append(Samples.batch(value), CLIENT);
+                      }
+                    })
+                .hasMessageContaining("the disk is full");
+            log.allowReserve();
+            log.append(Samples.batch(value), CLIENT);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

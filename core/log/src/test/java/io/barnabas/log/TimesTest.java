@@ -96,23 +96,21 @@ class TimesTest {
   void recordsAreFoundByTheirOwnTimes(String compression) {
     LogConfig config = config("segment.bytes", "2000", "index.interval.bytes", "200");
     RunEnd killed =
-        run(
-            world -> {
-              PartitionLog log = open(world).openOrCreate(ID, config);
-              fillWithTimes(log, Compression.of(compression).build());
-              assertThat(log.segmentCount()).isGreaterThan(2);
-              checkSearch(log);
-              world.crash(CrashMode.KEEP_ALL);
-            });
+        run(world -> {
+          PartitionLog log = open(world).openOrCreate(ID, config);
+          fillWithTimes(log, Compression.of(compression).build());
+          assertThat(log.segmentCount()).isGreaterThan(2);
+          checkSearch(log);
+          world.crash(CrashMode.KEEP_ALL);
+        });
     assertThat(killed).isEqualTo(RunEnd.CRASHED);
     for (int start = 0; start < 2; start++) {
       RunEnd end =
-          run(
-              world -> {
-                try (LogDirectory logs = open(world)) {
-                  checkSearch(logs.openOrCreate(ID, config));
-                }
-              });
+          run(world -> {
+            try (LogDirectory logs = open(world)) {
+              checkSearch(logs.openOrCreate(ID, config));
+            }
+          });
       assertThat(end).isEqualTo(RunEnd.FINISHED);
     }
   }
@@ -121,24 +119,23 @@ class TimesTest {
   void recordsAreFoundByTheBrokersTime() {
     LogConfig config = config("message.timestamp.type", "LogAppendTime", "segment.bytes", "300");
     RunEnd end =
-        run(
-            world -> {
-              try (LogDirectory logs = open(world)) {
-                PartitionLog log = logs.openOrCreate(ID, config);
-                for (int i = 0; i < 8; i++) {
-                  Appended appended =
-                      log.append(batch(Compression.gzip().build(), 7, "a" + i, "b" + i), CLIENT);
-                  long time = appended.logAppendTimeMs();
-                  assertThat(time).isBetween(START + i * 1000L, world.clock().wallTimeMillis());
-                  assertThat(log.offsetForTimestamp(time))
-                      .contains(new OffsetAndTimestamp(2L * i, time, Optional.of(0)));
-                  assertThat(log.offsetForTimestamp(time + 1)).isEmpty();
-                  world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                }
-                assertThat(records(log)).allMatch(r -> r.timestamp() >= START);
-                checkSearch(log);
-              }
-            });
+        run(world -> {
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = logs.openOrCreate(ID, config);
+            for (int i = 0; i < 8; i++) {
+              Appended appended =
+                  log.append(batch(Compression.gzip().build(), 7, "a" + i, "b" + i), CLIENT);
+              long time = appended.logAppendTimeMs();
+              assertThat(time).isBetween(START + i * 1000L, world.clock().wallTimeMillis());
+              assertThat(log.offsetForTimestamp(time))
+                  .contains(new OffsetAndTimestamp(2L * i, time, Optional.of(0)));
+              assertThat(log.offsetForTimestamp(time + 1)).isEmpty();
+              world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            }
+            assertThat(records(log)).allMatch(r -> r.timestamp() >= START);
+            checkSearch(log);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -153,35 +150,33 @@ class TimesTest {
   @CsvSource({"CreateTime, -1", "LogAppendTime, 5", "LogAppendTime, -1"})
   void clientsDoNotSayThatTheBrokerGaveTheTime(String type, long time) {
     RunEnd end =
-        run(
-            world -> {
-              try (LogDirectory logs = open(world)) {
-                PartitionLog log = logs.openOrCreate(ID, config("message.timestamp.type", type));
-                assertThatThrownBy(() -> log.append(stampedByTheClient(time), CLIENT))
-                    .isInstanceOfSatisfying(
-                        RefusedRecordsException.class,
-                        e -> assertThat(e.error()).isEqualTo(Errors.INVALID_TIMESTAMP));
-                assertThat(log.view().logEndOffset()).isZero();
-              }
-            });
+        run(world -> {
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = logs.openOrCreate(ID, config("message.timestamp.type", type));
+            assertThatThrownBy(() -> log.append(stampedByTheClient(time), CLIENT))
+                .isInstanceOfSatisfying(
+                    RefusedRecordsException.class,
+                    e -> assertThat(e.error()).isEqualTo(Errors.INVALID_TIMESTAMP));
+            assertThat(log.view().logEndOffset()).isZero();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void wrongTimestampTypeOfAGoodTimeIsCorrected() {
     RunEnd end =
-        run(
-            world -> {
-              try (LogDirectory logs = open(world)) {
-                PartitionLog log = logs.openOrCreate(ID, config());
-                ByteBuffer batch = stampedByTheClient(START - 5);
-                log.append(batch, CLIENT);
-                assertThat(BatchFormat.attributes(batch, 0)).isZero();
-                assertThat(records(log))
-                    .singleElement()
-                    .satisfies(r -> assertThat(r.timestamp()).isEqualTo(START - 5));
-              }
-            });
+        run(world -> {
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = logs.openOrCreate(ID, config());
+            ByteBuffer batch = stampedByTheClient(START - 5);
+            log.append(batch, CLIENT);
+            assertThat(BatchFormat.attributes(batch, 0)).isZero();
+            assertThat(records(log))
+                .singleElement()
+                .satisfies(r -> assertThat(r.timestamp()).isEqualTo(START - 5));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -195,22 +190,21 @@ class TimesTest {
             "message.timestamp.after.max.ms",
             "60000");
     RunEnd end =
-        run(
-            world -> {
-              try (LogDirectory logs = open(world)) {
-                PartitionLog log = logs.openOrCreate(ID, config);
-                long now = world.clock().wallTimeMillis();
-                // One of the edges moves with the clock, by less than this.
-                long time = now + distanceMs + (distanceMs < 0 && taken ? 50 : 0);
-                ByteBuffer batch = batch(Compression.NONE, time, "v");
-                if (taken) {
-                  log.append(batch, CLIENT);
-                } else {
-                  assertThatThrownBy(() -> log.append(batch, CLIENT))
-                      .isInstanceOf(RefusedRecordsException.class);
-                }
-              }
-            });
+        run(world -> {
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = logs.openOrCreate(ID, config);
+            long now = world.clock().wallTimeMillis();
+            // One of the edges moves with the clock, by less than this.
+            long time = now + distanceMs + (distanceMs < 0 && taken ? 50 : 0);
+            ByteBuffer batch = batch(Compression.NONE, time, "v");
+            if (taken) {
+              log.append(batch, CLIENT);
+            } else {
+              assertThatThrownBy(() -> log.append(batch, CLIENT))
+                  .isInstanceOf(RefusedRecordsException.class);
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -47,12 +47,11 @@ class TooManyFilesTest {
 
   private void run(Step step) {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                step.run(logs, logs.openOrCreate(ID, FOUR_A_SEGMENT));
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            step.run(logs, logs.openOrCreate(ID, FOUR_A_SEGMENT));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -63,75 +62,71 @@ class TooManyFilesTest {
   @Test
   void whatHasToOpenOneIsRefused() {
     TopicIdPartition other = new TopicIdPartition(ID.topicId(), 1, ID.topic());
-    run(
-        (logs, log) -> {
-          fill(log, 4);
-          disk.limitOpenFiles(0);
-          assertThatThrownBy(() -> logs.openOrCreate(other, config()))
-              .isInstanceOf(KafkaStorageException.class);
-          assertThatThrownBy(() -> log.deleteRecordsBefore(2))
-              .isInstanceOf(KafkaStorageException.class);
-          assertThatThrownBy(() -> log.append(batch("value-4"), Samples.CLIENT))
-              .isInstanceOf(KafkaStorageException.class);
-          // The housekeeper has a file to write, too.
-          sleepSeconds(400);
-          assertThat(logs.failure()).isEmpty();
-          disk.limitOpenFiles(Integer.MAX_VALUE);
-          fill(log, 10);
-          assertThat(log.deleteRecordsBefore(2)).isEqualTo(2);
-          assertThat(valuesOf(log)).isEqualTo(expected(2, 10));
-          fill(logs.openOrCreate(other, config()), 1);
-        });
+    run((logs, log) -> {
+      fill(log, 4);
+      disk.limitOpenFiles(0);
+      assertThatThrownBy(() -> logs.openOrCreate(other, config()))
+          .isInstanceOf(KafkaStorageException.class);
+      assertThatThrownBy(() -> log.deleteRecordsBefore(2))
+          .isInstanceOf(KafkaStorageException.class);
+      assertThatThrownBy(() -> log.append(batch("value-4"), Samples.CLIENT))
+          .isInstanceOf(KafkaStorageException.class);
+      // The housekeeper has a file to write, too.
+      sleepSeconds(400);
+      assertThat(logs.failure()).isEmpty();
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+      fill(log, 10);
+      assertThat(log.deleteRecordsBefore(2)).isEqualTo(2);
+      assertThat(valuesOf(log)).isEqualTo(expected(2, 10));
+      fill(logs.openOrCreate(other, config()), 1);
+    });
   }
 
   @Test
   void aFolderThatCannotBeOpenedToBeFsyncedIsFsyncedLater() {
-    run(
-        (logs, log) -> {
-          fill(log, 4);
-          log.append(batch("value-4"), AppendContext.unflushed(0, Origin.CLIENT));
-          disk.limitOpenFiles(0);
-          log.flush();
-          sleepSeconds(5);
-          assertThat(log.acknowledgedEnd()).isEqualTo(4);
-          assertThat(logs.failure()).isEmpty();
-          disk.limitOpenFiles(Integer.MAX_VALUE);
-          sleepSeconds(5);
-          assertThat(log.acknowledgedEnd()).isEqualTo(5);
-        });
+    run((logs, log) -> {
+      fill(log, 4);
+      log.append(batch("value-4"), AppendContext.unflushed(0, Origin.CLIENT));
+      disk.limitOpenFiles(0);
+      log.flush();
+      sleepSeconds(5);
+      assertThat(log.acknowledgedEnd()).isEqualTo(4);
+      assertThat(logs.failure()).isEmpty();
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+      sleepSeconds(5);
+      assertThat(log.acknowledgedEnd()).isEqualTo(5);
+    });
   }
 
   /** Else the next start would take the directory for a cleanly closed one. */
   @Test
   void aLogThatCannotBeFsyncedAtTheEndSaysSo() {
-    run(
-        (logs, log) -> {
-          fill(log, 4);
-          log.append(batch("value-4"), AppendContext.unflushed(0, Origin.CLIENT));
-          disk.limitOpenFiles(0);
-          assertThat(LogCloser.closeAll(world, List.of(log))).isFalse();
-          assertThat(logs.failure()).isEmpty();
-          disk.limitOpenFiles(Integer.MAX_VALUE);
-        });
+    run((logs, log) -> {
+      fill(log, 4);
+      log.append(batch("value-4"), AppendContext.unflushed(0, Origin.CLIENT));
+      disk.limitOpenFiles(0);
+      assertThat(LogCloser.closeAll(world, List.of(log))).isFalse();
+      assertThat(logs.failure()).isEmpty();
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+    });
   }
 
   @Test
   void whatIsDeletedMeanwhileIsGoneLater() {
     TopicIdPartition other = new TopicIdPartition(new Uuid(5, 6), 0, "other");
-    run(
-        (logs, log) -> {
-          fill(logs.openOrCreate(other, config()), 1);
-          logs.delete(other);
-          disk.limitOpenFiles(0);
-          logs.delete(ID);
-          assertThatThrownBy(() -> logs.has(ID)).isInstanceOf(KafkaStorageException.class);
-          // The files of both must be gone by then.
-          sleepSeconds(400);
-          assertThat(logs.failure()).isEmpty();
-          disk.limitOpenFiles(Integer.MAX_VALUE);
-          sleepSeconds(100);
-          assertThat(disk.list(DIRECTORY)).noneMatch(name -> name.toString().contains("-0"));
-        });
+    run((logs, log) -> {
+      fill(logs.openOrCreate(other, config()), 1);
+      logs.delete(other);
+      disk.limitOpenFiles(0);
+      logs.delete(ID);
+      assertThatThrownBy(() -> logs.has(ID)).isInstanceOf(KafkaStorageException.class);
+      // The files of both must be gone by then.
+      sleepSeconds(400);
+      assertThat(logs.failure()).isEmpty();
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+      sleepSeconds(100);
+      assertThat(disk.list(DIRECTORY)).noneMatch(name -> name.toString().contains("-0"));
+    });
   }
 
   @Test
@@ -140,23 +135,22 @@ class TooManyFilesTest {
         config(
             "cleanup.policy", "compact", "segment.bytes", "310", "max.compaction.lag.ms", "1000");
     TopicIdPartition other = new TopicIdPartition(new Uuid(5, 6), 0, "other");
-    run(
-        (logs, log) -> {
-          PartitionLog full = logs.openOrCreate(other, compacted);
-          full.watchHighWatermark(() -> full.view().logEndOffset());
-          for (int i = 0; i < 20; i++) {
-            full.append(keyed(), Samples.CLIENT);
-          }
-          flushed(full);
-          long before = full.sizeBytes();
-          disk.limitOpenFiles(0);
-          sleepSeconds(400);
-          assertThat(logs.failure()).isEmpty();
-          assertThat(full.isUsable()).isTrue();
-          disk.limitOpenFiles(Integer.MAX_VALUE);
-          sleepSeconds(100);
-          assertThat(full.sizeBytes()).isLessThan(before);
-        });
+    run((logs, log) -> {
+      PartitionLog full = logs.openOrCreate(other, compacted);
+      full.watchHighWatermark(() -> full.view().logEndOffset());
+      for (int i = 0; i < 20; i++) {
+        full.append(keyed(), Samples.CLIENT);
+      }
+      flushed(full);
+      long before = full.sizeBytes();
+      disk.limitOpenFiles(0);
+      sleepSeconds(400);
+      assertThat(logs.failure()).isEmpty();
+      assertThat(full.isUsable()).isTrue();
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+      sleepSeconds(100);
+      assertThat(full.sizeBytes()).isLessThan(before);
+    });
   }
 
   private static ByteBuffer keyed() {
@@ -166,16 +160,15 @@ class TooManyFilesTest {
 
   @Test
   void whatIsKeptForAFullDiskStays() {
-    run(
-        (logs, log) -> {
-          fill(log, 4);
-          sleepSeconds(100);
-          assertThat(disk.exists(DIRECTORY.resolve("reserve"))).isTrue();
-          disk.limitOpenFiles(0);
-          assertThatThrownBy(() -> log.deleteRecordsBefore(2))
-              .isInstanceOf(KafkaStorageException.class);
-          disk.limitOpenFiles(Integer.MAX_VALUE);
-          assertThat(disk.exists(DIRECTORY.resolve("reserve"))).isTrue();
-        });
+    run((logs, log) -> {
+      fill(log, 4);
+      sleepSeconds(100);
+      assertThat(disk.exists(DIRECTORY.resolve("reserve"))).isTrue();
+      disk.limitOpenFiles(0);
+      assertThatThrownBy(() -> log.deleteRecordsBefore(2))
+          .isInstanceOf(KafkaStorageException.class);
+      disk.limitOpenFiles(Integer.MAX_VALUE);
+      assertThat(disk.exists(DIRECTORY.resolve("reserve"))).isTrue();
+    });
   }
 }

@@ -93,12 +93,11 @@ class TransactionPowerLossTest {
     assertThat(recovered).as(where).isEqualTo(RunEnd.FINISHED);
     SimulatedWorld third = new SimulatedWorld(operation, SimulationOptions.defaults(), disk);
     RunEnd closed =
-        third.run(
-            () -> {
-              try (LogDirectory logs = open(third)) {
-                check(logs.openOrCreate(ID, CONFIG), where + ", after a clean end");
-              }
-            });
+        third.run(() -> {
+          try (LogDirectory logs = open(third)) {
+            check(logs.openOrCreate(ID, CONFIG), where + ", after a clean end");
+          }
+        });
     assertThat(closed).as(where).isEqualTo(RunEnd.FINISHED);
     return true;
   }

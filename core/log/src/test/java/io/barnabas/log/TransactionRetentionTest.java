@@ -52,16 +52,15 @@ class TransactionRetentionTest {
   /** Opens the log anew for each step. */
   private void run(Step... steps) {
     RunEnd end =
-        world.run(
-            () -> {
-              for (Step step : steps) {
-                try (LogDirectory logs = LogDirectory.open(world, Samples.DIRECTORY, OPTIONS)) {
-                  PartitionLog log = logs.openOrCreate(ID, SMALL);
-                  log.watchHighWatermark(() -> log.view().logEndOffset());
-                  step.run(log);
-                }
-              }
-            });
+        world.run(() -> {
+          for (Step step : steps) {
+            try (LogDirectory logs = LogDirectory.open(world, Samples.DIRECTORY, OPTIONS)) {
+              PartitionLog log = logs.openOrCreate(ID, SMALL);
+              log.watchHighWatermark(() -> log.view().logEndOffset());
+              step.run(log);
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

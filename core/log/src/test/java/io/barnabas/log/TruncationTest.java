@@ -51,31 +51,29 @@ class TruncationTest {
   private void cut(Step next, int left) {
     SimulatedWorld first = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd end =
-        first.run(
-            () -> {
-              LogDirectory logs = open(first);
-              PartitionLog log = logs.openOrCreate(ID, CONFIG);
-              fill(log, 2);
-              log.flush();
-              // Waits for the flush of the opening, so that only the truncation's flush counts.
-              first.threads().sleep(TimeUnit.SECONDS.toNanos(10));
-              append(log, 6);
-              assertThat(log.segmentCount()).isEqualTo(2);
-              assertThat(log.durableEnd()).isEqualTo(2);
-              log.truncateTo(5, 100);
-              assertThat(log.durableEnd()).isEqualTo(5);
-              next.run(logs, log);
-              first.crash(CrashMode.LOSE_UNFLUSHED);
-            });
+        first.run(() -> {
+          LogDirectory logs = open(first);
+          PartitionLog log = logs.openOrCreate(ID, CONFIG);
+          fill(log, 2);
+          log.flush();
+          // Waits for the flush of the opening, so that only the truncation's flush counts.
+          first.threads().sleep(TimeUnit.SECONDS.toNanos(10));
+          append(log, 6);
+          assertThat(log.segmentCount()).isEqualTo(2);
+          assertThat(log.durableEnd()).isEqualTo(2);
+          log.truncateTo(5, 100);
+          assertThat(log.durableEnd()).isEqualTo(5);
+          next.run(logs, log);
+          first.crash(CrashMode.LOSE_UNFLUSHED);
+        });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
     SimulatedWorld second = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     end =
-        second.run(
-            () -> {
-              try (LogDirectory logs = open(second)) {
-                assertThat(valuesOf(logs.openOrCreate(ID, CONFIG))).isEqualTo(expected(0, left));
-              }
-            });
+        second.run(() -> {
+          try (LogDirectory logs = open(second)) {
+            assertThat(valuesOf(logs.openOrCreate(ID, CONFIG))).isEqualTo(expected(0, left));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -98,22 +96,21 @@ class TruncationTest {
   void aFileThatSomebodyReplacedDamagesOneLogOnly() {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults(), disk);
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory logs = open(world)) {
-                List<TopicIdPartition> heard = new ArrayList<>();
-                logs.onCorruption((id, damage) -> heard.add(id));
-                PartitionLog log = logs.openOrCreate(ID, config("segment.bytes", "310"));
-                fill(log, 6);
-                world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-                Samples.overwrite(world, Samples.log(0), "something else");
-                assertThatThrownBy(() -> log.truncateTo(2, 0))
-                    .isInstanceOf(KafkaStorageException.class);
-                assertThat(log.isUsable()).isFalse();
-                assertThat(heard).containsExactly(ID);
-                assertThat(logs.failure()).isEmpty();
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory logs = open(world)) {
+            List<TopicIdPartition> heard = new ArrayList<>();
+            logs.onCorruption((id, damage) -> heard.add(id));
+            PartitionLog log = logs.openOrCreate(ID, config("segment.bytes", "310"));
+            fill(log, 6);
+            world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+            Samples.overwrite(world, Samples.log(0), "something else");
+            assertThatThrownBy(() -> log.truncateTo(2, 0))
+                .isInstanceOf(KafkaStorageException.class);
+            assertThat(log.isUsable()).isFalse();
+            assertThat(heard).containsExactly(ID);
+            assertThat(logs.failure()).isEmpty();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

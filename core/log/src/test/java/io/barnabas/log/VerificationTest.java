@@ -68,192 +68,184 @@ class VerificationTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 1_000_000})
   void whatIsSoundIsFoundSoWhileItGrows(int step) {
-    run(
-        machine -> {
-          try (LogDirectory logs = open(machine)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, RECORDS);
-            assertThat(verifyAll(log, step)).isEqualTo(RECORDS);
-            log.deleteRecordsBefore(7);
-            log.truncateTo(RECORDS - 3, 0);
-            assertThat(verifyAll(log, step)).isEqualTo(RECORDS - 3);
-            assertThat(log.verify(RECORDS, step)).isEqualTo(RECORDS);
-            assertThat(log.isUsable()).isTrue();
-          }
-        });
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, RECORDS);
+        assertThat(verifyAll(log, step)).isEqualTo(RECORDS);
+        log.deleteRecordsBefore(7);
+        log.truncateTo(RECORDS - 3, 0);
+        assertThat(verifyAll(log, step)).isEqualTo(RECORDS - 3);
+        assertThat(log.verify(RECORDS, step)).isEqualTo(RECORDS);
+        assertThat(log.isUsable()).isTrue();
+      }
+    });
   }
 
   /** Also in the fields that the checksum does not cover. */
   @Test
   void aBitThatFlipsAnywhereInABatchIsFound() {
-    run(
-        machine -> {
-          try (LogDirectory logs = open(machine)) {
-            PartitionLog first = logs.openOrCreate(ID, CONFIG);
-            fill(first, RECORDS);
-          }
-          long base = 4;
-          int size = machine.disk().content(log(base)).length;
-          int batch = size / 4;
-          for (int at = batch; at < 2 * batch; at++) {
-            flip(machine, base, at);
-            try (LogDirectory logs = open(machine)) {
-              PartitionLog log = logs.openOrCreate(ID, CONFIG);
-              assertThatThrownBy(() -> verifyAll(log, 1))
-                  .as("byte %s", at - batch)
-                  .isInstanceOf(CorruptLogException.class);
-            } catch (CorruptLogException e) {
-              assertThat(e.firstOffset()).isEqualTo(base + 1);
-            }
-            flip(machine, base, at);
-          }
-        });
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        PartitionLog first = logs.openOrCreate(ID, CONFIG);
+        fill(first, RECORDS);
+      }
+      long base = 4;
+      int size = machine.disk().content(log(base)).length;
+      int batch = size / 4;
+      for (int at = batch; at < 2 * batch; at++) {
+        flip(machine, base, at);
+        try (LogDirectory logs = open(machine)) {
+          PartitionLog log = logs.openOrCreate(ID, CONFIG);
+          assertThatThrownBy(() -> verifyAll(log, 1))
+              .as("byte %s", at - batch)
+              .isInstanceOf(CorruptLogException.class);
+        } catch (CorruptLogException e) {
+          assertThat(e.firstOffset()).isEqualTo(base + 1);
+        }
+        flip(machine, base, at);
+      }
+    });
   }
 
   /** A batch that is larger than the part of it that is read at a time. */
   @ParameterizedTest
   @ValueSource(ints = {70, 200_000, 400_000})
   void aLargeBatchIsComparedBitByBit(int place) {
-    run(
-        machine -> {
-          int most = 1_000_000;
-          try (LogDirectory logs = open(machine)) {
-            PartitionLog log = logs.openOrCreate(ID, Samples.config());
-            log.append(batch("x".repeat(400_000)), CLIENT);
-            fill(log, 2);
-            assertThat(log.verify(0, most)).isEqualTo(2);
-            flip(machine, 0, place);
-            assertThatThrownBy(() -> log.verify(0, most)).isInstanceOf(CorruptLogException.class);
-          }
-        });
+    run(machine -> {
+      int most = 1_000_000;
+      try (LogDirectory logs = open(machine)) {
+        PartitionLog log = logs.openOrCreate(ID, Samples.config());
+        log.append(batch("x".repeat(400_000)), CLIENT);
+        fill(log, 2);
+        assertThat(log.verify(0, most)).isEqualTo(2);
+        flip(machine, 0, place);
+        assertThatThrownBy(() -> log.verify(0, most)).isInstanceOf(CorruptLogException.class);
+      }
+    });
   }
 
   /** The scrubber skips a closed log, and does not keep it in memory. */
   @Test
   void whatIsClosedIsReadNoMore() {
-    run(
-        machine -> {
-          try (LogDirectory logs = open(machine)) {
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, RECORDS);
-            machine.threads().sleep(TimeUnit.SECONDS.toNanos(20));
-            logs.delete(ID);
-            PartitionLog again = logs.openOrCreate(ID, CONFIG);
-            fill(again, RECORDS);
-            flip(machine, 4, IN_A_VALUE);
-            machine.threads().sleep(TimeUnit.SECONDS.toNanos(20));
-            assertThat(again.isUsable()).isFalse();
-          }
-        });
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, RECORDS);
+        machine.threads().sleep(TimeUnit.SECONDS.toNanos(20));
+        logs.delete(ID);
+        PartitionLog again = logs.openOrCreate(ID, CONFIG);
+        fill(again, RECORDS);
+        flip(machine, 4, IN_A_VALUE);
+        machine.threads().sleep(TimeUnit.SECONDS.toNanos(20));
+        assertThat(again.isUsable()).isFalse();
+      }
+    });
   }
 
   @Test
   void aDamagedLogTakesAndGivesNothingAndWhoWaitsIsTold() {
-    run(
-        machine -> {
-          try (LogDirectory logs = open(machine)) {
-            List<TopicIdPartition> heard = new ArrayList<>();
-            logs.onCorruption((id, damage) -> heard.add(id));
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, RECORDS);
-            flip(machine, 4, IN_A_VALUE);
-            assertThat(log.verify(0, 1_000_000)).isEqualTo(4);
-            CorruptLogException e =
-                catchThrowableOfType(CorruptLogException.class, () -> log.verify(4, 1_000_000));
-            assertThat(e.file()).isEqualTo(log(4));
-            assertThat(e.firstOffset()).isEqualTo(5);
-            assertThat(e.lastOffset()).as("of the one batch that is bad").isEqualTo(5);
-            assertThat(heard).containsExactly(ID);
-            assertThat(log.isUsable()).isFalse();
-            assertThatThrownBy(() -> log.read(0, 1, 100, true))
-                .isInstanceOf(KafkaStorageException.class);
-            assertThatThrownBy(() -> log.append(batch("more"), CLIENT))
-                .isInstanceOf(KafkaStorageException.class);
-            List<String> told = new ArrayList<>();
-            log.whenFlushed(RECORDS + 1, () -> told.add("told"));
-            assertThat(told).containsExactly("told");
-          }
-        });
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        List<TopicIdPartition> heard = new ArrayList<>();
+        logs.onCorruption((id, damage) -> heard.add(id));
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, RECORDS);
+        flip(machine, 4, IN_A_VALUE);
+        assertThat(log.verify(0, 1_000_000)).isEqualTo(4);
+        CorruptLogException e =
+            catchThrowableOfType(CorruptLogException.class, () -> log.verify(4, 1_000_000));
+        assertThat(e.file()).isEqualTo(log(4));
+        assertThat(e.firstOffset()).isEqualTo(5);
+        assertThat(e.lastOffset()).as("of the one batch that is bad").isEqualTo(5);
+        assertThat(heard).containsExactly(ID);
+        assertThat(log.isUsable()).isFalse();
+        assertThatThrownBy(() -> log.read(0, 1, 100, true))
+            .isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(() -> log.append(batch("more"), CLIENT))
+            .isInstanceOf(KafkaStorageException.class);
+        List<String> told = new ArrayList<>();
+        log.whenFlushed(RECORDS + 1, () -> told.add("told"));
+        assertThat(told).containsExactly("told");
+      }
+    });
   }
 
   @Test
   void whatNobodyReadsIsReadFromTimeToTime() {
-    run(
-        machine -> {
-          LogDirectoryOptions hourly =
-              new LogDirectoryOptions(
-                  86_400_000,
-                  300_000,
-                  60_000,
-                  5_000,
-                  1 << 20,
-                  3_600_000,
-                  CleanerOptions.defaults(),
-                  LogDirectoryOptions.defaults().journal());
-          try (LogDirectory logs = LogDirectory.open(machine, DIRECTORY, hourly)) {
-            List<TopicIdPartition> heard = new ArrayList<>();
-            logs.onCorruption((id, damage) -> heard.add(id));
-            PartitionLog log = logs.openOrCreate(ID, CONFIG);
-            fill(log, RECORDS);
-            machine.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-            flip(machine, 8, IN_A_VALUE);
-            machine.threads().sleep(TimeUnit.MINUTES.toNanos(30));
-            assertThat(heard).isEmpty();
-            machine.threads().sleep(TimeUnit.HOURS.toNanos(1));
-            assertThat(heard).containsExactly(ID);
-          }
-        });
+    run(machine -> {
+      LogDirectoryOptions hourly =
+          new LogDirectoryOptions(
+              86_400_000,
+              300_000,
+              60_000,
+              5_000,
+              1 << 20,
+              3_600_000,
+              CleanerOptions.defaults(),
+              LogDirectoryOptions.defaults().journal());
+      try (LogDirectory logs = LogDirectory.open(machine, DIRECTORY, hourly)) {
+        List<TopicIdPartition> heard = new ArrayList<>();
+        logs.onCorruption((id, damage) -> heard.add(id));
+        PartitionLog log = logs.openOrCreate(ID, CONFIG);
+        fill(log, RECORDS);
+        machine.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+        flip(machine, 8, IN_A_VALUE);
+        machine.threads().sleep(TimeUnit.MINUTES.toNanos(30));
+        assertThat(heard).isEmpty();
+        machine.threads().sleep(TimeUnit.HOURS.toNanos(1));
+        assertThat(heard).containsExactly(ID);
+      }
+    });
   }
 
   @Test
   void eachDamagedCopyIsKeptUntilTheTopicIsDeleted() {
-    run(
-        machine -> {
-          try (LogDirectory logs = open(machine)) {
-            fill(logs.openOrCreate(ID, CONFIG), RECORDS);
-            Path aside = logs.setCorruptAside(ID, "It was corrupt.").orElseThrow();
-            PartitionLog anew = logs.openOrCreate(ID, CONFIG);
-            assertThat(anew.view().logEndOffset()).isZero();
-            fill(anew, 3);
-            Path second = logs.setCorruptAside(ID, "It was corrupt.").orElseThrow();
-            assertThat(logs.setCorruptAside(ID, "It was corrupt.")).isEmpty();
-            assertThat(machine.disk().content(aside.resolve(log(0).getFileName())).length)
-                .isGreaterThan(3 * batch("value-0").remaining());
-            assertThat(machine.disk().content(second.resolve(log(0).getFileName())).length)
-                .isEqualTo(3 * batch("value-0").remaining());
-            fill(logs.openOrCreate(ID, CONFIG), 1);
-            logs.delete(ID);
-            machine.threads().sleep(TimeUnit.MINUTES.toNanos(2));
-            assertThat(machine.disk().exists(aside)).isTrue();
-            logs.deleteDamaged(ID.topic());
-            machine.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-            assertThat(machine.disk().exists(aside)).isFalse();
-            assertThat(machine.disk().exists(second)).isFalse();
-            assertThat(machine.disk().exists(FOLDER)).isFalse();
-          }
-        });
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        fill(logs.openOrCreate(ID, CONFIG), RECORDS);
+        Path aside = logs.setCorruptAside(ID, "It was corrupt.").orElseThrow();
+        PartitionLog anew = logs.openOrCreate(ID, CONFIG);
+        assertThat(anew.view().logEndOffset()).isZero();
+        fill(anew, 3);
+        Path second = logs.setCorruptAside(ID, "It was corrupt.").orElseThrow();
+        assertThat(logs.setCorruptAside(ID, "It was corrupt.")).isEmpty();
+        assertThat(machine.disk().content(aside.resolve(log(0).getFileName())).length)
+            .isGreaterThan(3 * batch("value-0").remaining());
+        assertThat(machine.disk().content(second.resolve(log(0).getFileName())).length)
+            .isEqualTo(3 * batch("value-0").remaining());
+        fill(logs.openOrCreate(ID, CONFIG), 1);
+        logs.delete(ID);
+        machine.threads().sleep(TimeUnit.MINUTES.toNanos(2));
+        assertThat(machine.disk().exists(aside)).isTrue();
+        logs.deleteDamaged(ID.topic());
+        machine.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+        assertThat(machine.disk().exists(aside)).isFalse();
+        assertThat(machine.disk().exists(second)).isFalse();
+        assertThat(machine.disk().exists(FOLDER)).isFalse();
+      }
+    });
   }
 
   @Test
   void whatWasDamagedIsOpenedOnlyIfAllOfItIsGood() {
-    run(
-        machine -> {
-          try (LogDirectory logs = open(machine)) {
-            fill(logs.openOrCreate(ID, CONFIG), RECORDS);
-          }
-          flip(machine, 4, IN_A_VALUE);
-          try (LogDirectory logs = open(machine)) {
-            assertThat(logs.openOrCreate(ID, CONFIG).isUsable()).isTrue();
-            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
-                .isInstanceOf(CorruptLogException.class);
-            flip(machine, 4, IN_A_VALUE);
-            PartitionLog log = logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE);
-            assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));
-            logs.setCorruptAside(ID, "It was corrupt.");
-            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
-                .isInstanceOf(CorruptLogException.class)
-                .hasMessageContaining("gone");
-          }
-        });
+    run(machine -> {
+      try (LogDirectory logs = open(machine)) {
+        fill(logs.openOrCreate(ID, CONFIG), RECORDS);
+      }
+      flip(machine, 4, IN_A_VALUE);
+      try (LogDirectory logs = open(machine)) {
+        assertThat(logs.openOrCreate(ID, CONFIG).isUsable()).isTrue();
+        assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
+            .isInstanceOf(CorruptLogException.class);
+        flip(machine, 4, IN_A_VALUE);
+        PartitionLog log = logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE);
+        assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));
+        logs.setCorruptAside(ID, "It was corrupt.");
+        assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
+            .isInstanceOf(CorruptLogException.class)
+            .hasMessageContaining("gone");
+      }
+    });
   }
 }

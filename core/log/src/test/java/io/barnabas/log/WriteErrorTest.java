@@ -60,28 +60,27 @@ class WriteErrorTest {
 
   private static boolean failsDirectory(DiskOperation operation, String pattern, boolean isFull) {
     boolean[] failed = {false};
-    run(
-        (world, logs) -> {
-          boolean[] wasHit = {false};
-          Predicate<Path> paths =
-              path -> {
-                boolean hits = path.toString().matches(pattern);
-                wasHit[0] |= hits;
-                return hits;
-              };
-          if (isFull) {
-            world.disk().refuseNext(operation, paths);
-          } else {
-            world.disk().failNext(operation, paths);
-          }
-          try {
-            writeEveryKindOfFile(world, logs);
-          } catch (KafkaStorageException e) {
-            assertThat(wasHit[0]).as(e.getMessage()).isTrue();
-          }
-          assertThat(wasHit[0]).as("such a file was written").isTrue();
-          failed[0] = logs.failure().isPresent();
-        });
+    run((world, logs) -> {
+      boolean[] wasHit = {false};
+      Predicate<Path> paths =
+          path -> {
+            boolean hits = path.toString().matches(pattern);
+            wasHit[0] |= hits;
+            return hits;
+          };
+      if (isFull) {
+        world.disk().refuseNext(operation, paths);
+      } else {
+        world.disk().failNext(operation, paths);
+      }
+      try {
+        writeEveryKindOfFile(world, logs);
+      } catch (KafkaStorageException e) {
+        assertThat(wasHit[0]).as(e.getMessage()).isTrue();
+      }
+      assertThat(wasHit[0]).as("such a file was written").isTrue();
+      failed[0] = logs.failure().isPresent();
+    });
     return failed[0];
   }
 
@@ -100,19 +99,18 @@ class WriteErrorTest {
 
   @Test
   void anAppendToASegmentThatIsGoneTakesItsLogOutOfUse() {
-    run(
-        (world, logs) -> {
-          fill(logs.openOrCreate(ID, config()), 1);
-          logs.close();
-          LogDirectory reopened = open(world);
-          PartitionLog log = reopened.openOrCreate(ID, config());
-          // The file is not open until the log is used.
-          world.disk().delete(FOLDER.resolve("00000000000000000000.log"));
+    run((world, logs) -> {
+      fill(logs.openOrCreate(ID, config()), 1);
+      logs.close();
+      LogDirectory reopened = open(world);
+      PartitionLog log = reopened.openOrCreate(ID, config());
+      // The file is not open until the log is used.
+      world.disk().delete(FOLDER.resolve("00000000000000000000.log"));
 
-          assertThatThrownBy(() -> log.append(batch("key", "refused"), CLIENT))
-              .isInstanceOf(KafkaStorageException.class);
-          assertThat(log.isUsable()).isFalse();
-          assertThat(reopened.failure()).isEmpty();
-        });
+      assertThatThrownBy(() -> log.append(batch("key", "refused"), CLIENT))
+          .isInstanceOf(KafkaStorageException.class);
+      assertThat(log.isUsable()).isFalse();
+      assertThat(reopened.failure()).isEmpty();
+    });
   }
 }

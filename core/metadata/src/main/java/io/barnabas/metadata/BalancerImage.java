@@ -175,11 +175,10 @@ public record BalancerImage(
 
   private Optional<BalancerChange> pin(PartitionId id) {
     return Optional.ofNullable(pinned.get(id))
-        .map(
-            replicas ->
-                replicas.isEmpty()
-                    ? new BalancerChange.Pinned(id, true)
-                    : new BalancerChange.Displaced(id, replicas));
+        .map(replicas ->
+            replicas.isEmpty()
+                ? new BalancerChange.Pinned(id, true)
+                : new BalancerChange.Displaced(id, replicas));
   }
 
   private Optional<BalancerChange> silence(int node) {

@@ -23,22 +23,21 @@ public final class FeatureLevels {
       return;
     }
     new TreeMap<>(used)
-        .forEach(
-            (feature, level) -> {
-              FeatureRange range =
-                  ranges.stream()
-                      .filter(each -> each.name().equals(feature))
-                      .findFirst()
-                      .orElse(new FeatureRange(feature, (short) 0, (short) 0));
-              if (feature.equals(Features.RELEASE)) {
-                checkRelease(kind, level, range);
-              } else if (level < range.minLevel() || level > range.maxLevel()) {
-                throw new UnsupportedVersionException(
-                    ("Unable to register because the %s does not support finalized version %s of"
-                            + " %s. The %s wants a version between %s and %s, inclusive.")
-                        .formatted(kind, level, feature, kind, range.minLevel(), range.maxLevel()));
-              }
-            });
+        .forEach((feature, level) -> {
+          FeatureRange range =
+              ranges.stream()
+                  .filter(each -> each.name().equals(feature))
+                  .findFirst()
+                  .orElse(new FeatureRange(feature, (short) 0, (short) 0));
+          if (feature.equals(Features.RELEASE)) {
+            checkRelease(kind, level, range);
+          } else if (level < range.minLevel() || level > range.maxLevel()) {
+            throw new UnsupportedVersionException(
+                ("Unable to register because the %s does not support finalized version %s of"
+                        + " %s. The %s wants a version between %s and %s, inclusive.")
+                    .formatted(kind, level, feature, kind, range.minLevel(), range.maxLevel()));
+          }
+        });
   }
 
   private static void checkRelease(String kind, short level, FeatureRange range) {

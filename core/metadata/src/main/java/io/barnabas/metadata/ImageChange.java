@@ -269,9 +269,8 @@ final class ImageChange {
     digest.replace(new MetadataRecord.TopicCreated(topic.name(), topic.id()), null);
     topic
         .partitions()
-        .forEach(
-            (number, state) ->
-                digest.replace(new MetadataRecord.PartitionAdded(topic.id(), number, state), null));
+        .forEach((number, state) ->
+            digest.replace(new MetadataRecord.PartitionAdded(topic.id(), number, state), null));
     PMap<String, String> settings = configs.get(resource);
     if (settings != null) {
       settings.forEach((name, value) -> digest.replace(configured(resource, name, value), null));

@@ -83,9 +83,8 @@ public final class ImageCodec {
       PMap<Integer, PartitionImage> partitions =
           image.topicById(topic.getValue()).orElseThrow().partitions();
       new TreeMap<>(partitions)
-          .forEach(
-              (number, state) ->
-                  records.add(new MetadataRecord.PartitionAdded(topic.getValue(), number, state)));
+          .forEach((number, state) ->
+              records.add(new MetadataRecord.PartitionAdded(topic.getValue(), number, state)));
     }
     addConfigs(image, records);
     addSecurity(image.security(), records);
@@ -102,10 +101,8 @@ public final class ImageCodec {
     }
     for (ConfigResource resource : sorted.values()) {
       new TreeMap<>(image.configsOf(resource))
-          .forEach(
-              (name, value) ->
-                  records.add(
-                      new MetadataRecord.ConfigChanged(resource, name, Optional.of(value))));
+          .forEach((name, value) ->
+              records.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value))));
     }
   }
 
@@ -114,30 +111,25 @@ public final class ImageCodec {
         .forEach((id, binding) -> records.add(new MetadataRecord.AclAdded(id, binding)));
     security.quotas().entrySet().stream()
         .sorted(Comparator.comparing(entry -> new TreeMap<>(named(entry.getKey())).toString()))
-        .forEach(
-            entry ->
-                new TreeMap<>(entry.getValue())
-                    .forEach(
-                        (key, value) ->
-                            records.add(
-                                new MetadataRecord.QuotaChanged(
-                                    entry.getKey(), key, Optional.of(value)))));
+        .forEach(entry ->
+            new TreeMap<>(entry.getValue())
+                .forEach((key, value) ->
+                    records.add(
+                        new MetadataRecord.QuotaChanged(entry.getKey(), key, Optional.of(value)))));
     security.scramCredentials().entrySet().stream()
         .sorted(
             Comparator.comparing(
                     (Map.Entry<MetadataRecord.ScramUser, ?> entry) -> entry.getKey().name())
                 .thenComparing(entry -> entry.getKey().mechanism()))
-        .forEach(
-            entry ->
-                records.add(
-                    new MetadataRecord.ScramCredentialChanged(
-                        entry.getKey(), Optional.of(entry.getValue()))));
+        .forEach(entry ->
+            records.add(
+                new MetadataRecord.ScramCredentialChanged(
+                    entry.getKey(), Optional.of(entry.getValue()))));
     if (security.hadDelegationTokens()) {
       records.add(new MetadataRecord.DelegationTokensUsed());
       new TreeMap<>(security.delegationTokens())
-          .forEach(
-              (id, token) ->
-                  records.add(new MetadataRecord.DelegationTokenChanged(id, Optional.of(token))));
+          .forEach((id, token) ->
+              records.add(new MetadataRecord.DelegationTokenChanged(id, Optional.of(token))));
     }
   }
 

@@ -124,13 +124,12 @@ public final class ReleaseLevels {
     Set<String> topics = new TreeSet<>();
     image
         .configs()
-        .forEach(
-            (resource, settings) -> {
-              if (resource.type() == ConfigResource.Type.TOPIC
-                  && settings.keySet().stream().anyMatch(TOPIC_SETTINGS::contains)) {
-                topics.add(resource.name());
-              }
-            });
+        .forEach((resource, settings) -> {
+          if (resource.type() == ConfigResource.Type.TOPIC
+              && settings.keySet().stream().anyMatch(TOPIC_SETTINGS::contains)) {
+            topics.add(resource.name());
+          }
+        });
     return level > 0 || topics.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -146,11 +145,10 @@ public final class ReleaseLevels {
   private static Optional<String> tuningOfATopic(ClusterImage image) {
     return image.configs().entrySet().stream()
         .filter(each -> each.getKey().type() == ConfigResource.Type.TOPIC)
-        .flatMap(
-            topic ->
-                topic.getValue().entrySet().stream()
-                    .filter(ReleaseLevels::isNewerTuning)
-                    .map(it -> "%s of the topic %s".formatted(it.getKey(), topic.getKey().name())))
+        .flatMap(topic ->
+            topic.getValue().entrySet().stream()
+                .filter(ReleaseLevels::isNewerTuning)
+                .map(it -> "%s of the topic %s".formatted(it.getKey(), topic.getKey().name())))
         .min(String::compareTo);
   }
 }

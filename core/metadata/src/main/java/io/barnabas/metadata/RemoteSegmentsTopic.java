@@ -24,9 +24,8 @@ public final class RemoteSegmentsTopic {
     Map<String, String> own =
         image
             .topicById(topicId)
-            .map(
-                topic ->
-                    image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())))
+            .map(topic ->
+                image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())))
             .orElse(Map.of());
     return Boolean.parseBoolean(own.get("remote.storage.enable"))
         ? OptionalInt.of(Integer.parseInt(own.getOrDefault(GENERATION, "0")))

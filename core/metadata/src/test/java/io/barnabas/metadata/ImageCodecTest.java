@@ -196,24 +196,23 @@ class ImageCodecTest {
   private static MetadataRecord put(ClusterImage image, Uuid topic, int partition, Random random) {
     return image
         .partition(topic, partition)
-        .<MetadataRecord>map(
-            before ->
-                new MetadataRecord.PartitionChanged(
-                    topic,
-                    partition,
-                    new PartitionImage(
-                        before.replicas(),
-                        List.of(new Uuid(1, random.nextLong())),
-                        List.of(),
-                        before.replicas(),
-                        List.of(1),
-                        List.of(2),
-                        List.of(3),
-                        -1,
-                        before.leaderEpoch() + 1,
-                        before.partitionEpoch() + 1,
-                        random.nextBoolean()),
-                    Causes.UNRECORDED))
+        .<MetadataRecord>map(before ->
+            new MetadataRecord.PartitionChanged(
+                topic,
+                partition,
+                new PartitionImage(
+                    before.replicas(),
+                    List.of(new Uuid(1, random.nextLong())),
+                    List.of(),
+                    before.replicas(),
+                    List.of(1),
+                    List.of(2),
+                    List.of(3),
+                    -1,
+                    before.leaderEpoch() + 1,
+                    before.partitionEpoch() + 1,
+                    random.nextBoolean()),
+                Causes.UNRECORDED))
         .orElseGet(
             () -> new MetadataRecord.PartitionAdded(topic, partition, randomPartition(random)));
   }

@@ -36,11 +36,10 @@ public final class Partitions {
     }
     records.add(new MetadataRecord.TopicCreated("words", TOPIC));
     records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, read(partition)));
-    configs.forEach(
-        (name, value) ->
-            records.add(
-                new MetadataRecord.ConfigChanged(
-                    Clusters.topicResource("words"), name, Optional.of(value))));
+    configs.forEach((name, value) ->
+        records.add(
+            new MetadataRecord.ConfigChanged(
+                Clusters.topicResource("words"), name, Optional.of(value))));
     return ClusterImage.empty("cluster").apply(records);
   }
 

@@ -43,11 +43,9 @@ final class QuorumDirectory implements Closeable {
     disk.createDirectories(path);
     Closeable lock =
         disk.tryLock(path.resolve(QuorumFileNames.LOCK))
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "Another process uses %s; stop it, or set another log.dirs"
-                            .formatted(path)));
+            .orElseThrow(() ->
+                new IOException(
+                    "Another process uses %s; stop it, or set another log.dirs".formatted(path)));
     try {
       QuorumFileNames.makePlain(disk, path);
       fsyncNames(disk, path);

@@ -64,11 +64,10 @@ public final class StoredCopy implements StoredEntries {
             .filter(file -> QuorumFileNames.index(file) >= run.firstIndex - 1)
             .filter(file -> QuorumFileNames.index(file) < run.nextIndex())
             .max(Comparator.comparing(QuorumFileNames::index))
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "%s has the entries from %s on, but no snapshot of those before"
-                            .formatted(folder, run.firstIndex)));
+            .orElseThrow(() ->
+                new IOException(
+                    "%s has the entries from %s on, but no snapshot of those before"
+                        .formatted(folder, run.firstIndex)));
     long index = QuorumFileNames.index(newest);
     return new StoredCopy(index, SnapshotFile.read(disk, newest, index), run);
   }

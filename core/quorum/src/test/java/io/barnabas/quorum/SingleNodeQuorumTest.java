@@ -43,13 +43,12 @@ class SingleNodeQuorumTest {
   private void live(SingleNodeOptions options, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     recorder.loadSnapshot(0, new byte[0]);
-    world.run(
-        () -> {
-          try (Quorum quorum = SingleNodeQuorum.open(world, SELF, DIRECTORY, options)) {
-            quorum.start(recorder);
-            body.run(world, quorum);
-          }
-        });
+    world.run(() -> {
+      try (Quorum quorum = SingleNodeQuorum.open(world, SELF, DIRECTORY, options)) {
+        quorum.start(recorder);
+        body.run(world, quorum);
+      }
+    });
   }
 
   private static void proposeAndWait(Quorum quorum, int from, int count) {

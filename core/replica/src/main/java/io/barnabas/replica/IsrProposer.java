@@ -193,15 +193,14 @@ public final class IsrProposer {
   /** Waits for the responses. Returns none if the outcome is unknown or the node stops. */
   private List<IsrResponse> await(CompletableFuture<List<IsrResponse>> future) {
     CompletableFuture<List<IsrResponse>> known =
-        future.handle(
-            (responses, failure) -> {
-              if (failure != null) {
-                LOG.info(
-                    "The outcome of an ISR change is unknown, so it is proposed again: {}",
-                    reason(failure));
-              }
-              return failure == null ? responses : List.of();
-            });
+        future.handle((responses, failure) -> {
+          if (failure != null) {
+            LOG.info(
+                "The outcome of an ISR change is unknown, so it is proposed again: {}",
+                reason(failure));
+          }
+          return failure == null ? responses : List.of();
+        });
     var _ = known.thenRun(this::wake);
     monitor.lock();
     try {

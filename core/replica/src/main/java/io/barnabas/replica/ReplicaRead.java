@@ -46,11 +46,10 @@ public record ReplicaRead(
   /** Whether a producer's batch was aborted. Only a read up to the last stable offset knows. */
   public boolean isAborted(long producerId, long offset) {
     return records.abortedTransactions().stream()
-        .anyMatch(
-            each ->
-                each.producerId() == producerId
-                    && each.firstOffset() <= offset
-                    && offset <= each.lastOffset());
+        .anyMatch(each ->
+            each.producerId() == producerId
+                && each.firstOffset() <= offset
+                && offset <= each.lastOffset());
   }
 
   @Override

@@ -154,13 +154,11 @@ public final class ReplicationState {
   }
 
   private void noteAppend() {
-    change(
-        callbacks -> {
-          LeaderState leads = leading;
-          someHadAll =
-              leads != null
-                  && leads.appended(log.view().logEndOffset(), context.clock().nanoTime());
-        });
+    change(callbacks -> {
+      LeaderState leads = leading;
+      someHadAll =
+          leads != null && leads.appended(log.view().logEndOffset(), context.clock().nanoTime());
+    });
   }
 
   /** Has the leader's last appends brought to the disk; they have not asked for that themselves. */
@@ -271,15 +269,14 @@ public final class ReplicationState {
    * followers' fetches, which bring them the new start.
    */
   void whenDeletedEverywhere(long logStart, AppendListener callback) {
-    change(
-        callbacks -> {
-          forDeletion.add(logStart, callback);
-          if (leading == null) {
-            refuse(whyNever(), callbacks);
-          }
-          inSyncChanged(callbacks);
-          callbacks.collect(listeners.all());
-        });
+    change(callbacks -> {
+      forDeletion.add(logStart, callback);
+      if (leading == null) {
+        refuse(whyNever(), callbacks);
+      }
+      inSyncChanged(callbacks);
+      callbacks.collect(listeners.all());
+    });
   }
 
   private void refuse(Errors reason, Callbacks callbacks) {
@@ -383,16 +380,15 @@ public final class ReplicationState {
    */
   boolean proposeShrinking(long lagNanos) {
     AtomicBoolean inDoubt = new AtomicBoolean();
-    change(
-        callbacks -> {
-          LeaderState leads = leading;
-          if (leads != null && !closed) {
-            long now = context.clock().nanoTime();
-            long logEnd = log.view().logEndOffset();
-            propose(leads.shrinking(logEnd, now, lagNanos, context::brokerEpoch), callbacks);
-            inDoubt.set(leads.isInDoubt());
-          }
-        });
+    change(callbacks -> {
+      LeaderState leads = leading;
+      if (leads != null && !closed) {
+        long now = context.clock().nanoTime();
+        long logEnd = log.view().logEndOffset();
+        propose(leads.shrinking(logEnd, now, lagNanos, context::brokerEpoch), callbacks);
+        inDoubt.set(leads.isInDoubt());
+      }
+    });
     return inDoubt.get();
   }
 
@@ -402,15 +398,14 @@ public final class ReplicationState {
 
   /** Takes the response to a proposal; null if the outcome is unknown. */
   void responded(IsrProposal proposal, @Nullable IsrResponse response) {
-    change(
-        callbacks -> {
-          LeaderState leads = leading;
-          if (leads != null) {
-            leads.responded(proposal, response, context.clock().nanoTime());
-            role = leads.role();
-            inSyncChanged(callbacks);
-          }
-        });
+    change(callbacks -> {
+      LeaderState leads = leading;
+      if (leads != null) {
+        leads.responded(proposal, response, context.clock().nanoTime());
+        role = leads.role();
+        inSyncChanged(callbacks);
+      }
+    });
   }
 
   private void inSyncChanged(Callbacks callbacks) {
@@ -441,24 +436,23 @@ public final class ReplicationState {
 
   /** Takes a new role. Ignores an older one. */
   void update(Role assigned, int newMinInsyncReplicas, TopicMode newMode) {
-    change(
-        callbacks -> {
-          minInsyncReplicas = newMinInsyncReplicas;
-          if (!closed && !role.isAfter(assigned)) {
-            Role allowed = unlessLogIsAhead(assigned);
-            TieredLeadership kept =
-                newMode.tieredGeneration().equals(mode.tieredGeneration())
-                    ? tiered
-                    : TieredLeadership.NONE;
-            mode = newMode;
-            tiered = newMode.isTiered() ? kept.with(allowed) : kept;
-            Role changed = tiered.admit(role, allowed);
-            if (role.isBefore(changed)) {
-              take(changed, callbacks);
-            }
-          }
-          inSyncChanged(callbacks);
-        });
+    change(callbacks -> {
+      minInsyncReplicas = newMinInsyncReplicas;
+      if (!closed && !role.isAfter(assigned)) {
+        Role allowed = unlessLogIsAhead(assigned);
+        TieredLeadership kept =
+            newMode.tieredGeneration().equals(mode.tieredGeneration())
+                ? tiered
+                : TieredLeadership.NONE;
+        mode = newMode;
+        tiered = newMode.isTiered() ? kept.with(allowed) : kept;
+        Role changed = tiered.admit(role, allowed);
+        if (role.isBefore(changed)) {
+          take(changed, callbacks);
+        }
+      }
+      inSyncChanged(callbacks);
+    });
   }
 
   /** A replica does not lead in an epoch below its log's. Only a new leadership takes its lock. */
@@ -485,21 +479,20 @@ public final class ReplicationState {
    * Takes a tiered range that the log continues. A leader that has waited for it begins to lead.
    */
   void takeRange(int epoch, TieredRange committed) {
-    change(
-        callbacks -> {
-          if (!tiered.isElectedIn(epoch)) {
-            throw ReplicaErrors.notLeader(log.id());
-          }
-          tiered = tiered.with(epoch, committed);
-          if (leading == null) {
-            // An earlier leader has seen the tiered records replicated.
-            highWatermark =
-                Math.max(highWatermark, Math.min(committed.endOffset(), log.acknowledgedEnd()));
-            take(tiered.elected().orElseThrow(), callbacks);
-            inSyncChanged(callbacks);
-          }
-          callbacks.collect(listeners.all());
-        });
+    change(callbacks -> {
+      if (!tiered.isElectedIn(epoch)) {
+        throw ReplicaErrors.notLeader(log.id());
+      }
+      tiered = tiered.with(epoch, committed);
+      if (leading == null) {
+        // An earlier leader has seen the tiered records replicated.
+        highWatermark =
+            Math.max(highWatermark, Math.min(committed.endOffset(), log.acknowledgedEnd()));
+        take(tiered.elected().orElseThrow(), callbacks);
+        inSyncChanged(callbacks);
+      }
+      callbacks.collect(listeners.all());
+    });
   }
 
   void doubtRange() {
@@ -590,31 +583,26 @@ public final class ReplicationState {
 
   /** Takes the high watermark of the leader of this epoch. */
   public void followed(int epoch, long highWatermarkOfLeader) {
-    change(
-        callbacks -> {
-          if (leading == null && role.leaderEpoch() == epoch) {
-            leaderWatermark = highWatermarkOfLeader;
-            advance(callbacks);
-          }
-        });
+    change(callbacks -> {
+      if (leading == null && role.leaderEpoch() == epoch) {
+        leaderWatermark = highWatermarkOfLeader;
+        advance(callbacks);
+      }
+    });
   }
 
   /** Brings the high watermark within the bounds of a log that was truncated. */
   public void truncated() {
-    change(
-        callbacks -> {
-          LogView view = log.view();
-          long end = view.logEndOffset();
-          if (end < highWatermark) {
-            LOG.warn(
-                "Truncated {} to offset {}, below its high watermark {}",
-                log.id(),
-                end,
-                highWatermark);
-          }
-          highWatermark = Math.clamp(highWatermark, view.logStartOffset(), end);
-          leaderWatermark = -1;
-        });
+    change(callbacks -> {
+      LogView view = log.view();
+      long end = view.logEndOffset();
+      if (end < highWatermark) {
+        LOG.warn(
+            "Truncated {} to offset {}, below its high watermark {}", log.id(), end, highWatermark);
+      }
+      highWatermark = Math.clamp(highWatermark, view.logStartOffset(), end);
+      leaderWatermark = -1;
+    });
   }
 
   /** After {@link #close}: the epoch in which more may be in the ISR than the image has, or -1. */
@@ -624,17 +612,16 @@ public final class ReplicationState {
 
   /** Refuses all requests from now on, also those that wait. */
   void close() {
-    change(
-        callbacks -> {
-          closed = true;
-          if (leading != null) {
-            epochInDoubt = leading.hasFollowers() ? role.leaderEpoch() : -1;
-          }
-          role = Role.Follower.ofNobody(role.leaderEpoch(), role.partitionEpoch());
-          tiered = tiered.with(role);
-          leading = null;
-          context.isrProposer().unwatch(this);
-          advance(callbacks);
-        });
+    change(callbacks -> {
+      closed = true;
+      if (leading != null) {
+        epochInDoubt = leading.hasFollowers() ? role.leaderEpoch() : -1;
+      }
+      role = Role.Follower.ofNobody(role.leaderEpoch(), role.partitionEpoch());
+      tiered = tiered.with(role);
+      leading = null;
+      context.isrProposer().unwatch(this);
+      advance(callbacks);
+    });
   }
 }

@@ -266,13 +266,12 @@ public final class TieredReplica implements RemotePrefix {
     CompletableFuture<Void> raised = raiseStart(leaderEpoch, offset);
     isRaisingStart = true;
     var _ =
-        raised.whenComplete(
-            (_, failure) -> {
-              isRaisingStart = false;
-              if (failure != null) {
-                LOG.debug("The log start of {} is raised later", log.id(), failure);
-              }
-            });
+        raised.whenComplete((_, failure) -> {
+          isRaisingStart = false;
+          if (failure != null) {
+            LOG.debug("The log start of {} is raised later", log.id(), failure);
+          }
+        });
   }
 
   /** Reads below the local start. A fetch without space begins no download. */

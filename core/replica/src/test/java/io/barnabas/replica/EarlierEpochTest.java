@@ -59,18 +59,17 @@ class EarlierEpochTest {
             none.fetchWaitMaxMs(),
             none.throttles());
     RunEnd end =
-        world.run(
-            () -> {
-              for (Body body : bodies) {
-                try (LogDirectory directory =
-                        LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                    Replicas replicas =
-                        new Replicas(
-                            world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
-                  body.run(replicas);
-                }
-              }
-            });
+        world.run(() -> {
+          for (Body body : bodies) {
+            try (LogDirectory directory =
+                    LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+                Replicas replicas =
+                    new Replicas(
+                        world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
+              body.run(replicas);
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -91,19 +90,18 @@ class EarlierEpochTest {
   /** It may have lost records that it had in that epoch, and would give their offsets to others. */
   @Test
   void aRestartedNodeDoesNotLeadOnInItsOldEpoch() {
-    run(
-        replicas -> {
-          ClusterImage before =
-              register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), EARLIER_START);
-          replicas.reconcile(before).join();
-          Replica replica = replicas.require(T0);
-          assertThat(replica.isLeader()).isFalse();
-          assertThatThrownBy(() -> replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER))
-              .isInstanceOf(NotLeaderOrFollowerException.class);
-          replicas.reconcile(lead(register(before, THIS_START), 1, 1)).join();
-          replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER);
-          assertThat(replica.log().latestEpoch().value()).isEqualTo(1);
-        });
+    run(replicas -> {
+      ClusterImage before =
+          register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), EARLIER_START);
+      replicas.reconcile(before).join();
+      Replica replica = replicas.require(T0);
+      assertThat(replica.isLeader()).isFalse();
+      assertThatThrownBy(() -> replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER))
+          .isInstanceOf(NotLeaderOrFollowerException.class);
+      replicas.reconcile(lead(register(before, THIS_START), 1, 1)).join();
+      replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER);
+      assertThat(replica.log().latestEpoch().value()).isEqualTo(1);
+    });
   }
 
   /** Recovery would take records whose epoch goes down for corrupt. */
@@ -136,37 +134,35 @@ class EarlierEpochTest {
   @ParameterizedTest
   @CsvSource({"1, 1, true", "2, 1, false", "1, 2, false"})
   void aLeadershipContinuesOnlyInTheNextEpoch(int nextEpoch, int nextLeader, boolean continues) {
-    run(
-        replicas -> {
-          ClusterImage first =
-              register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), THIS_START);
-          replicas.reconcile(first).join();
-          replicas.reconcile(lead(first, nextLeader, nextEpoch)).join();
-          replicas.reconcile(lead(first, 1, nextEpoch + 1)).join();
+    run(replicas -> {
+      ClusterImage first =
+          register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), THIS_START);
+      replicas.reconcile(first).join();
+      replicas.reconcile(lead(first, nextLeader, nextEpoch)).join();
+      replicas.reconcile(lead(first, 1, nextEpoch + 1)).join();
 
-          Replica replica = replicas.require(T0);
-          assertThat(replica.leadsSince(nextEpoch + 1)).isTrue();
-          assertThat(replica.leadsSince(0)).isEqualTo(continues);
-        });
+      Replica replica = replicas.require(T0);
+      assertThat(replica.leadsSince(nextEpoch + 1)).isTrue();
+      assertThat(replica.leadsSince(0)).isEqualTo(continues);
+    });
   }
 
   /** The write has passed the check of the role before the leadership ends. */
   @Test
   void aLateWriteOfAnEarlierEpochIsRefused() {
-    run(
-        replicas -> {
-          ClusterImage first =
-              register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), THIS_START);
-          replicas.reconcile(first).join();
-          Replica replica = replicas.require(T0);
-          AppendContext late = new AppendContext(0, Origin.CLIENT);
-          for (int epoch = 1; epoch <= 2; epoch++) {
-            int leader = epoch == 1 ? 2 : 1;
-            replica.changeRole(Role.of(Samples.led(leader, epoch), 1, true), 1, TopicMode.ORDINARY);
-            assertThatThrownBy(() -> replica.log().append(Samples.batch("v"), late))
-                .isInstanceOf(NotLeaderOrFollowerException.class);
-          }
-          assertThat(replica.view().logEndOffset()).isZero();
-        });
+    run(replicas -> {
+      ClusterImage first =
+          register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), THIS_START);
+      replicas.reconcile(first).join();
+      Replica replica = replicas.require(T0);
+      AppendContext late = new AppendContext(0, Origin.CLIENT);
+      for (int epoch = 1; epoch <= 2; epoch++) {
+        int leader = epoch == 1 ? 2 : 1;
+        replica.changeRole(Role.of(Samples.led(leader, epoch), 1, true), 1, TopicMode.ORDINARY);
+        assertThatThrownBy(() -> replica.log().append(Samples.batch("v"), late))
+            .isInstanceOf(NotLeaderOrFollowerException.class);
+      }
+      assertThat(replica.view().logEndOffset()).isZero();
+    });
   }
 }

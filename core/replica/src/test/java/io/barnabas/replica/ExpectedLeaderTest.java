@@ -92,19 +92,18 @@ class ExpectedLeaderTest {
             500,
             ThrottleSettings.none());
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(world, LogDirectories.of(directory), 1, _ -> Map.of(), links)) {
-                for (PartitionImage state : states) {
-                  replicas.reconcile(image(state)).join();
-                  world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-                }
-                beforeStop.addAll(events);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory directory =
+                  LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+              Replicas replicas =
+                  new Replicas(world, LogDirectories.of(directory), 1, _ -> Map.of(), links)) {
+            for (PartitionImage state : states) {
+              replicas.reconcile(image(state)).join();
+              world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            }
+            beforeStop.addAll(events);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     return beforeStop;
   }

@@ -47,16 +47,15 @@ class HungDiskGuardTest {
 
   private void run(Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(world, LogDirectories.of(directory), SELF, Map.of())) {
-                replicas.reconcile(image()).join();
-                body.run(replicas);
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory directory =
+                  LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+              Replicas replicas =
+                  new Replicas(world, LogDirectories.of(directory), SELF, Map.of())) {
+            replicas.reconcile(image()).join();
+            body.run(replicas);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -98,55 +97,52 @@ class HungDiskGuardTest {
 
   @Test
   void whatOthersCanLeadIsRefusedAlsoToThoseWhoWait() {
-    run(
-        replicas -> {
-          Replica shared = replica(replicas, SHARED);
-          List<Errors> told = new ArrayList<>();
-          append(shared, Acks.ALL).whenAcknowledged(told::add);
-          List<Boolean> readable = new ArrayList<>();
-          shared.onHighWatermark(() -> readable.add(shared.isReadable()));
-          world.threads().sleep(100 * MILLISECOND);
-          assertThat(told).isEmpty();
-          assertThat(readable).isEmpty();
-          AppendTicket late = append(shared, Acks.ALL);
-          replicas.standAside(true);
-          assertThat(told).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(readable).containsExactly(false);
-          late.whenAcknowledged(told::add);
-          assertThat(told).hasSize(2).containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(shared.isLeader()).isFalse();
-          assertThat(replicas.standsAside(SELF)).isTrue();
-          assertThat(replicas.standsAside(2)).isFalse();
-          assertThatThrownBy(() -> append(shared, Acks.LEADER))
-              .isInstanceOf(NotLeaderOrFollowerException.class);
-          assertThatThrownBy(() -> read(shared)).isInstanceOf(NotLeaderOrFollowerException.class);
-          assertThatThrownBy(
-                  () ->
-                      shared.listOffset(
-                          ListOffsetsRequest.LATEST_TIMESTAMP,
-                          ReadLimit.HIGH_WATERMARK,
-                          OptionalInt.empty()))
-              .isInstanceOf(NotLeaderOrFollowerException.class);
-          replicas.standAside(false);
-          assertThat(shared.isLeader()).isTrue();
-          assertThatCode(() -> read(shared)).doesNotThrowAnyException();
-          assertThat(append(shared, Acks.LEADER).appended().firstOffset()).isEqualTo(2);
-        });
+    run(replicas -> {
+      Replica shared = replica(replicas, SHARED);
+      List<Errors> told = new ArrayList<>();
+      append(shared, Acks.ALL).whenAcknowledged(told::add);
+      List<Boolean> readable = new ArrayList<>();
+      shared.onHighWatermark(() -> readable.add(shared.isReadable()));
+      world.threads().sleep(100 * MILLISECOND);
+      assertThat(told).isEmpty();
+      assertThat(readable).isEmpty();
+      AppendTicket late = append(shared, Acks.ALL);
+      replicas.standAside(true);
+      assertThat(told).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(readable).containsExactly(false);
+      late.whenAcknowledged(told::add);
+      assertThat(told).hasSize(2).containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(shared.isLeader()).isFalse();
+      assertThat(replicas.standsAside(SELF)).isTrue();
+      assertThat(replicas.standsAside(2)).isFalse();
+      assertThatThrownBy(() -> append(shared, Acks.LEADER))
+          .isInstanceOf(NotLeaderOrFollowerException.class);
+      assertThatThrownBy(() -> read(shared)).isInstanceOf(NotLeaderOrFollowerException.class);
+      assertThatThrownBy(() ->
+              shared.listOffset(
+                  ListOffsetsRequest.LATEST_TIMESTAMP,
+                  ReadLimit.HIGH_WATERMARK,
+                  OptionalInt.empty()))
+          .isInstanceOf(NotLeaderOrFollowerException.class);
+      replicas.standAside(false);
+      assertThat(shared.isLeader()).isTrue();
+      assertThatCode(() -> read(shared)).doesNotThrowAnyException();
+      assertThat(append(shared, Acks.LEADER).appended().firstOffset()).isEqualTo(2);
+    });
   }
 
   @Test
   void whatNobodyElseCanLeadIsServedAsEver() {
-    run(
-        replicas -> {
-          Replica alone = replica(replicas, ALONE);
-          replicas.standAside(true);
-          List<Errors> told = new ArrayList<>();
-          append(alone, Acks.ALL).whenAcknowledged(told::add);
-          world.threads().sleep(100 * MILLISECOND);
-          assertThat(told).containsExactly(Errors.NONE);
-          assertThat(alone.isLeader()).isTrue();
-          assertThatCode(() -> read(alone)).doesNotThrowAnyException();
-        });
+    run(replicas -> {
+      Replica alone = replica(replicas, ALONE);
+      replicas.standAside(true);
+      List<Errors> told = new ArrayList<>();
+      append(alone, Acks.ALL).whenAcknowledged(told::add);
+      world.threads().sleep(100 * MILLISECOND);
+      assertThat(told).containsExactly(Errors.NONE);
+      assertThat(alone.isLeader()).isTrue();
+      assertThatCode(() -> read(alone)).doesNotThrowAnyException();
+    });
   }
 
   /**
@@ -155,23 +151,22 @@ class HungDiskGuardTest {
    */
   @Test
   void whatNobodyElseCanLeadAnyMoreIsServedAgain() {
-    run(
-        replicas -> {
-          Replica shared = replica(replicas, SHARED);
-          replicas.standAside(true);
-          assertThat(shared.standsAside()).isTrue();
-          PartitionImage left = new PartitionImage(List.of(SELF, 2, 3), List.of(SELF), SELF, 0, 1);
-          replicas
-              .reconcile(
-                  image()
-                      .apply(
-                          List.of(
-                              new MetadataRecord.PartitionChanged(
-                                  TOPIC, SHARED, left, Causes.UNRECORDED))))
-              .join();
-          assertThat(shared.standsAside()).isFalse();
-          assertThat(replicas.standsAside(SELF)).isFalse();
-          assertThatCode(() -> read(shared)).doesNotThrowAnyException();
-        });
+    run(replicas -> {
+      Replica shared = replica(replicas, SHARED);
+      replicas.standAside(true);
+      assertThat(shared.standsAside()).isTrue();
+      PartitionImage left = new PartitionImage(List.of(SELF, 2, 3), List.of(SELF), SELF, 0, 1);
+      replicas
+          .reconcile(
+              image()
+                  .apply(
+                      List.of(
+                          new MetadataRecord.PartitionChanged(
+                              TOPIC, SHARED, left, Causes.UNRECORDED))))
+          .join();
+      assertThat(shared.standsAside()).isFalse();
+      assertThat(replicas.standsAside(SELF)).isFalse();
+      assertThatCode(() -> read(shared)).doesNotThrowAnyException();
+    });
   }
 }

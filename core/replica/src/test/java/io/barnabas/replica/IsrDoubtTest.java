@@ -56,30 +56,29 @@ class IsrDoubtTest {
 
   private void run(Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              ReplicaLinks none = ReplicaLinks.none();
-              ReplicaLinks links =
-                  new ReplicaLinks(
-                      Optional.empty(),
-                      none.leaders(),
-                      this::propose,
-                      none.directoryReporter(),
-                      none.logEnds(),
-                      none.lagTimeMaxMs(),
-                      none.fetchWaitMaxMs(),
-                      none.throttles());
-              try (LogDirectory first = open(FIRST);
-                  LogDirectory second = open(SECOND)) {
-                LogDirectories both =
-                    new LogDirectories(
-                        Map.of(new Uuid(5, 1), first, new Uuid(5, 2), second), List.of());
-                try (Replicas replicas = new Replicas(world, both, 1, image -> Map.of(), links)) {
-                  replicas.reconcile(image(List.of(1, 2), 0)).join();
-                  body.run(replicas, Map.of(FIRST, first, SECOND, second));
-                }
-              }
-            });
+        world.run(() -> {
+          ReplicaLinks none = ReplicaLinks.none();
+          ReplicaLinks links =
+              new ReplicaLinks(
+                  Optional.empty(),
+                  none.leaders(),
+                  this::propose,
+                  none.directoryReporter(),
+                  none.logEnds(),
+                  none.lagTimeMaxMs(),
+                  none.fetchWaitMaxMs(),
+                  none.throttles());
+          try (LogDirectory first = open(FIRST);
+              LogDirectory second = open(SECOND)) {
+            LogDirectories both =
+                new LogDirectories(
+                    Map.of(new Uuid(5, 1), first, new Uuid(5, 2), second), List.of());
+            try (Replicas replicas = new Replicas(world, both, 1, image -> Map.of(), links)) {
+              replicas.reconcile(image(List.of(1, 2), 0)).join();
+              body.run(replicas, Map.of(FIRST, first, SECOND, second));
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -158,76 +157,73 @@ class IsrDoubtTest {
 
   @Test
   void oneThatPerhapsGotInAndIsDeadIsNotWaitedForLong() {
-    run(
-        (replicas, directories) -> {
-          Replica replica = replicas.require(T0);
-          fetch(replica, 2, 0);
-          fetch(replica, 3, 0);
-          awaitProposal(1, 2, 3);
-          response.completeExceptionally(new IOException("no answer"));
-          List<Errors> told = new ArrayList<>();
-          append(replica).whenAcknowledged(told::add);
-          fetch(replica, 2, 1);
-          for (int i = 0; i < 2; i++) {
-            awaitProposal(1, 2);
-            response.completeExceptionally(new IOException("no answer"));
-          }
-          awaitProposal(1, 2);
-          assertThat(told).isEmpty();
-          carryOut();
-          await("it is acknowledged", 100, () -> told.equals(List.of(Errors.NONE)));
-        });
+    run((replicas, directories) -> {
+      Replica replica = replicas.require(T0);
+      fetch(replica, 2, 0);
+      fetch(replica, 3, 0);
+      awaitProposal(1, 2, 3);
+      response.completeExceptionally(new IOException("no answer"));
+      List<Errors> told = new ArrayList<>();
+      append(replica).whenAcknowledged(told::add);
+      fetch(replica, 2, 1);
+      for (int i = 0; i < 2; i++) {
+        awaitProposal(1, 2);
+        response.completeExceptionally(new IOException("no answer"));
+      }
+      awaitProposal(1, 2);
+      assertThat(told).isEmpty();
+      carryOut();
+      await("it is acknowledged", 100, () -> told.equals(List.of(Errors.NONE)));
+    });
   }
 
   @Test
   void aLeaderThatIsOpenedAnewWaitsForThoseThatItPerhapsProposed() {
-    run(
-        (replicas, directories) -> {
-          Replica before = replicas.require(T0);
-          fetch(before, 2, 0);
-          fetch(before, 3, 0);
-          awaitProposal(1, 2, 3);
-          CompletableFuture<List<IsrResponse>> late = response;
-          Replica replica = movedToSecond(directories, replicas);
-          List<Errors> told = new ArrayList<>();
-          append(replica).whenAcknowledged(told::add);
-          fetch(replica, 2, 1);
-          world.threads().sleep(100 * MILLISECOND_NANOS);
-          assertThat(replica.highWatermark()).isZero();
-          assertThat(told).isEmpty();
-          late.completeExceptionally(new IOException("no answer"));
-          awaitProposal(1, 2);
-          assertThat(told).isEmpty();
-          carryOut();
-          await("it is acknowledged", 100, () -> told.equals(List.of(Errors.NONE)));
-        });
+    run((replicas, directories) -> {
+      Replica before = replicas.require(T0);
+      fetch(before, 2, 0);
+      fetch(before, 3, 0);
+      awaitProposal(1, 2, 3);
+      CompletableFuture<List<IsrResponse>> late = response;
+      Replica replica = movedToSecond(directories, replicas);
+      List<Errors> told = new ArrayList<>();
+      append(replica).whenAcknowledged(told::add);
+      fetch(replica, 2, 1);
+      world.threads().sleep(100 * MILLISECOND_NANOS);
+      assertThat(replica.highWatermark()).isZero();
+      assertThat(told).isEmpty();
+      late.completeExceptionally(new IOException("no answer"));
+      awaitProposal(1, 2);
+      assertThat(told).isEmpty();
+      carryOut();
+      await("it is acknowledged", 100, () -> told.equals(List.of(Errors.NONE)));
+    });
   }
 
   /** The replica is opened with the image's state, which may arrive later than the response. */
   @Test
   void aLeaderThatIsOpenedAnewWaitsForWhoGotInJustBefore() {
-    run(
-        (replicas, directories) -> {
-          Replica before = replicas.require(T0);
-          fetch(before, 2, 0);
-          fetch(before, 3, 0);
-          awaitProposal(1, 2, 3);
-          carryOut();
-          await("3 is in sync", 100, () -> before.inSyncReplicas().contains(3));
-          Replica replica = movedToSecond(directories, replicas);
-          append(replica);
-          fetch(replica, 2, 1);
-          world.threads().sleep(100 * MILLISECOND_NANOS);
-          assertThat(replica.highWatermark()).isZero();
-          assertThat(proposals.getLast().brokers()).containsExactly(1, 2);
-          response.complete(List.of(IsrResponse.refused(Errors.INVALID_UPDATE_VERSION)));
-          world.threads().sleep(100 * MILLISECOND_NANOS);
-          assertThat(replica.highWatermark()).isZero();
-          replicas.reconcile(image(List.of(1, 2, 3), 1)).join();
-          assertThat(replica.highWatermark()).isZero();
-          fetch(replica, 3, 1);
-          assertThat(replica.highWatermark()).isEqualTo(1);
-        });
+    run((replicas, directories) -> {
+      Replica before = replicas.require(T0);
+      fetch(before, 2, 0);
+      fetch(before, 3, 0);
+      awaitProposal(1, 2, 3);
+      carryOut();
+      await("3 is in sync", 100, () -> before.inSyncReplicas().contains(3));
+      Replica replica = movedToSecond(directories, replicas);
+      append(replica);
+      fetch(replica, 2, 1);
+      world.threads().sleep(100 * MILLISECOND_NANOS);
+      assertThat(replica.highWatermark()).isZero();
+      assertThat(proposals.getLast().brokers()).containsExactly(1, 2);
+      response.complete(List.of(IsrResponse.refused(Errors.INVALID_UPDATE_VERSION)));
+      world.threads().sleep(100 * MILLISECOND_NANOS);
+      assertThat(replica.highWatermark()).isZero();
+      replicas.reconcile(image(List.of(1, 2, 3), 1)).join();
+      assertThat(replica.highWatermark()).isZero();
+      fetch(replica, 3, 1);
+      assertThat(replica.highWatermark()).isEqualTo(1);
+    });
   }
 
   private Replica movedToSecond(Map<Path, LogDirectory> directories, Replicas replicas) {
@@ -243,22 +239,21 @@ class IsrDoubtTest {
   /** Consumers have read up to that high watermark. */
   @Test
   void aMoveThatFailsAtItsEndLeavesTheHighWatermark() {
-    run(
-        (replicas, directories) -> {
-          Replica before = replicas.require(T0);
-          append(before);
-          fetch(before, 2, 1);
-          await("the leader has it, too", 100, () -> before.highWatermark() == 1);
-          append(before);
-          world.disk().failNext(DiskOperation.RENAME, path -> path.toString().endsWith("-future"));
-          replicas.move(Map.of(T0, directories.get(SECOND))).join();
-          await(
-              "it is opened anew",
-              5_000,
-              () -> replicas.get(T0).filter(replica -> replica != before).isPresent());
-          Replica replica = replicas.require(T0);
-          assertThat(replica.log().directory()).isEqualTo(directories.get(FIRST));
-          assertThat(replica.highWatermark()).isEqualTo(1);
-        });
+    run((replicas, directories) -> {
+      Replica before = replicas.require(T0);
+      append(before);
+      fetch(before, 2, 1);
+      await("the leader has it, too", 100, () -> before.highWatermark() == 1);
+      append(before);
+      world.disk().failNext(DiskOperation.RENAME, path -> path.toString().endsWith("-future"));
+      replicas.move(Map.of(T0, directories.get(SECOND))).join();
+      await(
+          "it is opened anew",
+          5_000,
+          () -> replicas.get(T0).filter(replica -> replica != before).isPresent());
+      Replica replica = replicas.require(T0);
+      assertThat(replica.log().directory()).isEqualTo(directories.get(FIRST));
+      assertThat(replica.highWatermark()).isEqualTo(1);
+    });
   }
 }

@@ -42,26 +42,25 @@ class MayLeadSoonTest {
   @Test
   void aFollowerInSyncMayUnlessItLedAMomentAgo() {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(world, LogDirectories.of(directory), SELF, Map.of())) {
-                replicas.reconcile(image(led(OTHER, 0, List.of(SELF, OTHER)))).join();
-                Replica replica = replicas.require(new TopicPartition("t", 0));
-                assertThat(replica.mayLeadSoon()).isTrue();
-                replicas.reconcile(image(led(OTHER, 1, List.of(OTHER)))).join();
-                assertThat(replica.mayLeadSoon()).isFalse();
-                replicas.reconcile(image(led(SELF, 2, List.of(SELF, OTHER)))).join();
-                assertThat(replica.mayLeadSoon()).isFalse();
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
-                replicas.reconcile(image(led(OTHER, 3, List.of(SELF, OTHER)))).join();
-                assertThat(replica.mayLeadSoon()).isFalse();
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
-                assertThat(replica.mayLeadSoon()).isTrue();
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory directory =
+                  LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+              Replicas replicas =
+                  new Replicas(world, LogDirectories.of(directory), SELF, Map.of())) {
+            replicas.reconcile(image(led(OTHER, 0, List.of(SELF, OTHER)))).join();
+            Replica replica = replicas.require(new TopicPartition("t", 0));
+            assertThat(replica.mayLeadSoon()).isTrue();
+            replicas.reconcile(image(led(OTHER, 1, List.of(OTHER)))).join();
+            assertThat(replica.mayLeadSoon()).isFalse();
+            replicas.reconcile(image(led(SELF, 2, List.of(SELF, OTHER)))).join();
+            assertThat(replica.mayLeadSoon()).isFalse();
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
+            replicas.reconcile(image(led(OTHER, 3, List.of(SELF, OTHER)))).join();
+            assertThat(replica.mayLeadSoon()).isFalse();
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
+            assertThat(replica.mayLeadSoon()).isTrue();
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

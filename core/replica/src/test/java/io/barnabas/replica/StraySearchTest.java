@@ -40,13 +40,12 @@ class StraySearchTest {
 
   private void afterTheDeletion(Body... starts) {
     RunEnd end =
-        world.run(
-            () -> {
-              start((_, replicas) -> replicas.reconcile(topic(DELETED)).join());
-              for (Body body : starts) {
-                start(body);
-              }
-            });
+        world.run(() -> {
+          start((_, replicas) -> replicas.reconcile(topic(DELETED)).join());
+          for (Body body : starts) {
+            start(body);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -66,38 +65,35 @@ class StraySearchTest {
 
   @Test
   void aReadErrorFailsTheDirectory() {
-    afterTheDeletion(
-        (directory, replicas) -> {
-          world.disk().failNext(DiskOperation.READ, path -> path.endsWith("partition.metadata"));
-          replicas.reconcile(ClusterImage.empty("c")).join();
-          assertThat(directory.failure()).isPresent();
-        });
+    afterTheDeletion((directory, replicas) -> {
+      world.disk().failNext(DiskOperation.READ, path -> path.endsWith("partition.metadata"));
+      replicas.reconcile(ClusterImage.empty("c")).join();
+      assertThat(directory.failure()).isPresent();
+    });
   }
 
   @Test
   void aStopDoesNotWaitForFiles() {
-    afterTheDeletion(
-        (_, replicas) -> {
-          world.disk().limitOpenFiles(0);
-          var applied = replicas.reconcile(topic(RECREATED));
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          replicas.close();
-          world.disk().limitOpenFiles(Integer.MAX_VALUE);
-          assertThatThrownBy(applied::join).hasCauseInstanceOf(KafkaStorageException.class);
-        });
+    afterTheDeletion((_, replicas) -> {
+      world.disk().limitOpenFiles(0);
+      var applied = replicas.reconcile(topic(RECREATED));
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      replicas.close();
+      world.disk().limitOpenFiles(Integer.MAX_VALUE);
+      assertThatThrownBy(applied::join).hasCauseInstanceOf(KafkaStorageException.class);
+    });
   }
 
   @Test
   void theSearchIsRepeatedWhenFilesCanBeOpenedAgain() {
-    afterTheDeletion(
-        (directory, replicas) -> {
-          world.disk().limitOpenFiles(0);
-          var applied = replicas.reconcile(topic(RECREATED));
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(20));
-          world.disk().limitOpenFiles(Integer.MAX_VALUE);
-          applied.join();
-          assertThat(directory.failure()).isEmpty();
-          assertThat(replicas.require(RECREATED, 0).isLeader()).isTrue();
-        });
+    afterTheDeletion((directory, replicas) -> {
+      world.disk().limitOpenFiles(0);
+      var applied = replicas.reconcile(topic(RECREATED));
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(20));
+      world.disk().limitOpenFiles(Integer.MAX_VALUE);
+      applied.join();
+      assertThat(directory.failure()).isEmpty();
+      assertThat(replicas.require(RECREATED, 0).isLeader()).isTrue();
+    });
   }
 }

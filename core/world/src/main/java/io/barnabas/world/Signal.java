@@ -30,11 +30,10 @@ public final class Signal implements AutoCloseable {
    * #begin}.
    */
   public void abandon() {
-    monitor.update(
-        () -> {
-          woken = true;
-          abandoned = true;
-        });
+    monitor.update(() -> {
+      woken = true;
+      abandoned = true;
+    });
   }
 
   /** Must be called before a new {@link #await}: clears an earlier {@link #abandon}. */

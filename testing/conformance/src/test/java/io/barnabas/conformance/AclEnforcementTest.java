@@ -127,24 +127,23 @@ class AclEnforcementTest {
     List<List<AclBinding>> cases = new ArrayList<>();
     cases.add(List.of());
     new TreeMap<>(names)
-        .forEach(
-            (type, name) -> {
-              for (AclOperation operation : AclOperation.values()) {
-                if (operation.code() > AclOperation.ANY.code()) {
-                  cases.add(List.of(allow(type, name, PatternType.LITERAL, operation)));
-                }
-              }
-              AclBinding all = allow(type, "*", PatternType.LITERAL, AclOperation.ALL);
-              cases.add(List.of(all));
-              cases.add(List.of(allow(type, "acl", PatternType.PREFIXED, AclOperation.ALL)));
-              cases.add(List.of(allow(type, "other", PatternType.PREFIXED, AclOperation.ALL)));
-              for (AclOperation operation :
-                  List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE)) {
-                cases.add(List.of(all, deny(type, name, PatternType.LITERAL, operation)));
-                cases.add(List.of(all, deny(type, "acl", PatternType.PREFIXED, operation)));
-                cases.add(List.of(all, deny(type, "*", PatternType.LITERAL, operation)));
-              }
-            });
+        .forEach((type, name) -> {
+          for (AclOperation operation : AclOperation.values()) {
+            if (operation.code() > AclOperation.ANY.code()) {
+              cases.add(List.of(allow(type, name, PatternType.LITERAL, operation)));
+            }
+          }
+          AclBinding all = allow(type, "*", PatternType.LITERAL, AclOperation.ALL);
+          cases.add(List.of(all));
+          cases.add(List.of(allow(type, "acl", PatternType.PREFIXED, AclOperation.ALL)));
+          cases.add(List.of(allow(type, "other", PatternType.PREFIXED, AclOperation.ALL)));
+          for (AclOperation operation :
+              List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE)) {
+            cases.add(List.of(all, deny(type, name, PatternType.LITERAL, operation)));
+            cases.add(List.of(all, deny(type, "acl", PatternType.PREFIXED, operation)));
+            cases.add(List.of(all, deny(type, "*", PatternType.LITERAL, operation)));
+          }
+        });
     cases.add(
         new TreeSet<>(names.keySet())
             .stream()
@@ -213,18 +212,15 @@ class AclEnforcementTest {
       expected.putAll(ask(kafka, served));
     }
     List<String> differences = new ArrayList<>();
-    expected.forEach(
-        (rules, outcomes) ->
-            outcomes.forEach(
-                (probe, outcome) -> {
-                  String other = Objects.requireNonNull(found.get(rules)).get(probe);
-                  String wanted =
-                      probe.contains(NODES_ONLY) ? "{CLUSTER_AUTHORIZATION_FAILED=1} []" : outcome;
-                  if (!wanted.equals(other)) {
-                    differences.add(
-                        "%s with %s: %s, not %s".formatted(probe, rules, other, wanted));
-                  }
-                }));
+    expected.forEach((rules, outcomes) ->
+        outcomes.forEach((probe, outcome) -> {
+          String other = Objects.requireNonNull(found.get(rules)).get(probe);
+          String wanted =
+              probe.contains(NODES_ONLY) ? "{CLUSTER_AUTHORIZATION_FAILED=1} []" : outcome;
+          if (!wanted.equals(other)) {
+            differences.add("%s with %s: %s, not %s".formatted(probe, rules, other, wanted));
+          }
+        }));
     assertThat(Objects.requireNonNull(expected.get("[]")).values())
         .as("without rules")
         .anyMatch(outcome -> outcome.contains("TOPIC_AUTHORIZATION_FAILED"));

@@ -356,11 +356,10 @@ final class AclProbes {
         new DescribeConfigsRequestData()
             .setResources(
                 resources.stream()
-                    .map(
-                        each ->
-                            new DescribeConfigsRequestData.DescribeConfigsResource()
-                                .setResourceType(each.type().id())
-                                .setResourceName(each.name()))
+                    .map(each ->
+                        new DescribeConfigsRequestData.DescribeConfigsResource()
+                            .setResourceType(each.type().id())
+                            .setResourceName(each.name()))
                     .collect(Collectors.toList())));
     IncrementalAlterConfigsRequestData changes =
         new IncrementalAlterConfigsRequestData().setValidateOnly(true);

@@ -73,12 +73,11 @@ class AdminTest {
     assertThat(description.isInternal()).isFalse();
     assertThat(description.partitions())
         .hasSize(3)
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.replicas()).hasSize(1);
-              assertThat(partition.isr()).isEqualTo(partition.replicas());
-              assertThat(partition.leader()).isEqualTo(partition.replicas().getFirst());
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.replicas()).hasSize(1);
+          assertThat(partition.isr()).isEqualTo(partition.replicas());
+          assertThat(partition.leader()).isEqualTo(partition.replicas().getFirst());
+        });
 
     admin.createPartitions(Map.of(name, NewPartitions.increaseTo(5))).all().get();
     subject.awaitTopic(name, 5);

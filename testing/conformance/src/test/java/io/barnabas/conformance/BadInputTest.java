@@ -138,12 +138,11 @@ class BadInputTest {
       assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
       assertThat(response.apiKeys())
           .singleElement()
-          .satisfies(
-              range -> {
-                assertThat(range.apiKey()).isEqualTo(ApiKeys.API_VERSIONS.id);
-                assertThat(range.minVersion()).isZero();
-                assertThat(range.maxVersion()).isEqualTo((short) 5);
-              });
+          .satisfies(range -> {
+            assertThat(range.apiKey()).isEqualTo(ApiKeys.API_VERSIONS.id);
+            assertThat(range.minVersion()).isZero();
+            assertThat(range.maxVersion()).isEqualTo((short) 5);
+          });
       // The client then asks again on the same connection, in a version that both know.
       assertServed(client);
     }

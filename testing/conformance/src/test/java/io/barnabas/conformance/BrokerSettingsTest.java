@@ -141,16 +141,15 @@ class BrokerSettingsTest {
     Map<String, ConfigKey> keys = AbstractKafkaConfig.CONFIG_DEF.configKeys();
     List<AlterConfigOp> changes = new ArrayList<>();
     DynamicBrokerConfig.dynamicConfigUpdateModes()
-        .forEach(
-            (name, mode) -> {
-              if (mode.equals("cluster-wide")) {
-                String value =
-                    Optional.ofNullable(keys.get(name))
-                        .flatMap(BrokerSettingsTest::defaultOf)
-                        .orElse("1000");
-                changes.add(new AlterConfigOp(new ConfigEntry(name, value), OpType.SET));
-              }
-            });
+        .forEach((name, mode) -> {
+          if (mode.equals("cluster-wide")) {
+            String value =
+                Optional.ofNullable(keys.get(name))
+                    .flatMap(BrokerSettingsTest::defaultOf)
+                    .orElse("1000");
+            changes.add(new AlterConfigOp(new ConfigEntry(name, value), OpType.SET));
+          }
+        });
     assertThat(changes).hasSizeGreaterThan(50);
     admin
         .incrementalAlterConfigs(

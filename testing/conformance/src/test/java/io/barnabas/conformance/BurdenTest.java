@@ -183,14 +183,13 @@ class BurdenTest {
     void send(RawClient client, ByteBuffer bytes) {
       senders.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      client.sendBytes(bytes.duplicate());
-                    } catch (IOException closed) {
-                      // The broker may hang up on it, or the test ends.
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  client.sendBytes(bytes.duplicate());
+                } catch (IOException closed) {
+                  // The broker may hang up on it, or the test ends.
+                }
+              }));
     }
 
     @Override

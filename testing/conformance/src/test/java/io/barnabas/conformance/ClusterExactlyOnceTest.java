@@ -187,11 +187,10 @@ class ClusterExactlyOnceTest {
           }
           counts
               .poll(Duration.ofMillis(200))
-              .forEach(
-                  record ->
-                      counted
-                          .computeIfAbsent(record.key(), _ -> new ArrayList<>())
-                          .add(record.value()));
+              .forEach(record ->
+                  counted
+                      .computeIfAbsent(record.key(), _ -> new ArrayList<>())
+                      .add(record.value()));
           return counted.size() == WORDS
               && counted.values().stream().allMatch(all -> all.getLast() >= written);
         });

@@ -49,9 +49,8 @@ class ClusterMetadataTest {
           .extracting(b -> b.nodeId() + " " + b.host() + ":" + b.port() + " " + b.rack())
           .containsExactlyInAnyOrderElementsOf(
               subject.cluster().ids().stream()
-                  .map(
-                      id ->
-                          id + " " + subject.cluster().node(id).bootstrapServers() + " rack-" + id)
+                  .map(id ->
+                      id + " " + subject.cluster().node(id).bootstrapServers() + " rack-" + id)
                   .toList());
       assertThat(response.controllerId()).isIn(subject.cluster().ids());
     }

@@ -260,12 +260,11 @@ class ClusterReassignmentTest {
   private String plan(Topic topic, String... replicas) throws IOException {
     String partitions =
         IntStream.range(0, replicas.length)
-            .mapToObj(
-                i ->
-                    """
-                    {"topic": "%s", "partition": %s, "replicas": %s}\
-                    """
-                        .formatted(topic.name(), i, replicas[i]))
+            .mapToObj(i ->
+                """
+                {"topic": "%s", "partition": %s, "replicas": %s}\
+                """
+                    .formatted(topic.name(), i, replicas[i]))
             .collect(Collectors.joining(","));
     Path file = directory.resolve("plan.json");
     Files.writeString(file, "{\"version\": 1, \"partitions\": [" + partitions + "]}");
@@ -285,9 +284,8 @@ class ClusterReassignmentTest {
         told ->
             told.partitions().size() == replicas.size()
                 && told.partitions().stream()
-                    .allMatch(
-                        p ->
-                            p.replicaNodes().equals(replicas.get(p.partitionIndex()))
-                                && p.isrNodes().size() == p.replicaNodes().size()));
+                    .allMatch(p ->
+                        p.replicaNodes().equals(replicas.get(p.partitionIndex()))
+                            && p.isrNodes().size() == p.replicaNodes().size()));
   }
 }

@@ -142,10 +142,8 @@ class ClusterStreamsTest {
               .poll(Duration.ofMillis(200))
               .forEach(record -> counted.put(record.key(), record.value()));
           return written.entrySet().stream()
-              .allMatch(
-                  each ->
-                      Objects.requireNonNullElse(counted.get(each.getKey()), 0L)
-                          >= each.getValue());
+              .allMatch(each ->
+                  Objects.requireNonNullElse(counted.get(each.getKey()), 0L) >= each.getValue());
         });
   }
 }

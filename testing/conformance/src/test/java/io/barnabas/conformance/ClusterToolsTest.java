@@ -106,10 +106,8 @@ class ClusterToolsTest {
     for (int id : subject.cluster().ids()) {
       String port = Integer.toString(subject.cluster().node(id).address().getPort());
       assertThat(endpoints)
-          .anyMatch(
-              line ->
-                  line.matches(
-                      id + " +127.0.0.1 " + port + " +rack-" + id + " +unfenced +broker *"));
+          .anyMatch(line ->
+              line.matches(id + " +127.0.0.1 " + port + " +rack-" + id + " +unfenced +broker *"));
     }
   }
 
@@ -150,10 +148,9 @@ class ClusterToolsTest {
     for (int id : subject.cluster().ids()) {
       String address = subject.cluster().node(id).bootstrapServers();
       assertThat(lines)
-          .anyMatch(
-              line ->
-                  line.startsWith(
-                      address + " (id: " + id + " rack: rack-" + id + " isFenced: false) -> ("));
+          .anyMatch(line ->
+              line.startsWith(
+                  address + " (id: " + id + " rack: rack-" + id + " isFenced: false) -> ("));
     }
     assertThat(lines)
         .filteredOn(line -> line.startsWith("\tAlterPartitionReassignments(45): "))

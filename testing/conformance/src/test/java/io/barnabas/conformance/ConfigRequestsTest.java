@@ -240,15 +240,14 @@ class ConfigRequestsTest {
     List<DescribeConfigsResourceResult> all = describe(type, "never-set").configs();
     assertThat(all).hasSize(subject.isBarnabas() ? inBarnabas : inKafka);
     assertThat(all)
-        .allSatisfy(
-            setting -> {
-              assertThat(setting.configSource())
-                  .as(setting.name())
-                  .isEqualTo(GIVEN_TO_GROUPS.contains(setting.name()) ? GIVEN : DEFAULT);
-              assertThat(setting.readOnly()).isFalse();
-              assertThat(setting.isSensitive()).isFalse();
-              assertThat(setting.documentation()).isNotBlank();
-            });
+        .allSatisfy(setting -> {
+          assertThat(setting.configSource())
+              .as(setting.name())
+              .isEqualTo(GIVEN_TO_GROUPS.contains(setting.name()) ? GIVEN : DEFAULT);
+          assertThat(setting.readOnly()).isFalse();
+          assertThat(setting.isSensitive()).isFalse();
+          assertThat(setting.documentation()).isNotBlank();
+        });
   }
 
   @Test
@@ -371,14 +370,10 @@ class ConfigRequestsTest {
         new AlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(type.id())
             .setResourceName(name);
-    settings.forEach(
-        (setting, value) ->
-            resource
-                .configs()
-                .add(
-                    new AlterConfigsRequestData.AlterableConfig()
-                        .setName(setting)
-                        .setValue(value)));
+    settings.forEach((setting, value) ->
+        resource
+            .configs()
+            .add(new AlterConfigsRequestData.AlterableConfig().setName(setting).setValue(value)));
     AlterConfigsRequestData request = new AlterConfigsRequestData();
     request.resources().add(resource);
     return error(

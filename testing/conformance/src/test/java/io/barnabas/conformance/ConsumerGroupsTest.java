@@ -139,12 +139,11 @@ class ConsumerGroupsTest {
         assertThat(seen.partitionAssignor()).isEqualTo("uniform");
         assertThat(seen.members())
             .singleElement()
-            .satisfies(
-                each -> {
-                  assertThat(each.consumerId()).isEqualTo(member.memberId());
-                  assertThat(each.assignment().topicPartitions()).isEqualTo(member.assignment());
-                  assertThat(each.upgraded()).contains(true);
-                });
+            .satisfies(each -> {
+              assertThat(each.consumerId()).isEqualTo(member.memberId());
+              assertThat(each.assignment().topicPartitions()).isEqualTo(member.assignment());
+              assertThat(each.upgraded()).contains(true);
+            });
         assertThat(
                 admin
                     .listGroups(new ListGroupsOptions().withTypes(Set.of(GroupType.CONSUMER)))

@@ -334,11 +334,10 @@ class EveryVersionTest {
               DescribeLogDirsResponseData.class);
       assertThat(response.results())
           .singleElement()
-          .satisfies(
-              directory -> {
-                assertThat(error(directory.errorCode())).isEqualTo(Errors.NONE);
-                assertThat(directory.totalBytes() > 0).isEqualTo(version >= 4);
-              });
+          .satisfies(directory -> {
+            assertThat(error(directory.errorCode())).isEqualTo(Errors.NONE);
+            assertThat(directory.totalBytes() > 0).isEqualTo(version >= 4);
+          });
     }
   }
 

@@ -64,11 +64,10 @@ class FeatureRequestsTest {
     List<UpdatableFeatureResult> results = List.copyOf(response.results());
     assertThat(results).hasSize(version < 2 ? 1 : 0);
     assertThat(results)
-        .allSatisfy(
-            result -> {
-              assertThat(result.feature()).isEqualTo("metadata.version");
-              assertThat(error(result.errorCode())).isEqualTo(Errors.NONE);
-            });
+        .allSatisfy(result -> {
+          assertThat(result.feature()).isEqualTo("metadata.version");
+          assertThat(error(result.errorCode())).isEqualTo(Errors.NONE);
+        });
     assertThat(error(update(version, "kraft.version", 1, UPGRADE, false).errorCode()))
         .isEqualTo(Errors.NONE);
   }

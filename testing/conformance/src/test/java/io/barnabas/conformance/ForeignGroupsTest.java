@@ -129,9 +129,8 @@ class ForeignGroupsTest {
   private static Map<TopicPartition, OffsetAndMetadata> allCommitted(Topic topic) {
     Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>();
     everyPartition()
-        .forEach(
-            partition ->
-                all.put(new TopicPartition(topic.name(), partition), new OffsetAndMetadata(2)));
+        .forEach(partition ->
+            all.put(new TopicPartition(topic.name(), partition), new OffsetAndMetadata(2)));
     return all;
   }
 

@@ -101,11 +101,10 @@ final class GroupMember implements AutoCloseable {
 
   /** Is gone without a word to the group, as if it had crashed. */
   void die() {
-    end(
-        options ->
-            closing =
-                options.withGroupMembershipOperation(
-                    CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP));
+    end(options ->
+        closing =
+            options.withGroupMembershipOperation(
+                CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP));
   }
 
   private void end(Consumer<CloseOptions> how) {

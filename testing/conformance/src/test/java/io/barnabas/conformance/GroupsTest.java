@@ -159,13 +159,12 @@ class GroupsTest {
         assertThat(seen.partitionAssignor()).isEqualTo("range");
         assertThat(seen.members())
             .singleElement()
-            .satisfies(
-                one -> {
-                  assertThat(one.consumerId()).isEqualTo(member.memberId());
-                  assertThat(one.clientId()).isEqualTo("seen");
-                  assertThat(one.host()).isEqualTo("/127.0.0.1");
-                  assertThat(one.assignment().topicPartitions()).hasSize(2);
-                });
+            .satisfies(one -> {
+              assertThat(one.consumerId()).isEqualTo(member.memberId());
+              assertThat(one.clientId()).isEqualTo("seen");
+              assertThat(one.host()).isEqualTo("/127.0.0.1");
+              assertThat(one.assignment().topicPartitions()).hasSize(2);
+            });
         assertThat(listed(admin, GroupState.STABLE)).isTrue();
         assertThat(listed(admin, GroupState.EMPTY)).isFalse();
       }

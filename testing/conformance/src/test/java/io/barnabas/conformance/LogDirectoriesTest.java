@@ -77,19 +77,17 @@ class LogDirectoriesTest {
   private static Map<String, Set<String>> places(Admin admin, String topic) throws Exception {
     Map<String, Set<String>> places = new TreeMap<>();
     described(admin)
-        .forEach(
-            (path, described) -> {
-              Set<String> found = new TreeSet<>();
-              described
-                  .replicaInfos()
-                  .forEach(
-                      (partition, info) -> {
-                        if (partition.topic().equals(topic)) {
-                          found.add(partition.partition() + (info.isFuture() ? "*" : ""));
-                        }
-                      });
-              places.put(Path.of(path).getFileName().toString(), found);
-            });
+        .forEach((path, described) -> {
+          Set<String> found = new TreeSet<>();
+          described
+              .replicaInfos()
+              .forEach((partition, info) -> {
+                if (partition.topic().equals(topic)) {
+                  found.add(partition.partition() + (info.isFuture() ? "*" : ""));
+                }
+              });
+          places.put(Path.of(path).getFileName().toString(), found);
+        });
     return places;
   }
 
@@ -234,12 +232,11 @@ class LogDirectoriesTest {
         () -> {
           Set<String> cordoned = new TreeSet<>();
           described(admin)
-              .forEach(
-                  (path, described) -> {
-                    if (described.isCordoned()) {
-                      cordoned.add(Path.of(path).getFileName().toString());
-                    }
-                  });
+              .forEach((path, described) -> {
+                if (described.isCordoned()) {
+                  cordoned.add(Path.of(path).getFileName().toString());
+                }
+              });
           return cordoned.equals(names);
         });
   }

@@ -32,13 +32,12 @@ record ManualScript(String text, List<String> statements) {
     String text =
         REFERENCE
             .matcher(Files.readString(DIRECTORY.resolve(name)))
-            .replaceAll(
-                reference -> {
-                  List<String> rest = page(pages, reference.group(1)).from(reference.group(2));
-                  List<String> meant = reference.group(3) == null ? rest.subList(0, 1) : rest;
-                  statements.addAll(meant);
-                  return Matcher.quoteReplacement(words(meant));
-                });
+            .replaceAll(reference -> {
+              List<String> rest = page(pages, reference.group(1)).from(reference.group(2));
+              List<String> meant = reference.group(3) == null ? rest.subList(0, 1) : rest;
+              statements.addAll(meant);
+              return Matcher.quoteReplacement(words(meant));
+            });
     return new ManualScript(text, statements);
   }
 

@@ -62,8 +62,7 @@ class ManualWalkTest {
     writeProgram(directory.resolve("barnabas"), barnabas);
     String tools = "org.apache.kafka.tools.";
     writeKafkas(directory, "topics", paths.kafka(), tools + "TopicCommand");
-    writeKafkas(
-        directory, "console-consumer", paths.kafka(), tools + "consumer.ConsoleConsumer");
+    writeKafkas(directory, "console-consumer", paths.kafka(), tools + "consumer.ConsoleConsumer");
     writeKafkas(directory, "storage", paths.kafka(), "kafka.tools.StorageTool");
     writeKafkas(directory, "server-start", paths.kafka(), "kafka.Kafka");
   }

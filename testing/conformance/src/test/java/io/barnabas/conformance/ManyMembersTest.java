@@ -153,11 +153,10 @@ class ManyMembersTest {
     Map<TopicPartition, OffsetAndMetadata> seen =
         admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
     assertThat(seen.keySet()).containsAll(committed.keySet());
-    seen.forEach(
-        (partition, offset) -> {
-          Long before = committed.put(partition, offset.offset());
-          assertThat(offset.offset()).isGreaterThanOrEqualTo(before == null ? 0 : before);
-        });
+    seen.forEach((partition, offset) -> {
+      Long before = committed.put(partition, offset.offset());
+      assertThat(offset.offset()).isGreaterThanOrEqualTo(before == null ? 0 : before);
+    });
   }
 
   private static boolean isShared(List<WorkingMember> members) {

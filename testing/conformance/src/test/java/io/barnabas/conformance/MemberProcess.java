@@ -92,10 +92,8 @@ final class MemberProcess implements AutoCloseable {
   List<Read> read() throws IOException {
     return told("READ")
         .map(line -> line.split(" ", -1))
-        .map(
-            each ->
-                new Read(
-                    Integer.parseInt(each[0]), Long.parseLong(each[1]), Long.parseLong(each[2])))
+        .map(each ->
+            new Read(Integer.parseInt(each[0]), Long.parseLong(each[1]), Long.parseLong(each[2])))
         .toList();
   }
 

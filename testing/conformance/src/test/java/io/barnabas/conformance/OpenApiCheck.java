@@ -111,17 +111,16 @@ final class OpenApiCheck {
           .filter(key -> !object.containsKey(key))
           .forEach(key -> faults.add(place + " lacks " + key));
     }
-    object.forEach(
-        (key, value) -> {
-          Object described =
-              schema.get("properties") instanceof Map<?, ?> known && known.containsKey(key)
-                  ? known.get(key)
-                  : schema.get("additionalProperties");
-          faults.addAll(
-              described == null
-                  ? List.of(place + " has the unknown key " + key)
-                  : faults(at(described), value, place + "/" + key));
-        });
+    object.forEach((key, value) -> {
+      Object described =
+          schema.get("properties") instanceof Map<?, ?> known && known.containsKey(key)
+              ? known.get(key)
+              : schema.get("additionalProperties");
+      faults.addAll(
+          described == null
+              ? List.of(place + " has the unknown key " + key)
+              : faults(at(described), value, place + "/" + key));
+    });
     return faults;
   }
 }

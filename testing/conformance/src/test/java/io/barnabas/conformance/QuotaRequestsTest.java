@@ -152,19 +152,17 @@ class QuotaRequestsTest {
 
   @Test
   void filtersThatCannotBe() {
-    assertThatThrownBy(
-            () ->
-                found(
-                    ClientQuotaFilter.contains(
-                        List.of(
-                            ClientQuotaFilterComponent.ofEntityType("ip"),
-                            ClientQuotaFilterComponent.ofEntityType("user")))))
+    assertThatThrownBy(() ->
+            found(
+                ClientQuotaFilter.contains(
+                    List.of(
+                        ClientQuotaFilterComponent.ofEntityType("ip"),
+                        ClientQuotaFilterComponent.ofEntityType("user")))))
         .hasCauseInstanceOf(InvalidRequestException.class);
-    assertThatThrownBy(
-            () ->
-                found(
-                    ClientQuotaFilter.contains(
-                        List.of(ClientQuotaFilterComponent.ofEntityType("foo")))))
+    assertThatThrownBy(() ->
+            found(
+                ClientQuotaFilter.contains(
+                    List.of(ClientQuotaFilterComponent.ofEntityType("foo")))))
         .hasCauseInstanceOf(UnsupportedVersionException.class);
   }
 

@@ -49,12 +49,11 @@ final class Requests {
 
   static SimpleRecord[] records(String... values) {
     return Stream.of(values)
-        .map(
-            value ->
-                new SimpleRecord(
-                    1_700_000_000_000L,
-                    "key".getBytes(StandardCharsets.UTF_8),
-                    value.getBytes(StandardCharsets.UTF_8)))
+        .map(value ->
+            new SimpleRecord(
+                1_700_000_000_000L,
+                "key".getBytes(StandardCharsets.UTF_8),
+                value.getBytes(StandardCharsets.UTF_8)))
         .toArray(SimpleRecord[]::new);
   }
 

@@ -121,11 +121,10 @@ class SecuredNodeTest {
   /** What a program prints that gets in with the right secrets only. */
   private static List<String> allWell(boolean hasScram) {
     return MECHANISMS.stream()
-        .flatMap(
-            each ->
-                Stream.of(
-                    each + " True " + (hasScram || !each.startsWith("SCRAM") ? "in" : "refused"),
-                    each + " False refused"))
+        .flatMap(each ->
+            Stream.of(
+                each + " True " + (hasScram || !each.startsWith("SCRAM") ? "in" : "refused"),
+                each + " False refused"))
         .toList();
   }
 

@@ -299,10 +299,9 @@ class ShareConsumerTest {
             subject.append(queue.topic(), "x".repeat(10_000));
             consumer.poll(Duration.ofMillis(500)).forEach(records::add);
             return consumer.metrics().values().stream()
-                .anyMatch(
-                    metric ->
-                        metric.metricName().name().equals("fetch-throttle-time-max")
-                            && (double) metric.metricValue() > 0);
+                .anyMatch(metric ->
+                    metric.metricName().name().equals("fetch-throttle-time-max")
+                        && (double) metric.metricValue() > 0);
           });
       // Kafka withholds a throttled fetch's records also from later fetches.
       if (subject.isBarnabas()) {

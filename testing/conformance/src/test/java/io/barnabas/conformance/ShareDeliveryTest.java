@@ -171,11 +171,10 @@ class ShareDeliveryTest {
       for (int i = 0; i < members; i++) {
         RawShareMember member = queue.member();
         workers.add(
-            threads.submit(
-                () -> {
-                  work(member, accepted, records);
-                  return member;
-                }));
+            threads.submit(() -> {
+              work(member, accepted, records);
+              return member;
+            }));
       }
       for (int i = 0; i < records; i += 50) {
         queue.append(50);

@@ -74,13 +74,11 @@ class ShareGroupsTest {
       assertThat(List.of(group.groupEpoch(), group.targetAssignmentEpoch()))
           .containsOnly(two.memberEpoch());
       assertThat(group.members())
-          .allSatisfy(
-              member -> {
-                assertThat(member.clientId()).isEqualTo("conformance");
-                assertThat(member.host()).isEqualTo("/127.0.0.1");
-                assertThat(member.assignment().topicPartitions())
-                    .containsExactly(queue.partition());
-              })
+          .allSatisfy(member -> {
+            assertThat(member.clientId()).isEqualTo("conformance");
+            assertThat(member.host()).isEqualTo("/127.0.0.1");
+            assertThat(member.assignment().topicPartitions()).containsExactly(queue.partition());
+          })
           .extracting(ShareMemberDescription::consumerId)
           .containsExactlyInAnyOrder(one.id(), two.id());
       assertThat(one.describe().assignorName()).isEqualTo("simple");

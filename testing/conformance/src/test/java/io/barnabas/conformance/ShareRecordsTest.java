@@ -108,14 +108,13 @@ class ShareRecordsTest {
       assertThat(update.snapshotEpoch()).isEqualTo(snapshot.snapshotEpoch());
       assertThat(update.deliveryCompleteCount()).isEqualTo(2);
       assertThat(update.stateBatches())
-          .map(
-              each ->
-                  "%s-%s#%s state %s"
-                      .formatted(
-                          each.firstOffset(),
-                          each.lastOffset(),
-                          each.deliveryCount(),
-                          each.deliveryState()))
+          .map(each ->
+              "%s-%s#%s state %s"
+                  .formatted(
+                      each.firstOffset(),
+                      each.lastOffset(),
+                      each.deliveryCount(),
+                      each.deliveryState()))
           .containsExactly("3-3#1 state 2", "4-4#1 state 0", "5-5#1 state 4");
       member.leave();
       queue.admin().deleteShareGroups(List.of(queue.group())).all().get();

@@ -127,13 +127,9 @@ class ShareStateRequestsTest {
     assertThat(stored.stateEpoch()).isEqualTo(3);
     assertThat(stored.startOffset()).isEqualTo(12);
     assertThat(stored.stateBatches())
-        .map(
-            each ->
-                batch(
-                    each.firstOffset(),
-                    each.lastOffset(),
-                    each.deliveryState(),
-                    each.deliveryCount()))
+        .map(each ->
+            batch(
+                each.firstOffset(), each.lastOffset(), each.deliveryState(), each.deliveryCount()))
         .containsExactly(
             batch(12, 13, AVAILABLE, 1),
             batch(14, 15, ACKNOWLEDGED, 2),

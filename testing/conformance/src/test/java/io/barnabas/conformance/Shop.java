@@ -63,17 +63,16 @@ final class Shop implements AutoCloseable {
             1_000,
             "fetch.min.bytes",
             100_000);
-    run(
-        () -> {
-          try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(settings)) {
-            consumer.subscribe(List.of(topic));
-            while (true) {
-              if (!consumer.poll(Duration.ofSeconds(1)).isEmpty()) {
-                Thread.sleep(workMs);
-              }
-            }
+    run(() -> {
+      try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(settings)) {
+        consumer.subscribe(List.of(topic));
+        while (true) {
+          if (!consumer.poll(Duration.ofSeconds(1)).isEmpty()) {
+            Thread.sleep(workMs);
           }
-        });
+        }
+      }
+    });
   }
 
   private Void produce(String client, Map<String, Integer> recordsPerTick) throws Exception {

@@ -40,10 +40,8 @@ final class StartCache {
     options.addAll(List.of(others));
     if (Arrays.stream(classPath.split(File.pathSeparator, -1)).allMatch(p -> p.endsWith(".jar"))) {
       made(DIRECTORY, classPath)
-          .ifPresent(
-              cache ->
-                  options.addAll(
-                      List.of("-XX:AOTCache=" + cache, "-Xlog:aot=off", "-Xlog:cds=off")));
+          .ifPresent(cache ->
+              options.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot=off", "-Xlog:cds=off")));
     }
     return options;
   }

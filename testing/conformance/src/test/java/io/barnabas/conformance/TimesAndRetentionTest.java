@@ -175,12 +175,11 @@ class TimesAndRetentionTest {
     for (MemoryRecords batch : batches) {
       batch
           .records()
-          .forEach(
-              record -> {
-                for (long near = -1; near <= 1; near++) {
-                  times.add(record.timestamp() + near);
-                }
-              });
+          .forEach(record -> {
+            for (long near = -1; near <= 1; near++) {
+              times.add(record.timestamp() + near);
+            }
+          });
     }
     return times;
   }

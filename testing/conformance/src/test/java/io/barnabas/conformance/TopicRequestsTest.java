@@ -66,11 +66,10 @@ class TopicRequestsTest {
 
       assertThat(response.brokers())
           .singleElement()
-          .satisfies(
-              broker -> {
-                assertThat(broker.host()).isEqualTo("127.0.0.1");
-                assertThat(broker.port()).isEqualTo(subject.broker().address().getPort());
-              });
+          .satisfies(broker -> {
+            assertThat(broker.host()).isEqualTo("127.0.0.1");
+            assertThat(broker.port()).isEqualTo(subject.broker().address().getPort());
+          });
       MetadataResponseData.MetadataResponseTopic found = response.topics().find(topic.name());
       assertThat(error(found.errorCode())).isEqualTo(Errors.NONE);
       assertThat(found.topicId()).isEqualTo(version >= 10 ? topic.id() : Uuid.ZERO_UUID);
@@ -96,13 +95,12 @@ class TopicRequestsTest {
         assertThat(response.brokers()).isEmpty();
         assertThat(response.topics())
             .singleElement()
-            .satisfies(
-                told -> {
-                  assertThat(told.name()).isEqualTo(asked.name() == null ? "" : asked.name());
-                  assertThat(told.topicId()).isEqualTo(topic.id());
-                  assertThat(told.partitions()).isEmpty();
-                  assertThat(error(told.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
-                });
+            .satisfies(told -> {
+              assertThat(told.name()).isEqualTo(asked.name() == null ? "" : asked.name());
+              assertThat(told.topicId()).isEqualTo(topic.id());
+              assertThat(told.partitions()).isEmpty();
+              assertThat(error(told.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+            });
       }
     }
   }

@@ -200,10 +200,8 @@ class TransactionVersionsTest {
         sender.call(version, request, AddPartitionsToTxnResponseData.class);
     return Stream.of(entries)
         .map(AddPartitionsToTxnTransaction::transactionalId)
-        .map(
-            id ->
-                RawProducer.errors(
-                    response.resultsByTransaction().find(id).topicResults().find(id)))
+        .map(id ->
+            RawProducer.errors(response.resultsByTransaction().find(id).topicResults().find(id)))
         .toList();
   }
 

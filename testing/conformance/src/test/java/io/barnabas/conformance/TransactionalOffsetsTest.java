@@ -387,16 +387,15 @@ class TransactionalOffsetsTest {
         for (int i = 0; i < GROUPS; i++) {
           String group = "g" + i;
           fetch(client, group, stable)
-              .forEach(
-                  partition ->
-                      lines.add(
-                          line(
-                              group,
-                              stable,
-                              partition.partitionIndex(),
-                              Requests.error(partition.errorCode()),
-                              partition.committedOffset(),
-                              partition.metadata())));
+              .forEach(partition ->
+                  lines.add(
+                      line(
+                          group,
+                          stable,
+                          partition.partitionIndex(),
+                          Requests.error(partition.errorCode()),
+                          partition.committedOffset(),
+                          partition.metadata())));
         }
       }
     }

@@ -44,11 +44,10 @@ final class UnusualClients implements AutoCloseable {
   private void start(String name, Work work) {
     names.add(name);
     running.add(
-        threads.submit(
-            () -> {
-              work.run();
-              return name;
-            }));
+        threads.submit(() -> {
+          work.run();
+          return name;
+        }));
   }
 
   private boolean goesOnAfter(long millis) throws InterruptedException {

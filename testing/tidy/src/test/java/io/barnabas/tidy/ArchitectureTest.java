@@ -253,12 +253,11 @@ class ArchitectureTest {
   @Test
   void modulesUseOnlyTheModulesBelowThem() {
     assertThat(
-            uses(
-                (from, to) ->
-                    !moduleOf(from).equals(moduleOf(to))
-                        && !MODULES
-                            .getOrDefault(moduleOf(from), BELOW_FEATURES)
-                            .contains(moduleOf(to))))
+            uses((from, to) ->
+                !moduleOf(from).equals(moduleOf(to))
+                    && !MODULES
+                        .getOrDefault(moduleOf(from), BELOW_FEATURES)
+                        .contains(moduleOf(to))))
         .isEmpty();
   }
 
@@ -273,26 +272,22 @@ class ArchitectureTest {
         .filteredOn(each -> PACKAGES.containsKey(moduleOf(each)))
         .allSatisfy(each -> assertThat(PACKAGES).containsKey(packageOf(each)));
     assertThat(
-            uses(
-                (from, to) ->
-                    PACKAGES.containsKey(packageOf(from))
-                        && moduleOf(from).equals(moduleOf(to))
-                        && !packageOf(from).equals(packageOf(to))
-                        && !PACKAGES
-                            .getOrDefault(packageOf(from), Set.of())
-                            .contains(packageOf(to))))
+            uses((from, to) ->
+                PACKAGES.containsKey(packageOf(from))
+                    && moduleOf(from).equals(moduleOf(to))
+                    && !packageOf(from).equals(packageOf(to))
+                    && !PACKAGES.getOrDefault(packageOf(from), Set.of()).contains(packageOf(to))))
         .isEmpty();
   }
 
   @Test
   void otherModulesUseOnlyTheTypesOfTheLogThatAreMeantForThem() {
     assertThat(
-            uses(
-                (from, to) ->
-                    moduleOf(to).equals("log")
-                        && !Set.of("log", "takeover").contains(moduleOf(from))
-                        && !packageOf(to).equals("log.inspect")
-                        && !LOG_TYPES.contains(topLevelName(to))))
+            uses((from, to) ->
+                moduleOf(to).equals("log")
+                    && !Set.of("log", "takeover").contains(moduleOf(from))
+                    && !packageOf(to).equals("log.inspect")
+                    && !LOG_TYPES.contains(topLevelName(to))))
         .isEmpty();
   }
 

@@ -20,18 +20,15 @@ class HeapSharesTest {
         type.getFields().stream().filter(field -> field.getRawType().equals(type)).toList();
     assertThat(shares)
         .isNotEmpty()
-        .allSatisfy(
-            share ->
-                assertThat(
-                        share.getAccessesToSelf().stream()
-                            .map(
-                                access ->
-                                    access.getOriginOwner().getName().replaceFirst("\\$.*", ""))
-                            .distinct()
-                            .filter(user -> !user.equals(SHARES))
-                            .filter(user -> !allowed.allows(user, share.getName())))
-                    .as("the owners of " + share.getName())
-                    .hasSize(1));
+        .allSatisfy(share ->
+            assertThat(
+                    share.getAccessesToSelf().stream()
+                        .map(access -> access.getOriginOwner().getName().replaceFirst("\\$.*", ""))
+                        .distinct()
+                        .filter(user -> !user.equals(SHARES))
+                        .filter(user -> !allowed.allows(user, share.getName())))
+                .as("the owners of " + share.getName())
+                .hasSize(1));
     assertThat(allowed.unused()).as("exceptions that nothing needs").isEmpty();
   }
 }

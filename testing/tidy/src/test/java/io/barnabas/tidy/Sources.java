@@ -30,10 +30,9 @@ final class Sources {
         .results()
         .map(module -> root().resolve(module.group(1)))
         .distinct()
-        .filter(
-            module ->
-                Files.isDirectory(module.resolve("src/main/java"))
-                    || Files.isDirectory(module.resolve("src/test/java")))
+        .filter(module ->
+            Files.isDirectory(module.resolve("src/main/java"))
+                || Files.isDirectory(module.resolve("src/test/java")))
         .toList();
   }
 

@@ -124,13 +124,12 @@ class TidyTest {
             .filter(file -> Sources.name(file).contains("/src/main/"))
             .collect(Collectors.groupingBy(TidyTest::modulePackage, Collectors.counting()));
     assertThat(sizes).isNotEmpty();
-    sizes.forEach(
-        (name, size) -> {
-          if (size > MAX_EXCEPTED_PACKAGE_FILES
-              || (size > MAX_PACKAGE_FILES && !allowed.allows(name, "package"))) {
-            violations.add(name + ": " + size + " files");
-          }
-        });
+    sizes.forEach((name, size) -> {
+      if (size > MAX_EXCEPTED_PACKAGE_FILES
+          || (size > MAX_PACKAGE_FILES && !allowed.allows(name, "package"))) {
+        violations.add(name + ": " + size + " files");
+      }
+    });
     assertThat(violations).isEmpty();
     assertThat(allowed.unused())
         .as("exceptions that nothing needs")

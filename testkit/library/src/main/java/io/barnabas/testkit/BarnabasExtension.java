@@ -54,10 +54,9 @@ final class BarnabasExtension
       implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     @Override
     public void close() {
-      replaced.forEach(
-          (name, old) ->
-              old.ifPresentOrElse(
-                  value -> System.setProperty(name, value), () -> System.clearProperty(name)));
+      replaced.forEach((name, old) ->
+          old.ifPresentOrElse(
+              value -> System.setProperty(name, value), () -> System.clearProperty(name)));
     }
   }
 
@@ -88,13 +87,11 @@ final class BarnabasExtension
     context
         .getExecutionException()
         .filter(failure -> !(failure instanceof TestAbortedException))
-        .ifPresent(
-            failure -> {
-              TestClusterException report =
-                  new TestClusterException(cluster(context).diagnostics());
-              report.setStackTrace(new StackTraceElement[0]);
-              failure.addSuppressed(report);
-            });
+        .ifPresent(failure -> {
+          TestClusterException report = new TestClusterException(cluster(context).diagnostics());
+          report.setStackTrace(new StackTraceElement[0]);
+          failure.addSuppressed(report);
+        });
   }
 
   @Override
@@ -135,9 +132,8 @@ final class BarnabasExtension
     running
         .cluster()
         .springProperties()
-        .forEach(
-            (name, value) ->
-                replaced.put(name, Optional.ofNullable(System.setProperty(name, value))));
+        .forEach((name, value) ->
+            replaced.put(name, Optional.ofNullable(System.setProperty(name, value))));
     return new Use(running.cluster(), replaced);
   }
 

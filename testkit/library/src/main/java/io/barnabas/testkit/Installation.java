@@ -43,10 +43,9 @@ record Installation(Path javaHome, Path program, String classPath) {
     Path javaHome = JavaHomes.find();
     Path program =
         Archives.unpacked("node")
-            .orElseThrow(
-                () ->
-                    new TestClusterException(
-                        "Add the test dependency io.barnabas:barnabas-testkit-node."));
+            .orElseThrow(() ->
+                new TestClusterException(
+                    "Add the test dependency io.barnabas:barnabas-testkit-node."));
     String classPath =
         Files.readAllLines(program.resolve("classpath")).stream()
             .map(jar -> program.resolve(jar).toString())

@@ -139,10 +139,9 @@ final class BalanceExecution {
   private void electPreferred(Set<TopicPartition> partitions) {
     cluster
         .electPreferred(partitions)
-        .forEach(
-            (id, reason) ->
-                progress.accept(
-                    "%s is not led by its preferred leader: %s"
-                        .formatted(id, ErrorMessages.of(reason))));
+        .forEach((id, reason) ->
+            progress.accept(
+                "%s is not led by its preferred leader: %s"
+                    .formatted(id, ErrorMessages.of(reason))));
   }
 }

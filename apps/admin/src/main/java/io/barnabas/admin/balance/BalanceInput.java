@@ -78,10 +78,9 @@ record BalanceInput(
   /** How many replicas a broker has, with those that are moving to it or away from it. */
   long replicasOn(int broker) {
     return partitions.stream()
-        .filter(
-            each ->
-                (moving.containsKey(each.id()) ? moving.get(each.id()).replicas() : each.replicas())
-                    .contains(broker))
+        .filter(each ->
+            (moving.containsKey(each.id()) ? moving.get(each.id()).replicas() : each.replicas())
+                .contains(broker))
         .count();
   }
 
@@ -124,20 +123,18 @@ record BalanceInput(
   private static Set<Integer> closed(
       Map<Integer, Map<String, LogDirDescription>> directories, Optional<BalancerView> balancer) {
     Set<Integer> closed = new HashSet<>();
-    directories.forEach(
-        (id, its) -> {
-          if (its.values().stream().allMatch(each -> each.error() != null || each.isCordoned())) {
-            closed.add(id);
-          }
-        });
-    balancer.ifPresent(
-        view -> {
-          view.maintenance().forEach(each -> closed.add(each.node()));
-          view.moves().stream()
-              .map(BalancerView.Move::reason)
-              .filter(reason -> reason.cause().equals(Cause.Type.REMOVAL_REQUESTED.name()))
-              .forEach(reason -> reason.node().ifPresent(closed::add));
-        });
+    directories.forEach((id, its) -> {
+      if (its.values().stream().allMatch(each -> each.error() != null || each.isCordoned())) {
+        closed.add(id);
+      }
+    });
+    balancer.ifPresent(view -> {
+      view.maintenance().forEach(each -> closed.add(each.node()));
+      view.moves().stream()
+          .map(BalancerView.Move::reason)
+          .filter(reason -> reason.cause().equals(Cause.Type.REMOVAL_REQUESTED.name()))
+          .forEach(reason -> reason.node().ifPresent(closed::add));
+    });
     return closed;
   }
 
@@ -176,14 +173,13 @@ record BalanceInput(
 
   private static BrokerLoads loads(Map<Integer, Map<String, LogDirDescription>> byBroker) {
     Map<Integer, List<BrokerLoads.Directory>> loads = new HashMap<>();
-    byBroker.forEach(
-        (id, directories) ->
-            loads.put(
-                id,
-                directories.values().stream()
-                    .filter(each -> each.error() == null)
-                    .map(BalanceInput::directory)
-                    .toList()));
+    byBroker.forEach((id, directories) ->
+        loads.put(
+            id,
+            directories.values().stream()
+                .filter(each -> each.error() == null)
+                .map(BalanceInput::directory)
+                .toList()));
     return new BrokerLoads(loads);
   }
 

@@ -53,10 +53,9 @@ public record BalancerControl(Reports reports) {
 
   private BalancerView state() {
     return BalancerView.read(reports, BalancerQuery.page(0, 0))
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "The cluster has no balancer: that needs Barnabas at %s %s."
-                        .formatted(Features.RELEASE, ReleaseLevels.BALANCER)));
+        .orElseThrow(() ->
+            new AdminException(
+                "The cluster has no balancer: that needs Barnabas at %s %s."
+                    .formatted(Features.RELEASE, ReleaseLevels.BALANCER)));
   }
 }

@@ -86,15 +86,13 @@ public final class LeaderElections {
         admin.describeTopics(names).topicNameValues();
     KafkaFuture<Collection<Node>> running = admin.describeCluster().nodes();
     List<Refusal> refusals = new ArrayList<>();
-    failures.forEach(
-        (id, reason) -> {
-          Refusal plain = new Refusal(id, ErrorMessages.of(reason), OptionalInt.empty());
-          refusals.add(
-              reason instanceof PreferredLeaderNotAvailableException
-                  ? withNode(id, Objects.requireNonNull(topics.get(id.topic())), running)
-                      .orElse(plain)
-                  : plain);
-        });
+    failures.forEach((id, reason) -> {
+      Refusal plain = new Refusal(id, ErrorMessages.of(reason), OptionalInt.empty());
+      refusals.add(
+          reason instanceof PreferredLeaderNotAvailableException
+              ? withNode(id, Objects.requireNonNull(topics.get(id.topic())), running).orElse(plain)
+              : plain);
+    });
     return refusals;
   }
 

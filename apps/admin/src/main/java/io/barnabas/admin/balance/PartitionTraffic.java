@@ -49,13 +49,12 @@ final class PartitionTraffic {
       Map<TopicPartition, ListOffsetsResultInfo> starts =
           offsets(admin, busy, OffsetSpec.forTimestamp(Times.nowMs() - 1_000L * WINDOW_SECONDS));
       offsets(admin, busy, OffsetSpec.latest())
-          .forEach(
-              (id, end) -> {
-                ListOffsetsResultInfo start = starts.getOrDefault(id, end);
-                long records = start.offset() < 0 ? 0 : Math.max(0, end.offset() - start.offset());
-                double bytes = records * bytesPerRecord.getOrDefault(id.topic(), 0.0);
-                traffic.put(id, (long) (bytes / WINDOW_SECONDS));
-              });
+          .forEach((id, end) -> {
+            ListOffsetsResultInfo start = starts.getOrDefault(id, end);
+            long records = start.offset() < 0 ? 0 : Math.max(0, end.offset() - start.offset());
+            double bytes = records * bytesPerRecord.getOrDefault(id.topic(), 0.0);
+            traffic.put(id, (long) (bytes / WINDOW_SECONDS));
+          });
     } catch (RetriableException leaderIsGone) {
       return Map.of();
     }
@@ -86,13 +85,12 @@ final class PartitionTraffic {
       }
     }
     Map<String, Double> perRecord = new HashMap<>();
-    rates.forEach(
-        (topic, rate) -> {
-          double bytes = rate.bytesInPerSecond() + rate.bytesOutPerSecond();
-          if (bytes >= LEAST_BYTES_PER_SECOND && rate.recordsInPerSecond() > 0) {
-            perRecord.put(topic, bytes / rate.recordsInPerSecond());
-          }
-        });
+    rates.forEach((topic, rate) -> {
+      double bytes = rate.bytesInPerSecond() + rate.bytesOutPerSecond();
+      if (bytes >= LEAST_BYTES_PER_SECOND && rate.recordsInPerSecond() > 0) {
+        perRecord.put(topic, bytes / rate.recordsInPerSecond());
+      }
+    });
     return perRecord;
   }
 }

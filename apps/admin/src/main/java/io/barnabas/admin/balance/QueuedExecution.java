@@ -82,12 +82,11 @@ final class QueuedExecution {
   private void begin(Task task, Round round) {
     round
         .underWay()
-        .forEach(
-            (id, way) -> {
-              if (task.concerns().test(id, way)) {
-                awaited.put(id, BalanceExecution.target(way));
-              }
-            });
+        .forEach((id, way) -> {
+          if (task.concerns().test(id, way)) {
+            awaited.put(id, BalanceExecution.target(way));
+          }
+        });
     List<Move> moves = round.moves().stream().filter(it -> !awaited.containsKey(it.id())).toList();
     isPlanOutdated = moves.size() < round.moves().size();
     BalancerView before = look(List.of()).balancer();

@@ -45,10 +45,8 @@ public sealed interface ReplicaMove {
         it -> toNodes.put(it.id(), new ToNodes(it.id(), it.from(), it.to(), Optional.of(it))));
     List<ReplicaMove> moves = new ArrayList<>(toNodes.values());
     Brokers.logDirs(admin)
-        .forEach(
-            (node, directories) ->
-                directories.forEach(
-                    (path, directory) -> moves.addAll(toDisk(node, path, directory))));
+        .forEach((node, directories) ->
+            directories.forEach((path, directory) -> moves.addAll(toDisk(node, path, directory))));
     moves.sort(Comparator.comparing(ReplicaMove::id, PartitionOffsets.ORDER));
     return moves;
   }

@@ -62,13 +62,12 @@ final class Throttle {
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
     growing.stream()
         .collect(Collectors.groupingBy(it -> it.id().topic()))
-        .forEach(
-            (name, its) ->
-                changes.put(
-                    topic(name),
-                    List.of(
-                        append(SENDERS, its, Copying::senders),
-                        append(RECEIVERS, its, Copying::receivers))));
+        .forEach((name, its) ->
+            changes.put(
+                topic(name),
+                List.of(
+                    append(SENDERS, its, Copying::senders),
+                    append(RECEIVERS, its, Copying::receivers))));
     for (Copying copying : growing) {
       copying.brokers().forEach(id -> changes.put(broker(id), limit()));
       remember(copying);

@@ -56,12 +56,11 @@ public record OffsetsChange(String group, List<Move> partitions) {
     return new OffsetsChange(
         group,
         planned.stream()
-            .map(
-                each ->
-                    move(
-                        each,
-                        describe(admin, topics, each.id().topic()).topicId(),
-                        starts.getOrDefault(each.id(), 0L)))
+            .map(each ->
+                move(
+                    each,
+                    describe(admin, topics, each.id().topic()).topicId(),
+                    starts.getOrDefault(each.id(), 0L)))
             .toList());
   }
 

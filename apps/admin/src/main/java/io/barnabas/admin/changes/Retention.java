@@ -92,13 +92,11 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
   private String surplus(Optional<Map<TopicPartition, Long>> bytes) {
     return bytes
         .map(Map::values)
-        .map(
-            sizes ->
-                ": now up to %s of %s"
-                    .formatted(
-                        Amounts.bytes(
-                            sizes.stream().mapToLong(it -> Math.max(0, it - maxBytes)).sum()),
-                        Amounts.bytes(sizes.stream().mapToLong(it -> it).sum())))
+        .map(sizes ->
+            ": now up to %s of %s"
+                .formatted(
+                    Amounts.bytes(sizes.stream().mapToLong(it -> Math.max(0, it - maxBytes)).sum()),
+                    Amounts.bytes(sizes.stream().mapToLong(it -> it).sum())))
         .orElse("");
   }
 }

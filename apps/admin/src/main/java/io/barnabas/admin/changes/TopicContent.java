@@ -80,22 +80,19 @@ record TopicContent(
     reports.askAll(new TieringQuery(Optional.of(topic))).byNode().values().stream()
         .flatMap(report -> report.partitions().stream())
         .filter(it -> it.tieredEndOffset() >= 0)
-        .forEach(
-            it ->
-                bytes.merge(
-                    new TopicPartition(topic, it.partition()),
-                    it.remoteBytes() + it.copyBytes(),
-                    Math::max));
+        .forEach(it ->
+            bytes.merge(
+                new TopicPartition(topic, it.partition()),
+                it.remoteBytes() + it.copyBytes(),
+                Math::max));
     return Optional.of(bytes).filter(it -> it.keySet().containsAll(partitions));
   }
 
   private boolean mayBeTiered(Admin admin) {
     try {
       return TopicSettingView.list(admin, topic).stream()
-          .anyMatch(
-              it ->
-                  it.setting().equals(TieredTopicSettings.ENABLE)
-                      && Boolean.parseBoolean(it.value()));
+          .anyMatch(it ->
+              it.setting().equals(TieredTopicSettings.ENABLE) && Boolean.parseBoolean(it.value()));
     } catch (TopicAuthorizationException e) {
       return offsetsOffDisk(admin) > 0;
     }

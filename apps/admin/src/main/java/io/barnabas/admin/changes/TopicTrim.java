@@ -60,10 +60,9 @@ public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partition
     var _ = new PartitionChoice(name, cuts.stream().map(Cut::partition).toList()).of(topic);
     List<OffsetTarget> targets =
         cuts.stream()
-            .map(
-                it ->
-                    new OffsetTarget(
-                        new TopicPartition(name, it.partition()), it.start(), it.then(), it.end()))
+            .map(it ->
+                new OffsetTarget(
+                    new TopicPartition(name, it.partition()), it.start(), it.then(), it.end()))
             .toList();
     var _ = new Trim(false, targets).execute(admin);
   }

@@ -160,10 +160,9 @@ public final class Reports implements AutoCloseable {
     List<CompletableFuture<Responses<R>>> responses =
         nodes.stream()
             .distinct()
-            .map(
-                id ->
-                    CompletableFuture.completedFuture(id)
-                        .thenApplyAsync(_ -> askOne(id, query), threads))
+            .map(id ->
+                CompletableFuture.completedFuture(id)
+                    .thenApplyAsync(_ -> askOne(id, query), threads))
             .toList();
     try {
       return Responses.merge(responses.stream().map(CompletableFuture::join).toList());
@@ -292,12 +291,11 @@ public final class Reports implements AutoCloseable {
   private void learn(Stream<Node> brokers) {
     known = brokers.sorted(Comparator.comparingInt(Node::id)).toList();
     Set<String> addresses = known.stream().map(Reports::address).collect(Collectors.toSet());
-    links.forEach(
-        (address, link) -> {
-          if (!addresses.contains(address) && links.remove(address, link)) {
-            link.close();
-          }
-        });
+    links.forEach((address, link) -> {
+      if (!addresses.contains(address) && links.remove(address, link)) {
+        link.close();
+      }
+    });
   }
 
   private static String address(Node node) {

@@ -51,11 +51,10 @@ public record ClientView(
   static ClientView of(ClientKey key, SortedMap<Integer, ClientReport> byNode) {
     Collection<ClientReport> all = byNode.values();
     List<NodeTimes> times = new ArrayList<>();
-    byNode.forEach(
-        (node, report) -> {
-          report.produceTimes().ifPresent(each -> times.add(new NodeTimes(node, "Produce", each)));
-          report.fetchTimes().ifPresent(each -> times.add(new NodeTimes(node, "Fetch", each)));
-        });
+    byNode.forEach((node, report) -> {
+      report.produceTimes().ifPresent(each -> times.add(new NodeTimes(node, "Produce", each)));
+      report.fetchTimes().ifPresent(each -> times.add(new NodeTimes(node, "Fetch", each)));
+    });
     return new ClientView(
         key,
         all.stream().flatMap(each -> each.software().stream()).findFirst(),

@@ -54,13 +54,12 @@ public record ClientsView(
     List<Failure> failures = new ArrayList<>();
     responses
         .byNode()
-        .forEach(
-            (node, report) -> {
-              for (ClientReport client : report.clients()) {
-                byClient.computeIfAbsent(client.key(), _ -> new TreeMap<>()).put(node, client);
-              }
-              report.failedConnections().forEach(each -> failures.add(new Failure(node, each)));
-            });
+        .forEach((node, report) -> {
+          for (ClientReport client : report.clients()) {
+            byClient.computeIfAbsent(client.key(), _ -> new TreeMap<>()).put(node, client);
+          }
+          report.failedConnections().forEach(each -> failures.add(new Failure(node, each)));
+        });
     failures.sort(Comparator.comparingLong((Failure each) -> each.failure().lastMs()).reversed());
     List<ClientView> clients =
         Json.fitting(

@@ -28,10 +28,8 @@ public final class BalancerText {
     }
     stall(view).ifPresent(it -> lines.add(stalled(it) + " " + sentence(remedy(it))));
     view.waiting()
-        .ifPresent(
-            wait ->
-                lines.add(
-                    waiting(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
+        .ifPresent(wait ->
+            lines.add(waiting(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
     voter(view).ifPresent(lines::add);
     view.maintenance().forEach(each -> lines.add(maintenance(each)));
     return lines;

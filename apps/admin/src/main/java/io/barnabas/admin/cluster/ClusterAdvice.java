@@ -92,10 +92,9 @@ public final class ClusterAdvice {
   private static Stream<String> aboutHungDisks(Member member) {
     return member.disks().stream()
         .flatMap(disks -> disks.hung().stream())
-        .map(
-            it ->
-                "The disk of %s on node %s does not respond: check its kernel log."
-                    .formatted(it, member.id()));
+        .map(it ->
+            "The disk of %s on node %s does not respond: check its kernel log."
+                .formatted(it, member.id()));
   }
 
   private static boolean hasUnexplainedPartitions(ClusterView view) {
@@ -257,16 +256,15 @@ public final class ClusterAdvice {
     view.members().stream().filter(Member::isBroker).forEach(member -> ids.remove(member.id()));
 
     return ids.stream()
-        .map(
-            id ->
-                Finding.of(
-                        TopicCause.BROKER_UNREGISTERED,
-                        "Node %s has replicas, but is not registered.".formatted(id))
-                    .step(
-                        ("Replace the replicas of the unregistered node %s:"
-                                + " 'barnabas cluster remove-broker %s'.")
-                            .formatted(id, id))
-                    .at(OptionalInt.of(id)))
+        .map(id ->
+            Finding.of(
+                    TopicCause.BROKER_UNREGISTERED,
+                    "Node %s has replicas, but is not registered.".formatted(id))
+                .step(
+                    ("Replace the replicas of the unregistered node %s:"
+                            + " 'barnabas cluster remove-broker %s'.")
+                        .formatted(id, id))
+                .at(OptionalInt.of(id)))
         .toList();
   }
 

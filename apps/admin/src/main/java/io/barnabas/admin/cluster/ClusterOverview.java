@@ -144,10 +144,9 @@ public record ClusterOverview(
     Responses<NodeReport> responses = reports.askAll(new NodeQuery());
     // Among equals, a node that knows an active controller is not cut off from the others.
     Map.Entry<Integer, NodeReport> newest =
-        responses.highest(
-            it ->
-                2 * it.cluster().metadataVersion()
-                    + (it.cluster().activeController().isPresent() ? 1 : 0));
+        responses.highest(it ->
+            2 * it.cluster().metadataVersion()
+                + (it.cluster().activeController().isPresent() ? 1 : 0));
     NodeReport.Cluster cluster = newest.getValue().cluster();
     QuorumView quorum = quorum(reports, newest.getKey(), cluster.activeController(), responses);
     Map<Integer, Node> brokers =
@@ -198,9 +197,8 @@ public record ClusterOverview(
     return reports
         .request(node, QuorumView.request(), limitMs)
         .map(response -> QuorumView.of(((DescribeQuorumResponse) response).data()))
-        .orElseGet(
-            () ->
-                QuorumView.without(
-                    active.isEmpty() ? QuorumView.State.LEADERLESS : QuorumView.State.UNKNOWN));
+        .orElseGet(() ->
+            QuorumView.without(
+                active.isEmpty() ? QuorumView.State.LEADERLESS : QuorumView.State.UNKNOWN));
   }
 }

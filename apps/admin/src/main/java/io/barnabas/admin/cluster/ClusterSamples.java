@@ -29,9 +29,8 @@ public record ClusterSamples(List<NodeSamples> nodes, List<MissingNode> missing)
     List<NodeSamples> nodes = new ArrayList<>();
     responses
         .byNode()
-        .forEach(
-            (node, report) ->
-                nodes.add(new NodeSamples(node, report.intervalMs(), report.samples())));
+        .forEach((node, report) ->
+            nodes.add(new NodeSamples(node, report.intervalMs(), report.samples())));
     return new ClusterSamples(nodes, responses.missing());
   }
 }

@@ -104,12 +104,10 @@ public record ClusterView(
     Map<Integer, Node> brokers = new HashMap<>();
     cluster
         .brokers()
-        .forEach(
-            each ->
-                brokers.put(
-                    each.brokerId(),
-                    new Node(
-                        each.brokerId(), each.host(), each.port(), each.rack(), each.isFenced())));
+        .forEach(each ->
+            brokers.put(
+                each.brokerId(),
+                new Node(each.brokerId(), each.host(), each.port(), each.rack(), each.isFenced())));
     List<Topic> topics = new ArrayList<>();
     for (TopicMetadata topic : metadata.topicMetadata()) {
       topics.add(

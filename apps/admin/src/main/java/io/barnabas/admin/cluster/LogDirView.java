@@ -32,10 +32,9 @@ public record LogDirView(
   public static List<LogDirView> list(Admin admin) {
     List<LogDirView> all = new ArrayList<>();
     Brokers.logDirs(admin)
-        .forEach(
-            (node, directories) ->
-                new TreeMap<>(directories)
-                    .forEach((path, directory) -> all.add(of(node, path, directory))));
+        .forEach((node, directories) ->
+            new TreeMap<>(directories)
+                .forEach((path, directory) -> all.add(of(node, path, directory))));
     return all;
   }
 

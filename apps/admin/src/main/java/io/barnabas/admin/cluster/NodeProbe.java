@@ -268,11 +268,9 @@ public final class NodeProbe implements Closeable {
     Map<Integer, Optional<R>> responses = new HashMap<>();
     client
         .askAll(nodes, () -> new DescribeClusterRequest.Builder(request), deadline.beginWait())
-        .forEach(
-            (id, response) ->
-                responses.put(
-                    id,
-                    OperationFields.response(((DescribeClusterResponse) response).data(), query)));
+        .forEach((id, response) ->
+            responses.put(
+                id, OperationFields.response(((DescribeClusterResponse) response).data(), query)));
     nodes.stream()
         .map(Node::id)
         .filter(id -> !responses.containsKey(id))

@@ -49,12 +49,11 @@ public final class Voters {
     }
     ReplicaState observer =
         withId(quorum.observers(), id)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        ("Node %s is not an observer of the quorum. Start it with the controller"
-                                + " role, and with the voters in controller.quorum.voters.")
-                            .formatted(id)));
+            .orElseThrow(() ->
+                new AdminException(
+                    ("Node %s is not an observer of the quorum. Start it with the controller"
+                            + " role, and with the voters in controller.quorum.voters.")
+                        .formatted(id)));
     Blocking.await(
         admin.addRaftVoter(id, observer.replicaDirectoryId(), Set.of(KNOWN_TO_THE_QUORUM)).all());
     return true;

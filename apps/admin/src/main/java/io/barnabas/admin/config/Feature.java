@@ -21,13 +21,12 @@ public record Feature(String feature, int level, int lowest, int highest) {
     FeatureMetadata features = Blocking.await(admin.describeFeatures().featureMetadata());
     List<Feature> all = new ArrayList<>();
     new TreeMap<>(features.supportedFeatures())
-        .forEach(
-            (name, supported) -> {
-              // A cluster does not name the features at level 0.
-              FinalizedVersionRange finalized = features.finalizedFeatures().get(name);
-              int level = finalized == null ? 0 : finalized.maxVersionLevel();
-              all.add(new Feature(name, level, supported.minVersion(), supported.maxVersion()));
-            });
+        .forEach((name, supported) -> {
+          // A cluster does not name the features at level 0.
+          FinalizedVersionRange finalized = features.finalizedFeatures().get(name);
+          int level = finalized == null ? 0 : finalized.maxVersionLevel();
+          all.add(new Feature(name, level, supported.minVersion(), supported.maxVersion()));
+        });
     return all;
   }
 
@@ -35,14 +34,13 @@ public record Feature(String feature, int level, int lowest, int highest) {
   public static void update(Admin admin, Map<String, Short> levels, UpgradeType direction) {
     int lowest = direction == UpgradeType.UPGRADE ? 1 : 0;
     Map<String, FeatureUpdate> updates = new LinkedHashMap<>();
-    levels.forEach(
-        (name, level) -> {
-          if (name.isBlank() || level < lowest) {
-            throw new InvalidArgumentException(
-                "Name a feature and a level of %s or more.".formatted(lowest));
-          }
-          updates.put(name, new FeatureUpdate(level, direction));
-        });
+    levels.forEach((name, level) -> {
+      if (name.isBlank() || level < lowest) {
+        throw new InvalidArgumentException(
+            "Name a feature and a level of %s or more.".formatted(lowest));
+      }
+      updates.put(name, new FeatureUpdate(level, direction));
+    });
     Blocking.await(admin.updateFeatures(updates, new UpdateFeaturesOptions()).all());
   }
 }

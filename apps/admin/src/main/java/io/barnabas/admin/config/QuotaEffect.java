@@ -57,33 +57,28 @@ public record QuotaEffect(List<Limit> limits, int total) {
       ClientQuotaAlteration change,
       List<ClientView> clients) {
     List<MetadataRecord> records = new ArrayList<>();
-    quotas.forEach(
-        (entity, values) ->
-            values.forEach(
-                (name, value) -> records.add(new QuotaChanged(entity, name, Optional.of(value)))));
+    quotas.forEach((entity, values) ->
+        values.forEach(
+            (name, value) -> records.add(new QuotaChanged(entity, name, Optional.of(value)))));
     ClusterImage before = ClusterImage.empty("").apply(records);
     ClusterImage after =
         before.apply(
             change.ops().stream()
-                .<MetadataRecord>map(
-                    op ->
-                        new QuotaChanged(
-                            change.entity(), op.key(), Optional.ofNullable(op.value())))
+                .<MetadataRecord>map(op ->
+                    new QuotaChanged(change.entity(), op.key(), Optional.ofNullable(op.value())))
                 .toList());
     List<Limit> changed =
         clients.stream()
             .filter(client -> client.connections() > 0)
-            .flatMap(
-                client ->
-                    change.ops().stream()
-                        .map(
-                            op ->
-                                new Limit(
-                                    client.key(),
-                                    op.key(),
-                                    find(before, op.key(), client.key()),
-                                    find(after, op.key(), client.key()),
-                                    used(op.key(), client))))
+            .flatMap(client ->
+                change.ops().stream()
+                    .map(op ->
+                        new Limit(
+                            client.key(),
+                            op.key(),
+                            find(before, op.key(), client.key()),
+                            find(after, op.key(), client.key()),
+                            used(op.key(), client))))
             .filter(limit -> !limit.before().equals(limit.after()))
             .toList();
     return new QuotaEffect(changed.stream().limit(MAX_LIMITS).toList(), changed.size());

@@ -31,12 +31,11 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
   public static List<Quotas> list(Admin admin) {
     List<Quotas> all = new ArrayList<>();
     Blocking.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
-        .forEach(
-            (entity, values) -> {
-              Map<String, Number> quotas = new TreeMap<>();
-              values.forEach((name, value) -> quotas.put(name, withoutZeros(value)));
-              all.add(new Quotas(ordered(entity), quotas));
-            });
+        .forEach((entity, values) -> {
+          Map<String, Number> quotas = new TreeMap<>();
+          values.forEach((name, value) -> quotas.put(name, withoutZeros(value)));
+          all.add(new Quotas(ordered(entity), quotas));
+        });
     all.sort(Comparator.comparing(each -> text(each.entity())));
     return all;
   }

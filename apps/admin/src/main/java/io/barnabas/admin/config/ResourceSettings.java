@@ -75,10 +75,9 @@ public record ResourceSettings(ConfigResource resource, String owner) {
   public static List<String> retentionWarnings(Map<String, String> written) {
     return Stream.of("retention.ms", "log.retention.ms")
         .filter(name -> written.getOrDefault(name, "").matches("[1-9][0-9]{0,3}"))
-        .map(
-            name ->
-                "Records are deleted once they are %s milliseconds old. For days, write %s=%sd."
-                    .formatted(written.get(name), name, written.get(name)))
+        .map(name ->
+            "Records are deleted once they are %s milliseconds old. For days, write %s=%sd."
+                .formatted(written.get(name), name, written.get(name)))
         .toList();
   }
 
@@ -133,10 +132,8 @@ public record ResourceSettings(ConfigResource resource, String owner) {
       Admin admin, Map<String, String> set, Collection<String> unset, AlterConfigsOptions options) {
     List<AlterConfigOp> changes = new ArrayList<>();
     asWanted(set)
-        .forEach(
-            (name, value) ->
-                changes.add(
-                    new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+        .forEach((name, value) ->
+            changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
     for (String name : unset) {
       changes.add(new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE));
     }

@@ -38,11 +38,10 @@ public record ClusterHistory(Responses<EventsReport> responses) {
 
   public List<Unknown> unknowns() {
     return newest()
-        .map(
-            report ->
-                report.unavailable().stream()
-                    .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence))
-                    .toList())
+        .map(report ->
+            report.unavailable().stream()
+                .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence))
+                .toList())
         .orElseGet(() -> Unknown.of(responses.missing()));
   }
 }

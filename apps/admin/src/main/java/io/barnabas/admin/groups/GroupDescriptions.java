@@ -57,10 +57,9 @@ public final class GroupDescriptions {
                   .describedGroups(),
               name)
           .map(group -> asConsumers(group, inputs(admin, group)))
-          .or(
-              () ->
-                  find(admin.describeShareGroups(asked, options).describedGroups(), name)
-                      .map(GroupDescriptions::ofShareGroup))
+          .or(() ->
+              find(admin.describeShareGroups(asked, options).describedGroups(), name)
+                  .map(GroupDescriptions::ofShareGroup))
           .orElseThrow(() -> ofConsumers);
     }
   }

@@ -34,12 +34,11 @@ final class GroupLags {
    */
   GroupLags(Admin admin, NodeClient client, Map<String, GroupType> groups, Optional<String> topic) {
     Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
-    groups.forEach(
-        (group, type) -> {
-          if (type != GroupType.SHARE) {
-            specs.put(group, new ListConsumerGroupOffsetsSpec());
-          }
-        });
+    groups.forEach((group, type) -> {
+      if (type != GroupType.SHARE) {
+        specs.put(group, new ListConsumerGroupOffsetsSpec());
+      }
+    });
     ListConsumerGroupOffsetsResult responses = admin.listConsumerGroupOffsets(specs);
     queues = queues(admin, groups.keySet().stream().filter(it -> !specs.containsKey(it)).toList());
     Map<TopicPartition, Long> lowest = new HashMap<>();

@@ -112,9 +112,8 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     Map<String, Listed> byName = new TreeMap<>();
     responses
         .byNode()
-        .forEach(
-            (node, report) ->
-                report.groups().forEach(each -> byName.put(each.group(), new Listed(node, each))));
+        .forEach((node, report) ->
+            report.groups().forEach(each -> byName.put(each.group(), new Listed(node, each))));
     List<Listed> all = new ArrayList<>(byName.values());
     Order order = page.sort().orElse(Order.LAG);
     if (order != Order.NAME) {

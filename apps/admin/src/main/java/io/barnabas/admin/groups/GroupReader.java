@@ -91,10 +91,9 @@ final class GroupReader {
   private Map<TopicPartition, Long> notOvertaken(Map<TopicPartition, Long> before) {
     List<TopicPartition> overtaken =
         before.keySet().stream()
-            .filter(
-                id ->
-                    PartitionOffsets.of(id, before).orElseThrow()
-                        < unread.starts().getOrDefault(id, 0L))
+            .filter(id ->
+                PartitionOffsets.of(id, before).orElseThrow()
+                    < unread.starts().getOrDefault(id, 0L))
             .toList();
     if (overtaken.isEmpty()) {
       return before;
@@ -227,11 +226,10 @@ final class GroupReader {
         .filter(id -> unreadIn(id) > 0)
         .sorted(Comparator.comparingLong(this::unreadIn).reversed())
         .limit(RecordTimesQuery.MAX_PARTITIONS)
-        .forEach(
-            id ->
-                offsets
-                    .computeIfAbsent(id.topic(), _ -> new HashMap<>())
-                    .put(id.partition(), unread.next(id, committed)));
+        .forEach(id ->
+            offsets
+                .computeIfAbsent(id.topic(), _ -> new HashMap<>())
+                .put(id.partition(), unread.next(id, committed)));
     Map<TopicPartition, Long> agesMs = new HashMap<>();
     if (!offsets.isEmpty()) {
       for (RecordTimesQuery.Report leader :
@@ -239,11 +237,10 @@ final class GroupReader {
         for (var topic : leader.timestampsMs().entrySet()) {
           topic
               .getValue()
-              .forEach(
-                  (number, ms) ->
-                      agesMs.put(
-                          new TopicPartition(topic.getKey(), number),
-                          Math.max(0, leader.timeMs() - ms)));
+              .forEach((number, ms) ->
+                  agesMs.put(
+                      new TopicPartition(topic.getKey(), number),
+                      Math.max(0, leader.timeMs() - ms)));
         }
       }
     }

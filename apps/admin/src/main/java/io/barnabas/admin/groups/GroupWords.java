@@ -48,12 +48,11 @@ public final class GroupWords {
   public static Optional<String> withoutCommit(GroupView group) {
     return Optional.of(group.recordsWithoutCommit())
         .filter(records -> records > 0)
-        .map(
-            records ->
-                "The lag leaves out %s in partitions without a %s offset."
-                    .formatted(
-                        Amounts.count(records, "record"),
-                        group.queue().isPresent() ? "start" : "committed"));
+        .map(records ->
+            "The lag leaves out %s in partitions without a %s offset."
+                .formatted(
+                    Amounts.count(records, "record"),
+                    group.queue().isPresent() ? "start" : "committed"));
   }
 
   public static String oldestUnread(long lagMs) {

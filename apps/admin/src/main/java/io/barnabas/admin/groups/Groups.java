@@ -24,13 +24,12 @@ public final class Groups {
   public static List<Summary> list(Admin admin, Set<GroupState> states, Set<GroupType> types) {
     ListGroupsOptions options = new ListGroupsOptions().inGroupStates(states).withTypes(types);
     return Blocking.await(admin.listGroups(options).all()).stream()
-        .map(
-            each ->
-                new Summary(
-                    each.groupId(),
-                    each.type().orElse(GroupType.UNKNOWN),
-                    each.protocol(),
-                    each.groupState().orElse(GroupState.UNKNOWN)))
+        .map(each ->
+            new Summary(
+                each.groupId(),
+                each.type().orElse(GroupType.UNKNOWN),
+                each.protocol(),
+                each.groupState().orElse(GroupState.UNKNOWN)))
         .sorted(Comparator.comparing(Summary::group))
         .toList();
   }

@@ -58,12 +58,11 @@ final class TrailingMarkers {
   private static Set<TopicPartition> endingInMarker(
       NodeClient client, Node leader, Map<TopicPartition, Range> ranges) {
     Map<TopicPartition, FetchRequest.PartitionData> last = new LinkedHashMap<>();
-    ranges.forEach(
-        (id, range) ->
-            last.put(
-                id,
-                new FetchRequest.PartitionData(
-                    Uuid.ZERO_UUID, range.end() - 1, -1, MARKER_BYTES, Optional.empty())));
+    ranges.forEach((id, range) ->
+        last.put(
+            id,
+            new FetchRequest.PartitionData(
+                Uuid.ZERO_UUID, range.end() - 1, -1, MARKER_BYTES, Optional.empty())));
     try {
       FetchResponse response =
           (FetchResponse)

@@ -59,14 +59,13 @@ record UnreadRecords(
     Map<TopicPartition, Long> starts = bounds.starts();
     Map<TopicPartition, Long> ends = bounds.ends();
     Map<TopicPartition, TrailingMarkers.Range> behind = new HashMap<>();
-    ends.forEach(
-        (id, end) -> {
-          long from = Math.max(starts.getOrDefault(id, 0L), committed.getOrDefault(id, 0L));
-          Node leader = readable.get(id);
-          if (from < end && leader != null) {
-            behind.put(id, new TrailingMarkers.Range(leader, from, end));
-          }
-        });
+    ends.forEach((id, end) -> {
+      long from = Math.max(starts.getOrDefault(id, 0L), committed.getOrDefault(id, 0L));
+      Node leader = readable.get(id);
+      if (from < end && leader != null) {
+        behind.put(id, new TrailingMarkers.Range(leader, from, end));
+      }
+    });
     return new UnreadRecords(
         all, led.only(readable::containsKey), starts, ends, TrailingMarkers.count(client, behind));
   }

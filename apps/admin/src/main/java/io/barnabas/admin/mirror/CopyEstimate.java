@@ -36,9 +36,8 @@ public record CopyEstimate(
     List<Range> ranges = new ArrayList<>();
     bounds
         .starts()
-        .forEach(
-            (id, from) ->
-                ranges.add(new Range(id, from, bounds.ends().getOrDefault(id, from) - from)));
+        .forEach((id, from) ->
+            ranges.add(new Range(id, from, bounds.ends().getOrDefault(id, from) - from)));
     ranges.removeIf(range -> range.offsets() <= 0);
     ranges.sort(Comparator.comparingLong(Range::offsets).reversed());
     Map<String, ReadSample> samples = new HashMap<>();

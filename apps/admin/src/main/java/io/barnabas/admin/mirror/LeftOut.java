@@ -83,13 +83,12 @@ record LeftOut(Admin source, Admin here) {
         }
       }
     }
-    topicsWith.forEach(
-        (note, names) ->
-            notes.add(
-                new Note(
-                    Kind.SETTING,
-                    note.subject(),
-                    "%s It is set on %s.".formatted(note.sentence(), Amounts.some(names)))));
+    topicsWith.forEach((note, names) ->
+        notes.add(
+            new Note(
+                Kind.SETTING,
+                note.subject(),
+                "%s It is set on %s.".formatted(note.sentence(), Amounts.some(names)))));
     return notes;
   }
 
@@ -108,11 +107,10 @@ record LeftOut(Admin source, Admin here) {
           new Note(Kind.ACL, "", "The source has ACLs, and this cluster has no authorizer."));
     }
     return acls.stream()
-        .flatMap(
-            acl ->
-                MirrorRules.whyLeftOut(acl)
-                    .map(why -> new Note(Kind.ACL, acl.entry().principal(), why))
-                    .stream())
+        .flatMap(acl ->
+            MirrorRules.whyLeftOut(acl)
+                .map(why -> new Note(Kind.ACL, acl.entry().principal(), why))
+                .stream())
         .distinct()
         .toList();
   }

@@ -179,12 +179,11 @@ public record Promotion(
     view.stopped().stream()
         .filter(it -> it.cause().equals(cause))
         .forEach(it -> stopped.add(new TopicPartition(it.topic(), it.partition())));
-    reported.forEach(
-        (id, led) ->
-            led.copy()
-                .flatMap(MirrorPartition.Copy::stop)
-                .filter(it -> it.reason().equals(cause))
-                .ifPresent(_ -> stopped.add(id)));
+    reported.forEach((id, led) ->
+        led.copy()
+            .flatMap(MirrorPartition.Copy::stop)
+            .filter(it -> it.reason().equals(cause))
+            .ifPresent(_ -> stopped.add(id)));
     return topics.stream()
         .filter(it -> it.promotion() != MirrorsReport.Promotion.FORCED)
         .flatMap(Promotion::ids)
@@ -293,11 +292,10 @@ public record Promotion(
     }
     String why =
         view.notes().stream()
-            .filter(
-                it ->
-                    it.kind() == Kind.SOURCE
-                        ? !isForced
-                        : it.subject().isEmpty() || left.contains(it.subject()))
+            .filter(it ->
+                it.kind() == Kind.SOURCE
+                    ? !isForced
+                    : it.subject().isEmpty() || left.contains(it.subject()))
             .findFirst()
             .map(it -> " " + MirrorView.line(it))
             .orElse("");

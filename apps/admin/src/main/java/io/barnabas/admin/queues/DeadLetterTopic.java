@@ -15,11 +15,9 @@ public final class DeadLetterTopic {
   /** As {@link #of}, and refuses a group that has none. */
   public static String require(Admin admin, String group) {
     return of(admin, group)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "The group %s has no dead letter topic: %s is not set."
-                        .formatted(group, SETTING)));
+        .orElseThrow(() ->
+            new AdminException(
+                "The group %s has no dead letter topic: %s is not set.".formatted(group, SETTING)));
   }
 
   /** Needs DescribeConfigs on the group. */

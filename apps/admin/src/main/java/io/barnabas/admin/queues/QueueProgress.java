@@ -61,17 +61,16 @@ public record QueueProgress(
     Set<TopicPartition> partitions = new HashSet<>(stored.partitions());
     Map<TopicPartition, Long> starts = new HashMap<>(stored.starts());
     Map<TopicPartition, Long> lags = new HashMap<>(stored.lags());
-    loaded.forEach(
-        (id, each) -> {
-          // A leader learns of an offset reset only when a member fetches.
-          if (each.members() > 0 && each.startOffset() >= 0) {
-            starts.put(id, each.startOffset());
-            lags.put(id, each.waiting() + each.inFlight() + each.pendingDeadLetters());
-          }
-          if (each.members() > 0 || each.problem().isPresent()) {
-            partitions.add(id);
-          }
-        });
+    loaded.forEach((id, each) -> {
+      // A leader learns of an offset reset only when a member fetches.
+      if (each.members() > 0 && each.startOffset() >= 0) {
+        starts.put(id, each.startOffset());
+        lags.put(id, each.waiting() + each.inFlight() + each.pendingDeadLetters());
+      }
+      if (each.members() > 0 || each.problem().isPresent()) {
+        partitions.add(id);
+      }
+    });
     return new ShareOffsets(partitions, starts, lags);
   }
 }

@@ -152,9 +152,8 @@ public final class Redriver {
     }
     ends.forEach((id, end) -> requireInLog(id, progress.starts().getOrDefault(id, 0L), end));
     List<Range> open = new ArrayList<>();
-    ends.forEach(
-        (id, end) ->
-            open.add(new Range(id.partition(), progress.starts().getOrDefault(id, 0L), end)));
+    ends.forEach((id, end) ->
+        open.add(new Range(id.partition(), progress.starts().getOrDefault(id, 0L), end)));
     open.removeIf(range -> range.from() == range.until());
     scope.ranges().ifPresent(wanted -> requireWithin(wanted, open));
     return scope.ranges().orElse(open);

@@ -58,13 +58,12 @@ public record ShareOffsets(
   private static ShareOffsets of(Map<TopicPartition, SharePartitionOffsetInfo> response) {
     Map<TopicPartition, Long> starts = new HashMap<>();
     Map<TopicPartition, Long> lags = new HashMap<>();
-    response.forEach(
-        (id, info) -> {
-          if (info != null) {
-            starts.put(id, info.startOffset());
-            info.lag().ifPresent(lag -> lags.put(id, lag));
-          }
-        });
+    response.forEach((id, info) -> {
+      if (info != null) {
+        starts.put(id, info.startOffset());
+        info.lag().ifPresent(lag -> lags.put(id, lag));
+      }
+    });
     return new ShareOffsets(response.keySet(), starts, lags);
   }
 

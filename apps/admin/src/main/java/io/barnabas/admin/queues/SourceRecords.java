@@ -87,9 +87,8 @@ final class SourceRecords {
     return reader
         .first(id, source.offset(), end)
         .map(record -> checked(letter, source, true, resent(id, record, record.headers())))
-        .orElseGet(
-            () ->
-                new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
+        .orElseGet(() ->
+            new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
   }
 
   /** A record is sent outside any transaction, so an aborted one would count as committed. */
@@ -140,11 +139,10 @@ final class SourceRecords {
   private Optional<TopicDescription> describe(String name) {
     if (!topics.containsKey(name)) {
       LedPartitions.existing(admin.describeTopics(List.of(name)).topicNameValues().values())
-          .forEach(
-              topic -> {
-                refuseCompacted(name);
-                topics.put(name, topic);
-              });
+          .forEach(topic -> {
+            refuseCompacted(name);
+            topics.put(name, topic);
+          });
     }
     return Optional.ofNullable(topics.get(name));
   }

@@ -85,10 +85,9 @@ public final class RecordScanner implements Closeable {
     ScanBudget budget = new ScanBudget(limits.scanBytes(), PageLimits.SCAN_MS);
     RangeReader.Context context = context(topic, request, budget);
     List<PartitionScan> scans = new ArrayList<>();
-    ranges.forEach(
-        (number, range) ->
-            scans.add(
-                new PartitionScan(context, new TopicPartition(topic.name(), number), range, page)));
+    ranges.forEach((number, range) ->
+        scans.add(
+            new PartitionScan(context, new TopicPartition(topic.name(), number), range, page)));
     int first = last.map(ScanCursor::nextPartition).orElse(0);
     int next = takeTurns(scans, first, request.order(), budget);
 
@@ -219,11 +218,10 @@ public final class RecordScanner implements Closeable {
     }
     ScanBudget endless = new ScanBudget(Long.MAX_VALUE, Long.MAX_VALUE);
     RangeReader.Context context = context(topic, request, endless);
-    ranges.forEach(
-        (number, range) -> {
-          TopicPartition id = new TopicPartition(topic.name(), number);
-          export(context, id, new RangeReader(context, id, range.from(), range.to()), lines);
-        });
+    ranges.forEach((number, range) -> {
+      TopicPartition id = new TopicPartition(topic.name(), number);
+      export(context, id, new RangeReader(context, id, range.from(), range.to()), lines);
+    });
   }
 
   private static void export(

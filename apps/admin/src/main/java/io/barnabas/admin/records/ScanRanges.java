@@ -63,13 +63,12 @@ final class ScanRanges {
     Map<TopicPartition, Long> atTime =
         time.isPresent() ? led.offsets(OffsetSpec.forTimestamp(time.getAsLong())) : Map.of();
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    starts.forEach(
-        (id, start) -> {
-          Long end = ends.get(id);
-          if (end != null && (time.isEmpty() || atTime.containsKey(id))) {
-            offsets.put(id, position.offset(start, end, atTime.getOrDefault(id, -1L)));
-          }
-        });
+    starts.forEach((id, start) -> {
+      Long end = ends.get(id);
+      if (end != null && (time.isEmpty() || atTime.containsKey(id))) {
+        offsets.put(id, position.offset(start, end, atTime.getOrDefault(id, -1L)));
+      }
+    });
     return offsets;
   }
 }

@@ -52,11 +52,10 @@ public record ShownRecord(
         shown(record.key(), record.serializedKeySize(), scanned.key()),
         shown(record.value(), record.serializedValueSize(), scanned.value()),
         Arrays.stream(record.headers().toArray())
-            .map(
-                it ->
-                    new ShownHeader(
-                        it.key(),
-                        shown(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
+            .map(it ->
+                new ShownHeader(
+                    it.key(),
+                    shown(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
             .toList(),
         scanned.omittedHeaders());
   }

@@ -50,10 +50,8 @@ public final class FieldDecoder {
   public Optional<String> outage() {
     return schemas
         .outage()
-        .or(
-            () ->
-                Optional.of("A record's JSON is too long to decode here.")
-                    .filter(_ -> hasMetTooLong));
+        .or(() ->
+            Optional.of("A record's JSON is too long to decode here.").filter(_ -> hasMetTooLong));
   }
 
   /** How often the registry was asked for a schema. */

@@ -38,14 +38,13 @@ public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
     String part = contains.toLowerCase(Locale.ROOT);
     List<String> names = new ArrayList<>();
     AtomicInteger total = new AtomicInteger();
-    registry.forEachName(
-        name -> {
-          if (name.toLowerCase(Locale.ROOT).contains(part)
-              && total.getAndIncrement() >= from
-              && names.size() < limit) {
-            names.add(name);
-          }
-        });
+    registry.forEachName(name -> {
+      if (name.toLowerCase(Locale.ROOT).contains(part)
+          && total.getAndIncrement() >= from
+          && names.size() < limit) {
+        names.add(name);
+      }
+    });
     List<Row> rows =
         names.stream()
             .flatMap(name -> registry.latest(name).stream())

@@ -71,11 +71,10 @@ final class AclComparison {
     List<DeniedClient> denied =
         clients.stream()
             .filter(client -> client.connections() > 0)
-            .flatMap(
-                client ->
-                    Stream.concat(
-                        denied(client, WRITE, client.produced()),
-                        denied(client, READ, client.fetched())))
+            .flatMap(client ->
+                Stream.concat(
+                    denied(client, WRITE, client.produced()),
+                    denied(client, READ, client.fetched())))
             .limit(MAX_LISTED + 1)
             .toList();
     boolean isEnforced = rules.orElse(AclRules.STRICT).isEnforced();
@@ -95,16 +94,11 @@ final class AclComparison {
     return Stream.concat(created.stream(), deleted.stream())
             .anyMatch(each -> each.pattern().resourceType() == ResourceType.CLUSTER)
         && Stream.of(ALTER, DESCRIBE)
-            .anyMatch(
-                operation ->
-                    !authorizer
-                        .decide(
-                            afterImage,
-                            caller,
-                            operation,
-                            ResourceType.CLUSTER,
-                            Resource.CLUSTER_NAME)
-                        .isAllowed());
+            .anyMatch(operation ->
+                !authorizer
+                    .decide(
+                        afterImage, caller, operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                    .isAllowed());
   }
 
   private Stream<Case> cases(AclBinding changed) {
@@ -116,18 +110,16 @@ final class AclComparison {
             new Case(EVERYBODY, ANY, changed.pattern()));
     Stream<Case> overlapping =
         before.stream()
-            .filter(
-                other ->
+            .filter(other ->
+                covers(other.pattern(), changed.pattern())
+                    || covers(changed.pattern(), other.pattern()))
+            .map(other ->
+                new Case(
+                    principal.equals(EVERYBODY) ? other.entry().principal() : principal,
+                    host.equals(ANY) ? other.entry().host() : host,
                     covers(other.pattern(), changed.pattern())
-                        || covers(changed.pattern(), other.pattern()))
-            .map(
-                other ->
-                    new Case(
-                        principal.equals(EVERYBODY) ? other.entry().principal() : principal,
-                        host.equals(ANY) ? other.entry().host() : host,
-                        covers(other.pattern(), changed.pattern())
-                            ? changed.pattern()
-                            : other.pattern()));
+                        ? changed.pattern()
+                        : other.pattern()));
     return Stream.concat(own, overlapping).distinct();
   }
 

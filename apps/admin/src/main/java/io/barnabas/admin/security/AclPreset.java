@@ -177,11 +177,10 @@ public enum AclPreset {
     return Arrays.stream(values())
         .filter(preset -> preset.program.equals(program))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "There is no preset for %s, only for %s.".formatted(program, programs())
-                        + " For other programs use 'barnabas acls create'."));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "There is no preset for %s, only for %s.".formatted(program, programs())
+                    + " For other programs use 'barnabas acls create'."));
   }
 
   private static String programs() {
@@ -198,10 +197,8 @@ public enum AclPreset {
   public List<AclBinding> rules(String principal, String host, Optional<String> name) {
     String used =
         name.or(() -> Optional.ofNullable(usualName))
-            .orElseThrow(
-                () ->
-                    new InvalidArgumentException(
-                        "Give the %s after %s.".formatted(meaning, program)));
+            .orElseThrow(() ->
+                new InvalidArgumentException("Give the %s after %s.".formatted(meaning, program)));
     Rules rules = new Rules(principal, host, new ArrayList<>());
     addTo(rules, used);
     return rules.all();

@@ -27,10 +27,9 @@ public record AllowedOperations(List<AclOperation> operations) {
 
   public static AllowedOperations onTopic(Admin admin, String topic) {
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-    return of(
-        () ->
-            Blocking.await(admin.describeTopics(List.of(topic), options).topicNameValues(), topic)
-                .authorizedOperations());
+    return of(() ->
+        Blocking.await(admin.describeTopics(List.of(topic), options).topicNameValues(), topic)
+            .authorizedOperations());
   }
 
   public static AllowedOperations onGroup(Admin admin, String group) {

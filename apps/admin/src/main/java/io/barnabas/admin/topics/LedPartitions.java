@@ -51,11 +51,10 @@ public final class LedPartitions {
     return new LedPartitions(
         admin,
         topics.stream()
-            .flatMap(
-                topic ->
-                    topic.partitions().stream()
-                        .filter(Topics::hasLeader)
-                        .map(each -> new TopicPartition(topic.name(), each.partition()))));
+            .flatMap(topic ->
+                topic.partitions().stream()
+                    .filter(Topics::hasLeader)
+                    .map(each -> new TopicPartition(topic.name(), each.partition()))));
   }
 
   /** Waits for descriptions, and leaves out the topics that were deleted. */

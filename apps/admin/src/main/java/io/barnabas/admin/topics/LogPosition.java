@@ -75,12 +75,10 @@ public sealed interface LogPosition {
     return Times.parse(text)
         .<LogPosition>map(instant -> new Time(instant.toEpochMilli()))
         .or(() -> Times.duration(text).map(Since::new))
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "'%s' is not a position in a log: say beginning, end, an offset,"
-                            .formatted(text)
-                        + " -N for the last N records, a time such as 2026-11-21T13:00:00Z,"
-                        + " or a duration such as 1h30m or 7d."));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "'%s' is not a position in a log: say beginning, end, an offset,".formatted(text)
+                    + " -N for the last N records, a time such as 2026-11-21T13:00:00Z,"
+                    + " or a duration such as 1h30m or 7d."));
   }
 }

@@ -60,12 +60,11 @@ public record PartitionPage(
         topic,
         newest.total(),
         newest.partitions().stream()
-            .map(
-                each ->
-                    PartitionView.of(
-                        each,
-                        byNode.getOrDefault(id(each), Map.of()),
-                        events.getOrDefault(id(each), List.of())))
+            .map(each ->
+                PartitionView.of(
+                    each,
+                    byNode.getOrDefault(id(each), Map.of()),
+                    events.getOrDefault(id(each), List.of())))
             .toList(),
         responses.missing());
   }

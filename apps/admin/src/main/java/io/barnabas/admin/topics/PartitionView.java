@@ -97,14 +97,11 @@ public record PartitionView(
                 each ->
                     each.kind() == EventKind.LEADER_CHANGED
                         || each.kind() == EventKind.PARTITION_CREATED)
-            .filter(
-                each ->
-                    each.change().stream()
-                        .allMatch(it -> it.leader() == newest.leader().orElse(-1))),
+            .filter(each ->
+                each.change().stream().allMatch(it -> it.leader() == newest.leader().orElse(-1))),
         newest.replicas().stream()
-            .map(
-                node ->
-                    replica(node, newest, Optional.ofNullable(byNode.get(node)), leader, events))
+            .map(node ->
+                replica(node, newest, Optional.ofNullable(byNode.get(node)), leader, events))
             .toList());
   }
 

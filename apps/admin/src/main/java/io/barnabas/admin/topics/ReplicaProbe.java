@@ -108,24 +108,23 @@ public final class ReplicaProbe implements Closeable {
       throws IOException {
     Map<TopicPartition, FetchRequest.PartitionData> asked = new LinkedHashMap<>();
     Map<Integer, Progress> progress = new HashMap<>();
-    ends.forEach(
-        (partition, end) -> {
-          asked.put(
-              new TopicPartition(topic, partition),
-              new FetchRequest.PartitionData(
-                  id,
-                  end.offset(),
-                  FetchRequest.INVALID_LOG_START_OFFSET,
-                  MAX_BYTES,
-                  Optional.empty()));
-          progress.put(
-              partition,
-              new Progress(
-                  known(end.leaderEpoch()),
-                  OptionalLong.empty(),
-                  known(end.offset()),
-                  OptionalLong.empty()));
-        });
+    ends.forEach((partition, end) -> {
+      asked.put(
+          new TopicPartition(topic, partition),
+          new FetchRequest.PartitionData(
+              id,
+              end.offset(),
+              FetchRequest.INVALID_LOG_START_OFFSET,
+              MAX_BYTES,
+              Optional.empty()));
+      progress.put(
+          partition,
+          new Progress(
+              known(end.leaderEpoch()),
+              OptionalLong.empty(),
+              known(end.offset()),
+              OptionalLong.empty()));
+    });
     FetchRequest.Builder request =
         FetchRequest.Builder.forConsumer(ApiKeys.FETCH.latestVersion(), 0, 0, asked)
             .setMaxBytes(MAX_BYTES);
@@ -133,16 +132,15 @@ public final class ReplicaProbe implements Closeable {
     response.data().responses().stream()
         .flatMap(each -> each.partitions().stream())
         .filter(each -> each.errorCode() == Errors.NONE.code())
-        .forEach(
-            each ->
-                progress.computeIfPresent(
-                    each.partitionIndex(),
-                    (partition, known) ->
-                        new Progress(
-                            known.leaderEpoch(),
-                            known(each.logStartOffset()),
-                            known.endOffset(),
-                            known(each.highWatermark()))));
+        .forEach(each ->
+            progress.computeIfPresent(
+                each.partitionIndex(),
+                (partition, known) ->
+                    new Progress(
+                        known.leaderEpoch(),
+                        known(each.logStartOffset()),
+                        known.endOffset(),
+                        known(each.highWatermark()))));
     return progress;
   }
 

@@ -47,20 +47,17 @@ public record ReplicaView(
     for (TopicPartitionInfo partition : topic.partitions()) {
       partition.replicas().stream()
           .filter(node -> !node.isEmpty())
-          .forEach(
-              node ->
-                  hosted.computeIfAbsent(node, _ -> new ArrayList<>()).add(partition.partition()));
+          .forEach(node ->
+              hosted.computeIfAbsent(node, _ -> new ArrayList<>()).add(partition.partition()));
     }
     Map<Integer, Map<Integer, Progress>> reported = new HashMap<>();
-    hosted.forEach(
-        (node, partitions) ->
-            probe
-                .ask(node, topic.name(), topic.topicId(), partitions)
-                .forEach(
-                    (partition, progress) ->
-                        reported
-                            .computeIfAbsent(partition, _ -> new HashMap<>())
-                            .put(node.id(), progress)));
+    hosted.forEach((node, partitions) ->
+        probe
+            .ask(node, topic.name(), topic.topicId(), partitions)
+            .forEach((partition, progress) ->
+                reported
+                    .computeIfAbsent(partition, _ -> new HashMap<>())
+                    .put(node.id(), progress)));
     return topic.partitions().stream()
         .collect(
             Collectors.toMap(

@@ -87,15 +87,14 @@ public record TopicList(
     newest.topics().forEach(each -> sums.put(each.topic(), each));
     responses
         .byNode()
-        .forEach(
-            (node, report) -> {
-              if (node != newestNode) {
-                report
-                    .topics()
-                    .forEach(
-                        share -> sums.computeIfPresent(share.topic(), (_, sum) -> sum.plus(share)));
-              }
-            });
+        .forEach((node, report) -> {
+          if (node != newestNode) {
+            report
+                .topics()
+                .forEach(
+                    share -> sums.computeIfPresent(share.topic(), (_, sum) -> sum.plus(share)));
+          }
+        });
     return sums.values();
   }
 

@@ -39,13 +39,12 @@ public record HeldUpPartition(
     SortedMap<TopicPartition, Long> ends = partitions.ends(IsolationLevel.READ_UNCOMMITTED);
     SortedMap<TopicPartition, Long> stable = partitions.ends(IsolationLevel.READ_COMMITTED);
     SortedMap<TopicPartition, Long> held = new TreeMap<>(PartitionOffsets.ORDER);
-    ends.forEach(
-        (id, end) -> {
-          long records = end - stable.getOrDefault(id, end);
-          if (records > 0) {
-            held.put(id, records);
-          }
-        });
+    ends.forEach((id, end) -> {
+      long records = end - stable.getOrDefault(id, end);
+      if (records > 0) {
+        held.put(id, records);
+      }
+    });
     return withProducers(admin, held);
   }
 
@@ -53,11 +52,10 @@ public record HeldUpPartition(
       Admin admin, SortedMap<TopicPartition, Long> held) {
     DescribeProducersResult described = admin.describeProducers(held.keySet());
     return held.entrySet().stream()
-        .flatMap(
-            each ->
-                producer(described, each.getKey())
-                    .map(first -> new HeldUpPartition(each.getKey(), each.getValue(), first))
-                    .stream())
+        .flatMap(each ->
+            producer(described, each.getKey())
+                .map(first -> new HeldUpPartition(each.getKey(), each.getValue(), first))
+                .stream())
         .toList();
   }
 
@@ -87,12 +85,11 @@ public record HeldUpPartition(
     DescribeProducersResult described =
         admin.describeProducers(before.stream().map(HeldUpPartition::id).toList());
     return before.stream()
-        .filter(
-            each ->
-                producer(described, each.id())
-                    .map(ProducerState::currentTransactionStartOffset)
-                    .filter(each.producer().currentTransactionStartOffset()::equals)
-                    .isPresent())
+        .filter(each ->
+            producer(described, each.id())
+                .map(ProducerState::currentTransactionStartOffset)
+                .filter(each.producer().currentTransactionStartOffset()::equals)
+                .isPresent())
         .toList();
   }
 

@@ -122,13 +122,12 @@ public record TransactionSummary(
   private static Optional<TransactionSummary> claim(
       Admin admin, TransactionListing listing, List<HeldUpPartition> unknown) {
     return describe(admin, listing.transactionalId())
-        .map(
-            description -> {
-              List<HeldUpPartition> own =
-                  unknown.stream().filter(each -> each.isPartOf(description)).toList();
-              unknown.removeAll(own);
-              return of(listing.transactionalId(), description, own);
-            });
+        .map(description -> {
+          List<HeldUpPartition> own =
+              unknown.stream().filter(each -> each.isPartOf(description)).toList();
+          unknown.removeAll(own);
+          return of(listing.transactionalId(), description, own);
+        });
   }
 
   private static List<TransactionSummary> byProducer(List<HeldUpPartition> held, String state) {

@@ -68,12 +68,11 @@ public final class Transactions {
     for (HeldUpPartition each : held) {
       ProducerState producer = each.producer();
       knownTo(admin, each)
-          .ifPresent(
-              id -> {
-                throw new AdminException(
-                    "%s is held up by %s, which its coordinator knows: abort that by its name."
-                        .formatted(each.id(), id));
-              });
+          .ifPresent(id -> {
+            throw new AdminException(
+                "%s is held up by %s, which its coordinator knows: abort that by its name."
+                    .formatted(each.id(), id));
+          });
       if (HeldUpPartition.stillHeld(admin, List.of(each)).isEmpty()) {
         throw new AdminException("The transaction in %s has ended meanwhile.".formatted(each.id()));
       }

@@ -66,20 +66,19 @@ class BalanceExecutionTest {
 
     @Override
     public void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
-      changes.forEach(
-          (resource, ops) -> {
-            assertThat(ops).extracting(op -> op.configEntry().name()).doesNotHaveDuplicates();
-            for (AlterConfigOp op : ops) {
-              String name = resource.name() + "/" + op.configEntry().name();
-              String value = op.configEntry().value();
-              switch (op.opType()) {
-                case SET -> settings.put(name, value);
-                case DELETE -> settings.remove(name);
-                case APPEND -> settings.merge(name, value, (a, b) -> a + "," + b);
-                default -> throw new AssertionError(op.toString());
-              }
-            }
-          });
+      changes.forEach((resource, ops) -> {
+        assertThat(ops).extracting(op -> op.configEntry().name()).doesNotHaveDuplicates();
+        for (AlterConfigOp op : ops) {
+          String name = resource.name() + "/" + op.configEntry().name();
+          String value = op.configEntry().value();
+          switch (op.opType()) {
+            case SET -> settings.put(name, value);
+            case DELETE -> settings.remove(name);
+            case APPEND -> settings.merge(name, value, (a, b) -> a + "," + b);
+            default -> throw new AssertionError(op.toString());
+          }
+        }
+      });
     }
 
     @Override

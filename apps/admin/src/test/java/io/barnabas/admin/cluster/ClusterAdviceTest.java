@@ -33,10 +33,9 @@ class ClusterAdviceTest {
   private static QuorumView quorum(State state, Integer... silent) {
     List<Controller> voters =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(
-                id ->
-                    new Controller(
-                        id, Optional.empty(), OptionalLong.empty(), List.of(silent).contains(id)))
+            .mapToObj(id ->
+                new Controller(
+                    id, Optional.empty(), OptionalLong.empty(), List.of(silent).contains(id)))
             .toList();
     OptionalInt leader = state == State.LED ? OptionalInt.of(1) : OptionalInt.empty();
     return new QuorumView(

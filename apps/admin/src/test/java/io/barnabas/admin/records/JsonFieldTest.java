@@ -68,15 +68,14 @@ class JsonFieldTest {
     Map<String, Long> leaves = new HashMap<>();
     byte[] json = Json.of(value(random, "", 3, leaves)).getBytes(UTF_8);
     assertThat(leaves).isNotEmpty();
-    leaves.forEach(
-        (path, number) -> {
-          assertThat(JsonField.parse(path + "=" + number).isIn(json)).isTrue();
-          JsonField neighbour = JsonField.parse(path + "=" + (number + 1));
-          assertThat(neighbour.isIn(json)).isFalse();
-          byte[] damaged = Arrays.copyOf(json, 1 + random.nextInt(json.length));
-          damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-          assertThat(JsonField.parse(path + ".missing").isIn(damaged)).isFalse();
-        });
+    leaves.forEach((path, number) -> {
+      assertThat(JsonField.parse(path + "=" + number).isIn(json)).isTrue();
+      JsonField neighbour = JsonField.parse(path + "=" + (number + 1));
+      assertThat(neighbour.isIn(json)).isFalse();
+      byte[] damaged = Arrays.copyOf(json, 1 + random.nextInt(json.length));
+      damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+      assertThat(JsonField.parse(path + ".missing").isIn(damaged)).isFalse();
+    });
   }
 
   private static Object value(Random random, String path, int depth, Map<String, Long> leaves) {

@@ -107,11 +107,9 @@ final class LibrdkafkaSettings {
   private String quoted(String name) {
     String value =
         get(name)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "For SASL the client's file needs %s, or sasl.jaas.config."
-                            .formatted(name)));
+            .orElseThrow(() ->
+                new AdminException(
+                    "For SASL the client's file needs %s, or sasl.jaas.config.".formatted(name)));
     return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
@@ -127,11 +125,10 @@ final class LibrdkafkaSettings {
     settings.remove("ssl.ca.location", "probe");
     if (get("ssl.truststore.location").or(() -> get("ssl.truststore.certificates")).isEmpty()) {
       pem("ssl.ca")
-          .ifPresent(
-              certificates -> {
-                settings.put("ssl.truststore.type", "PEM");
-                settings.put("ssl.truststore.certificates", certificates);
-              });
+          .ifPresent(certificates -> {
+            settings.put("ssl.truststore.type", "PEM");
+            settings.put("ssl.truststore.certificates", certificates);
+          });
     }
   }
 

@@ -65,9 +65,8 @@ public record RetentionPreview(Admin admin, Reports reports) {
     Map<Map<String, String>, List<String>> alike = new LinkedHashMap<>();
     TopicConfigs.read(admin, Blocking.await(admin.listTopics().names()))
         .byTopic()
-        .forEach(
-            (topic, config) ->
-                alike.computeIfAbsent(own(config), _ -> new ArrayList<>()).add(topic));
+        .forEach((topic, config) ->
+            alike.computeIfAbsent(own(config), _ -> new ArrayList<>()).add(topic));
     return alike;
   }
 

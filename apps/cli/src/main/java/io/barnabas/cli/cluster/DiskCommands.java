@@ -95,13 +95,9 @@ final class DiskCommands {
       for (LogDirView row : rows) {
         row.bytesByTopic().entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-            .forEach(
-                topic ->
-                    table.add(
-                        row.node(),
-                        row.directory(),
-                        topic.getKey(),
-                        Amounts.bytes(topic.getValue())));
+            .forEach(topic ->
+                table.add(
+                    row.node(), row.directory(), topic.getKey(), Amounts.bytes(topic.getValue())));
       }
       return table;
     }

@@ -118,12 +118,11 @@ final class ConfigCheck implements Callable<Integer> {
       if (!some.isEmpty()) {
         out.line(heading(use) + " (" + some.size() + ")");
         Table table = new Table(">line", "setting", "");
-        some.forEach(
-            line ->
-                table.add(
-                    line.number() == 0 ? "-" : line.number(),
-                    ConsoleSettings.CATALOG.shownName(line.setting().name()),
-                    use == Use.WITHOUT_EFFECT ? "" : line.setting().sentence()));
+        some.forEach(line ->
+            table.add(
+                line.number() == 0 ? "-" : line.number(),
+                ConsoleSettings.CATALOG.shownName(line.setting().name()),
+                use == Use.WITHOUT_EFFECT ? "" : line.setting().sentence()));
         out.line(table);
         out.line("");
       }

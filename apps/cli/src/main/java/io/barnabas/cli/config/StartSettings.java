@@ -51,11 +51,10 @@ public final class StartSettings {
       all.settings.put(entry.name(), entry.value());
       all.lines.put(entry.name(), entry.line());
     }
-    prompt.forEach(
-        (name, value) -> {
-          all.settings.put(name.trim(), value);
-          all.lines.remove(name.trim());
-        });
+    prompt.forEach((name, value) -> {
+      all.settings.put(name.trim(), value);
+      all.lines.remove(name.trim());
+    });
     return all;
   }
 
@@ -127,10 +126,9 @@ public final class StartSettings {
             .filter(setting -> setting.use() == Use.UNKNOWN)
             .sorted(Comparator.comparingInt(one -> lines.getOrDefault(one.name(), 0)))
             .collect(
-                Collectors.partitioningBy(
-                    one ->
-                        ConsoleSettings.CATALOG.shownName(one.name()).equals(one.name())
-                            || !lines.containsKey(one.name())));
+                Collectors.partitioningBy(one ->
+                    ConsoleSettings.CATALOG.shownName(one.name()).equals(one.name())
+                        || !lines.containsKey(one.name())));
     String named =
         isShown.getOrDefault(true, List.of()).stream()
             .map(one -> " " + place(one.name()) + one.sentence())

@@ -189,10 +189,8 @@ final class DevCluster {
     if (isJson) {
       List<ReadyNode> all =
           members.stream()
-              .map(
-                  it ->
-                      new ReadyNode(
-                          it.id(), it.address(), node(it.id()).pid(), it.log().toString()))
+              .map(it ->
+                  new ReadyNode(it.id(), it.address(), node(it.id()).pid(), it.log().toString()))
               .toList();
       System.out.println(Json.of(new Ready(bootstrap, console, registry, all)));
       System.out.flush();

@@ -129,12 +129,10 @@ final class DevConsole implements Cluster {
   private DevNodes nodes() {
     return new DevNodes(
         cluster.nodes().stream()
-            .map(
-                node -> {
-                  DevMember member = node.member();
-                  return new DevNodeView(
-                      member.id(), node.state(), member.address(), member.console());
-                })
+            .map(node -> {
+              DevMember member = node.member();
+              return new DevNodeView(member.id(), node.state(), member.address(), member.console());
+            })
             .toList());
   }
 
@@ -165,9 +163,8 @@ final class DevConsole implements Cluster {
         cluster.nodes().stream()
             .filter(node -> node.state() == DevNode.State.RUNNING)
             .map(node -> node.member().address())
-            .map(
-                each ->
-                    InetSocketAddress.createUnresolved(Utils.getHost(each), Utils.getPort(each)))
+            .map(each ->
+                InetSocketAddress.createUnresolved(Utils.getHost(each), Utils.getPort(each)))
             .toList();
     if (running.isEmpty()) {
       throw new ApiException(Code.UNAVAILABLE, "No node is running.");

@@ -133,11 +133,10 @@ public final class EventsCommand extends ClientCommand {
             .filter(time -> time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE)))
             .map(Instant::toEpochMilli)
             .or(() -> Times.duration(text).map(age -> Times.nowMs() - age.toMillis()))
-            .orElseThrow(
-                () ->
-                    new InvalidArgumentException(
-                        ("'%s' is not a time such as 2026-11-21T13:00:00Z, or a duration"
-                                + " such as 1h30m.")
-                            .formatted(text))));
+            .orElseThrow(() ->
+                new InvalidArgumentException(
+                    ("'%s' is not a time such as 2026-11-21T13:00:00Z, or a duration"
+                            + " such as 1h30m.")
+                        .formatted(text))));
   }
 }

@@ -82,11 +82,10 @@ public final class ExplanationText {
     finding.details().forEach(detail -> lines.add(INDENT + "- " + detail));
     finding
         .sinceMs()
-        .ifPresent(
-            sinceMs ->
-                lines.add(
-                    "  Since: %s, %s ago"
-                        .formatted(Amounts.second(sinceMs), Amounts.duration(nowMs - sinceMs))));
+        .ifPresent(sinceMs ->
+            lines.add(
+                "  Since: %s, %s ago"
+                    .formatted(Amounts.second(sinceMs), Amounts.duration(nowMs - sinceMs))));
     for (Step step : finding.steps()) {
       lines.add("  To do: " + step.text());
       step.words()

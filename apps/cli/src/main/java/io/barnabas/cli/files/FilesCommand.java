@@ -66,12 +66,11 @@ abstract class FilesCommand implements Callable<Integer> {
       throw new NoSuchFileException(file.toString());
     }
     return FileKind.of(file)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "%s is not a file of a log, by its name: those are such as".formatted(file)
-                        + " 00000000000000000000.log, .index, .timeindex, .txnindex, .snapshot,"
-                        + " leader-epoch-checkpoint, partition.metadata."));
+        .orElseThrow(() ->
+            new AdminException(
+                "%s is not a file of a log, by its name: those are such as".formatted(file)
+                    + " 00000000000000000000.log, .index, .timeindex, .txnindex, .snapshot,"
+                    + " leader-epoch-checkpoint, partition.metadata."));
   }
 
   /** The named files and directories. Each data directory is followed by its partitions. */

@@ -207,10 +207,8 @@ final class LogOffsets extends FilesCommand {
     }
     return Times.parse(text)
         .map(Instant::toEpochMilli)
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "'%s' is not a time: use a form such as 2026-11-21T13:00:00Z."
-                        .formatted(text)));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "'%s' is not a time: use a form such as 2026-11-21T13:00:00Z.".formatted(text)));
   }
 }

@@ -122,16 +122,13 @@ public final class GroupsCommand extends CommandGroup {
       return all.stream()
           .filter(each -> each.toString().equalsIgnoreCase(text))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new InvalidArgumentException(
-                      "'%s' is not a %s of a group: say one of %s."
-                          .formatted(
-                              text,
-                              what,
-                              all.stream()
-                                  .map(String::valueOf)
-                                  .collect(Collectors.joining(", ")))));
+          .orElseThrow(() ->
+              new InvalidArgumentException(
+                  "'%s' is not a %s of a group: say one of %s."
+                      .formatted(
+                          text,
+                          what,
+                          all.stream().map(String::valueOf).collect(Collectors.joining(", ")))));
     }
   }
 

@@ -85,10 +85,9 @@ final class GroupsRedrive extends ClientCommand {
     out.line("The next run passes over them. To try them again, and repeat those after them:");
     Map<TopicPartition, Long> firsts = new LinkedHashMap<>();
     redrive.firstSkipped().forEach(each -> firsts.putIfAbsent(each.id(), each.offset()));
-    firsts.forEach(
-        (id, offset) ->
-            out.line(
-                "  " + cluster.withOptions(Redrive.resumeAt(redrive.progressGroup(), id, offset))));
+    firsts.forEach((id, offset) ->
+        out.line(
+            "  " + cluster.withOptions(Redrive.resumeAt(redrive.progressGroup(), id, offset))));
   }
 
   private void print(ClientFactory cluster, Output out, Redrive redrive) {

@@ -40,10 +40,8 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     if (known != null) {
       return known;
     }
-    return changing.locked(
-        () ->
-            loggers.computeIfAbsent(
-                name, each -> new NodeLogger(each, Threshold.of(inEffect(each)))));
+    return changing.locked(() ->
+        loggers.computeIfAbsent(name, each -> new NodeLogger(each, Threshold.of(inEffect(each)))));
   }
 
   private String inEffect(String name) {

@@ -42,9 +42,7 @@ final class MirrorText {
     Map<String, List<String>> subjects = new LinkedHashMap<>();
     notes.forEach(
         it -> subjects.computeIfAbsent(it.sentence(), _ -> new ArrayList<>()).add(it.subject()));
-    subjects.forEach(
-        (sentence, names) ->
-            out.line(
-                "Left out: " + (names.contains("") ? "" : Amounts.some(names) + ": ") + sentence));
+    subjects.forEach((sentence, names) ->
+        out.line("Left out: " + (names.contains("") ? "" : Amounts.some(names) + ": ") + sentence));
   }
 }

@@ -100,9 +100,8 @@ public final class PropertiesFile {
         throw new AdminException(
             "%s:%s: This line cannot be read: %s.".formatted(file, begin + 1, e.getMessage()), e);
       }
-      one.forEach(
-          (name, value) ->
-              entries.add(new Entry(begin + 1, String.valueOf(name), String.valueOf(value))));
+      one.forEach((name, value) ->
+          entries.add(new Entry(begin + 1, String.valueOf(name), String.valueOf(value))));
     }
     return List.copyOf(entries);
   }

@@ -331,11 +331,10 @@ public final class ConsumeCommand extends ClientCommand {
         .ifPresent(millis -> ends.keySet().forEach(id -> times.put(id, millis)));
     Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
     Map<TopicPartition, Long> offsets = new HashMap<>(consumer.beginningOffsets(ends.keySet()));
-    offsets.replaceAll(
-        (id, start) -> {
-          OffsetAndTimestamp first = found.get(id);
-          return where.offset(start, end(ends, id), first == null ? -1 : first.offset());
-        });
+    offsets.replaceAll((id, start) -> {
+      OffsetAndTimestamp first = found.get(id);
+      return where.offset(start, end(ends, id), first == null ? -1 : first.offset());
+    });
     return offsets;
   }
 

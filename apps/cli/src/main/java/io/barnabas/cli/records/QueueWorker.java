@@ -138,9 +138,8 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
   private boolean isFinished(Admin admin, List<OffsetTarget> logs) {
     Map<TopicPartition, Long> starts = ShareOffsets.read(admin, group).starts();
     return logs.stream()
-        .allMatch(
-            log ->
-                starts.containsKey(log.id())
-                    && Math.max(log.start(), starts.get(log.id())) >= log.end());
+        .allMatch(log ->
+            starts.containsKey(log.id())
+                && Math.max(log.start(), starts.get(log.id())) >= log.end());
   }
 }

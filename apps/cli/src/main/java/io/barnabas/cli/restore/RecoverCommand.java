@@ -209,13 +209,12 @@ public final class RecoverCommand implements Callable<Integer> {
   private static Outcome json(Report it, OptionalInt founding) {
     List<Controller> controllers =
         it.others().stream()
-            .map(
-                each ->
-                    new Controller(
-                        each.nodeId(),
-                        each.address(),
-                        each.hasMetadata() || each.waits(),
-                        each.waits()))
+            .map(each ->
+                new Controller(
+                    each.nodeId(),
+                    each.address(),
+                    each.hasMetadata() || each.waits(),
+                    each.waits()))
             .toList();
     return new Outcome(
         it.clusterId(),

@@ -174,11 +174,10 @@ public final class RestoreCommand extends ClientCommand {
     return world
         .disk()
         .tryLock(directory.resolve(LOCK))
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "A node uses %s: stop it, put the copy in place, and run this again."
-                        .formatted(directory)));
+        .orElseThrow(() ->
+            new AdminException(
+                "A node uses %s: stop it, put the copy in place, and run this again."
+                    .formatted(directory)));
   }
 
   private static void release(Closeable held) {

@@ -79,10 +79,9 @@ final class SchemaFile {
     }
     return registry
         .latest(subject)
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "Say with --type avro, protobuf or json what the schema is."))
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "Say with --type avro, protobuf or json what the schema is."))
         .type();
   }
 

@@ -168,9 +168,8 @@ public final class SchemasCommand extends CommandGroup {
       int earlier =
           found
               .against()
-              .orElseThrow(
-                  () ->
-                      new AdminException("%s has no version before %s.".formatted(subject, later)));
+              .orElseThrow(() ->
+                  new AdminException("%s has no version before %s.".formatted(subject, later)));
       Difference view = new Difference(subject, earlier, later, found.changes());
       out.show(view, () -> print(view, out));
     }

@@ -94,11 +94,10 @@ final class AclResource {
   /** The resource that the options name. Without one the command is wrong. */
   ResourcePattern require() {
     return find()
-        .orElseThrow(
-            () ->
-                new InvalidArgumentException(
-                    "Name a resource: --topic, --group, --transactional-id, --cluster,"
-                        + " --token-owner or --delegation-token."));
+        .orElseThrow(() ->
+            new InvalidArgumentException(
+                "Name a resource: --topic, --group, --transactional-id, --cluster,"
+                    + " --token-owner or --delegation-token."));
   }
 
   /**
@@ -107,12 +106,11 @@ final class AclResource {
    */
   ResourcePatternFilter filter() {
     return find()
-        .map(
-            pattern ->
-                new ResourcePatternFilter(
-                    pattern.resourceType(),
-                    pattern.name(),
-                    prefix ? PatternType.PREFIXED : PatternType.MATCH))
+        .map(pattern ->
+            new ResourcePatternFilter(
+                pattern.resourceType(),
+                pattern.name(),
+                prefix ? PatternType.PREFIXED : PatternType.MATCH))
         .orElse(ResourcePatternFilter.ANY);
   }
 }

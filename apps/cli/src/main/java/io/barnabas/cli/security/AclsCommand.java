@@ -102,12 +102,10 @@ public final class AclsCommand extends CommandGroup {
       List<AclBinding> rules =
           operations.stream()
               .map(Acl::parseOperation)
-              .map(
-                  operation ->
-                      new AclBinding(
-                          pattern,
-                          new AccessControlEntry(
-                              Acl.principalOf(user), host, operation, permission)))
+              .map(operation ->
+                  new AclBinding(
+                      pattern,
+                      new AccessControlEntry(Acl.principalOf(user), host, operation, permission)))
               .toList();
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
         print(Acls.create(admin, rules), "", out);

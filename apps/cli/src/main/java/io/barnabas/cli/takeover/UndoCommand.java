@@ -48,10 +48,9 @@ final class UndoCommand extends NodeCommand {
             : "It also lacks these records:");
     List<String> ranges =
         loss.records().stream()
-            .map(
-                each ->
-                    "%s, offsets %s to %s"
-                        .formatted(each.partition(), each.fromOffset(), each.toOffset()))
+            .map(each ->
+                "%s, offsets %s to %s"
+                    .formatted(each.partition(), each.fromOffset(), each.toOffset()))
             .toList();
     OutcomeText.some("  ", ranges).forEach(out::line);
     if (loss.mayBeMore()) {

@@ -43,15 +43,13 @@ class StartSettingsTest {
     assertThatThrownBy(settings::read)
         .isInstanceOf(AdminException.class)
         .message()
-        .satisfies(
-            message ->
-                assertThat(message.lines())
-                    .satisfiesExactly(
-                        line -> assertThat(line).startsWith("Invalid value 0 for the setting log."),
-                        line ->
-                            assertThat(line).startsWith(file + ":1: metric.reporters: No other"),
-                        line -> assertThat(line).startsWith(file + ":2: Invalid value x for the"),
-                        line -> assertThat(line).contains("config check " + file)));
+        .satisfies(message ->
+            assertThat(message.lines())
+                .satisfiesExactly(
+                    line -> assertThat(line).startsWith("Invalid value 0 for the setting log."),
+                    line -> assertThat(line).startsWith(file + ":1: metric.reporters: No other"),
+                    line -> assertThat(line).startsWith(file + ":2: Invalid value x for the"),
+                    line -> assertThat(line).contains("config check " + file)));
   }
 
   @Test

@@ -33,12 +33,11 @@ class LogTextTest {
   @Test
   void messagesAndArgumentsAreEscapedAndShortened() throws IOException {
     assertThat(
-            logged(
-                logger -> {
-                  logger.info(FORGED);
-                  logger.info("The id {} and {}", FORGED, "{}");
-                  logger.info("{}", "\u0001".repeat(500_000));
-                }))
+            logged(logger -> {
+              logger.info(FORGED);
+              logger.info("The id {} and {}", FORGED, "{}");
+              logger.info("{}", "\u0001".repeat(500_000));
+            }))
         .satisfiesExactly(
             line -> assertThat(line).contains(ESCAPED),
             line -> assertThat(line).contains("The id " + ESCAPED).endsWith(" and {}"),

@@ -97,14 +97,13 @@ class ForeignDumpsTest {
 
     assertThat(records).hasSize(3);
     assertThat(records.subList(0, 2))
-        .allSatisfy(
-            record -> {
-              assertThat(record.key()).asString(UTF_8).isEqualTo("k");
-              assertThat(record.value()).asString(UTF_8).isEqualTo("}\n<");
-              assertThat(record.headers()).containsExactly(header("trace", "c"));
-              assertThat(record.timestamp()).isEqualTo(1_500);
-              assertThat(record.partition()).isEqualTo(1);
-            });
+        .allSatisfy(record -> {
+          assertThat(record.key()).asString(UTF_8).isEqualTo("k");
+          assertThat(record.value()).asString(UTF_8).isEqualTo("}\n<");
+          assertThat(record.headers()).containsExactly(header("trace", "c"));
+          assertThat(record.timestamp()).isEqualTo(1_500);
+          assertThat(record.partition()).isEqualTo(1);
+        });
   }
 
   @Test

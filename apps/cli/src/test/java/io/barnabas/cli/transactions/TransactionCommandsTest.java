@@ -142,13 +142,12 @@ class TransactionCommandsTest {
 
   /** Ends the open transaction just before the coordinators are asked. */
   private Admin endingInBetween() {
-    return proxy(
-        (_, method, arguments) -> {
-          if (method.getName().equals("listTransactions")) {
-            admin.fenceProducers(List.of(ID)).all().get();
-          }
-          return method.invoke(admin, arguments);
-        });
+    return proxy((_, method, arguments) -> {
+      if (method.getName().equals("listTransactions")) {
+        admin.fenceProducers(List.of(ID)).all().get();
+      }
+      return method.invoke(admin, arguments);
+    });
   }
 
   @Test
@@ -198,14 +197,12 @@ class TransactionCommandsTest {
         DescribeTransactionsResult.class.getDeclaredConstructor(Map.class);
     result.setAccessible(true);
     Admin committing =
-        proxy(
-            (_, method, arguments) ->
-                method.getName().equals("describeTransactions")
-                    ? result.newInstance(
-                        Map.of(
-                            CoordinatorKey.byTransactionalId(ID),
-                            KafkaFuture.completedFuture(commits)))
-                    : method.invoke(admin, arguments));
+        proxy((_, method, arguments) ->
+            method.getName().equals("describeTransactions")
+                ? result.newInstance(
+                    Map.of(
+                        CoordinatorKey.byTransactionalId(ID), KafkaFuture.completedFuture(commits)))
+                : method.invoke(admin, arguments));
     assertThatThrownBy(() -> abort(committing, ID))
         .hasMessage("The transaction of orders is being committed. It can no longer be aborted.");
   }

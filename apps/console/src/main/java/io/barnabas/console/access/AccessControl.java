@@ -187,14 +187,13 @@ public final class AccessControl implements AutoCloseable {
       attempts.pay(peer.address(), credentials);
       attempts.refund(peer.address(), credentials);
       List<Login> accepted = new ArrayList<>();
-      onWorker(
-          () -> {
-            attempts.pay(peer.address(), credentials);
-            authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add);
-            if (!accepted.isEmpty()) {
-              attempts.refund(peer.address(), credentials);
-            }
-          });
+      onWorker(() -> {
+        attempts.pay(peer.address(), credentials);
+        authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add);
+        if (!accepted.isEmpty()) {
+          attempts.refund(peer.address(), credentials);
+        }
+      });
       if (accepted.isEmpty()) {
         throw new ApiException(
             Code.SIGN_IN_REQUIRED,

@@ -86,16 +86,15 @@ final class ClientPool {
 
   private void closeIdle(Predicate<Entry> isDue) {
     List<UserClients> due = new ArrayList<>();
-    monitor.runLocked(
-        () -> {
-          for (var entries = bySettings.values().iterator(); entries.hasNext(); ) {
-            Entry entry = entries.next();
-            if (entry.borrowers() == 0 && isDue.test(entry)) {
-              entries.remove();
-              due.add(entry.clients());
-            }
-          }
-        });
+    monitor.runLocked(() -> {
+      for (var entries = bySettings.values().iterator(); entries.hasNext(); ) {
+        Entry entry = entries.next();
+        if (entry.borrowers() == 0 && isDue.test(entry)) {
+          entries.remove();
+          due.add(entry.clients());
+        }
+      }
+    });
     due.forEach(UserClients::close);
   }
 }

@@ -124,11 +124,10 @@ public final class NodeCluster implements Cluster {
         ownEndpoints(node).stream()
             .filter(each -> login.stream().allMatch(it -> it.listener().equals(each.listener())))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        Code.FORBIDDEN,
-                        "The setting console.listener.name must name an advertised listener."));
+            .orElseThrow(() ->
+                new ApiException(
+                    Code.FORBIDDEN,
+                    "The setting console.listener.name must name an advertised listener."));
     boolean isOnlyBroker = image.brokers().keySet().equals(Set.of(settings.nodeId()));
     InetSocketAddress address = isOnlyBroker ? bound(node, endpoint) : advertised(endpoint);
     return Route.plaintext(address, List.of(address), peer)
@@ -161,12 +160,11 @@ public final class NodeCluster implements Cluster {
     List<InetSocketAddress> brokers =
         image.brokers().values().stream()
             .sorted(Comparator.comparing(BrokerImage::fenced).thenComparing(BrokerImage::id))
-            .flatMap(
-                broker ->
-                    forClients(broker)
-                        .filter(each -> each.securityProtocol().equals(PLAINTEXT))
-                        .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
-                        .limit(1))
+            .flatMap(broker ->
+                forClients(broker)
+                    .filter(each -> each.securityProtocol().equals(PLAINTEXT))
+                    .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
+                    .limit(1))
             .map(NodeCluster::advertised)
             .toList();
     if (brokers.isEmpty()) {

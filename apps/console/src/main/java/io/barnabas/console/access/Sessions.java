@@ -48,35 +48,33 @@ final class Sessions {
     world.randomness().nextBytes(random);
     String id = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     long nowNanos = world.clock().nanoTime();
-    return lock.locked(
-        () -> {
-          List<String> own =
-              byId.entrySet().stream()
-                  .filter(each -> each.getValue().login().user().equals(login.user()))
-                  .map(Map.Entry::getKey)
-                  .toList();
-          if (own.size() >= MAX_OF_ONE_USER) {
-            byId.remove(own.getFirst());
-          } else if (byId.size() >= MAX_SESSIONS) {
-            byId.pollFirstEntry();
-          }
-          byId.put(id, new Session(login, nowNanos, nowNanos));
-          return id;
-        });
+    return lock.locked(() -> {
+      List<String> own =
+          byId.entrySet().stream()
+              .filter(each -> each.getValue().login().user().equals(login.user()))
+              .map(Map.Entry::getKey)
+              .toList();
+      if (own.size() >= MAX_OF_ONE_USER) {
+        byId.remove(own.getFirst());
+      } else if (byId.size() >= MAX_SESSIONS) {
+        byId.pollFirstEntry();
+      }
+      byId.put(id, new Session(login, nowNanos, nowNanos));
+      return id;
+    });
   }
 
   /** The login of a session, which counts as used; empty if there is no such session any more. */
   Optional<Login> use(String id) {
     long nowNanos = world.clock().nanoTime();
-    return lock.locked(
-        () -> {
-          Session found = byId.remove(id);
-          if (found == null || found.hasExpired(nowNanos)) {
-            return Optional.empty();
-          }
-          byId.put(id, new Session(found.login(), found.beganNanos(), nowNanos));
-          return Optional.of(found.login());
-        });
+    return lock.locked(() -> {
+      Session found = byId.remove(id);
+      if (found == null || found.hasExpired(nowNanos)) {
+        return Optional.empty();
+      }
+      byId.put(id, new Session(found.login(), found.beganNanos(), nowNanos));
+      return Optional.of(found.login());
+    });
   }
 
   /** As {@link #use}, but the session stays idle. */
@@ -89,11 +87,9 @@ final class Sessions {
 
   /** Notes that the session's credentials were checked again. */
   void renew(String id, Login login) {
-    lock.locked(
-        () ->
-            byId.computeIfPresent(
-                    id, (_, old) -> new Session(login, old.beganNanos(), old.usedNanos()))
-                != null);
+    lock.locked(() ->
+        byId.computeIfPresent(id, (_, old) -> new Session(login, old.beganNanos(), old.usedNanos()))
+            != null);
   }
 
   void end(String id) {

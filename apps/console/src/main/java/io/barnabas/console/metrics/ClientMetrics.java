@@ -96,12 +96,11 @@ public final class ClientMetrics implements ClientMetricsReceiver {
 
   private void forgetGone(long now) {
     List<Uuid> gone = new ArrayList<>();
-    clients.forEach(
-        (client, pushed) -> {
-          if (now - pushed.untilNanos() > 0) {
-            gone.add(client);
-          }
-        });
+    clients.forEach((client, pushed) -> {
+      if (now - pushed.untilNanos() > 0) {
+        gone.add(client);
+      }
+    });
     gone.forEach(this::remove);
   }
 

@@ -32,12 +32,11 @@ final class ClientNames {
   /** These labels plus the attributes of one value. */
   static Map<String, String> labels(Map<String, String> ofClient, Map<String, String> attributes) {
     Map<String, String> all = new LinkedHashMap<>(ofClient);
-    attributes.forEach(
-        (name, value) -> {
-          String allowed = allowed(name);
-          boolean isPlain = !allowed.isEmpty() && Character.isLetter(allowed.charAt(0));
-          all.putIfAbsent(isPlain ? allowed : "label_" + allowed, value);
-        });
+    attributes.forEach((name, value) -> {
+      String allowed = allowed(name);
+      boolean isPlain = !allowed.isEmpty() && Character.isLetter(allowed.charAt(0));
+      all.putIfAbsent(isPlain ? allowed : "label_" + allowed, value);
+    });
     return all;
   }
 

@@ -118,11 +118,10 @@ final class GroupMetrics {
         "kafka_consumergroup_current_offset",
         MetricType.GAUGE,
         "Offset that a group has committed for a partition.");
-    forEachOffset(
-        (labels, partition, offset) -> {
-          text.sample(labels, offset);
-          noteEnd(partition);
-        });
+    forEachOffset((labels, partition, offset) -> {
+      text.sample(labels, offset);
+      noteEnd(partition);
+    });
   }
 
   private void noteEnd(TopicIdPartition partition) {
@@ -139,13 +138,12 @@ final class GroupMetrics {
         "kafka_consumergroup_lag",
         MetricType.GAUGE,
         "Records between a group's committed offset and the end of the partition.");
-    forEachOffset(
-        (labels, partition, offset) -> {
-          Long end = ends.get(partition);
-          if (end != null) {
-            text.sample(labels, Math.max(0, end - offset));
-          }
-        });
+    forEachOffset((labels, partition, offset) -> {
+      Long end = ends.get(partition);
+      if (end != null) {
+        text.sample(labels, Math.max(0, end - offset));
+      }
+    });
   }
 
   private void writeOverdue(MetricText text) throws IOException {
@@ -186,14 +184,13 @@ final class GroupMetrics {
           .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new HashSet<>()).add(id));
     }
     List<CompletableFuture<Map<TopicIdPartition, Long>>> responses = new ArrayList<>();
-    byLeader.forEach(
-        (leader, ids) ->
-            responses.add(
-                // Groups have no lag while the leader does not respond.
-                parts
-                    .replicas()
-                    .highWatermarks(leader, List.copyOf(ids))
-                    .exceptionally(_ -> Map.of())));
+    byLeader.forEach((leader, ids) ->
+        responses.add(
+            // Groups have no lag while the leader does not respond.
+            parts
+                .replicas()
+                .highWatermarks(leader, List.copyOf(ids))
+                .exceptionally(_ -> Map.of())));
     responses.forEach(response -> ends.putAll(response.join()));
   }
 

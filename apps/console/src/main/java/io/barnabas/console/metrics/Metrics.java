@@ -114,12 +114,11 @@ public final class Metrics {
   /** The topics that have had traffic here and still exist. */
   private static List<Row> topics(TrafficCounters traffic, ClusterImage image) {
     List<Row> rows = new ArrayList<>();
-    traffic.forEachTopic(
-        (name, numbers) -> {
-          if (image.topicIds().containsKey(name)) {
-            rows.add(new Row(Labels.NONE.andTopic(name), numbers));
-          }
-        });
+    traffic.forEachTopic((name, numbers) -> {
+      if (image.topicIds().containsKey(name)) {
+        rows.add(new Row(Labels.NONE.andTopic(name), numbers));
+      }
+    });
     return rows;
   }
 

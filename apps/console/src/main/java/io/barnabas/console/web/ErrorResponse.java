@@ -43,14 +43,13 @@ record ErrorResponse(@Json.Ignore int status, String error, String message) {
           new ErrorResponse(Code.UNAVAILABLE.status(), Code.UNAVAILABLE.name(), sentence);
       default ->
           ofKafka(failure, sentence)
-              .orElseGet(
-                  () ->
-                      failure instanceof AdminException || failure instanceof KafkaException
-                          ? new ErrorResponse(REFUSED, "REFUSED", sentence)
-                          : new ErrorResponse(
-                              INTERNAL,
-                              "INTERNAL_ERROR",
-                              "The console has failed. See the node's log."));
+              .orElseGet(() ->
+                  failure instanceof AdminException || failure instanceof KafkaException
+                      ? new ErrorResponse(REFUSED, "REFUSED", sentence)
+                      : new ErrorResponse(
+                          INTERNAL,
+                          "INTERNAL_ERROR",
+                          "The console has failed. See the node's log."));
     };
   }
 

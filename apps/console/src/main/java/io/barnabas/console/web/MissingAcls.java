@@ -19,11 +19,10 @@ final class MissingAcls {
         // The schema registry names the operation itself, and uses no subclass.
         .filter(denial -> denial.getClass() != AuthorizationException.class)
         .findFirst()
-        .<RuntimeException>map(
-            denial ->
-                new AdminException(
-                    "The ACLs do not allow this. It needs %s.".formatted(needs(request, denial)),
-                    denial))
+        .<RuntimeException>map(denial ->
+            new AdminException(
+                "The ACLs do not allow this. It needs %s.".formatted(needs(request, denial)),
+                denial))
         .orElse(failure);
   }
 

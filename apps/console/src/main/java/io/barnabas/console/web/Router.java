@@ -38,14 +38,13 @@ record Router(List<Endpoint<?, ?>> endpoints) {
     return matches.stream()
         .filter(each -> each.endpoint().method().name().equals(method))
         .min(Comparator.comparingInt(each -> each.variables().size()))
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    Code.METHOD_NOT_ALLOWED,
-                    matches.stream()
-                        .map(each -> each.endpoint().method().name())
-                        .distinct()
-                        .collect(Collectors.joining(" and ", "This path takes only ", "."))));
+        .orElseThrow(() ->
+            new ApiException(
+                Code.METHOD_NOT_ALLOWED,
+                matches.stream()
+                    .map(each -> each.endpoint().method().name())
+                    .distinct()
+                    .collect(Collectors.joining(" and ", "This path takes only ", "."))));
   }
 
   private static Optional<Match> match(Endpoint<?, ?> endpoint, List<String> segments) {

@@ -29,26 +29,25 @@ class ClientPoolTest {
   void clientsAreSharedByEqualCredentialsUntilTheyAreIdleOrDisplaced() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Listener _ = world.network().listen(BROKER)) {
-                ClientPool pool = new ClientPool(world);
-                UserClients busy = pool.borrow(route("busy"));
-                UserClients first = use(pool, "a");
-                assertThat(use(pool, "a")).isSameAs(first).isNotSameAs(busy);
+        world.run(() -> {
+          try (Listener _ = world.network().listen(BROKER)) {
+            ClientPool pool = new ClientPool(world);
+            UserClients busy = pool.borrow(route("busy"));
+            UserClients first = use(pool, "a");
+            assertThat(use(pool, "a")).isSameAs(first).isNotSameAs(busy);
 
-                world.threads().sleep(2 * ClientPool.IDLE_NANOS);
-                pool.sweep();
-                UserClients second = use(pool, "a");
-                assertThat(second).isNotSameAs(first);
+            world.threads().sleep(2 * ClientPool.IDLE_NANOS);
+            pool.sweep();
+            UserClients second = use(pool, "a");
+            assertThat(second).isNotSameAs(first);
 
-                for (int i = 0; i < ClientPool.MAX_USERS; i++) {
-                  use(pool, "user " + i);
-                }
-                assertThat(use(pool, "a")).isNotSameAs(second);
-                assertThat(use(pool, "busy")).isSameAs(busy);
-              }
-            });
+            for (int i = 0; i < ClientPool.MAX_USERS; i++) {
+              use(pool, "user " + i);
+            }
+            assertThat(use(pool, "a")).isNotSameAs(second);
+            assertThat(use(pool, "busy")).isSameAs(busy);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

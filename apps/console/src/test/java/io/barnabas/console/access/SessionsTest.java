@@ -22,23 +22,22 @@ class SessionsTest {
   void aSessionInUseOutlivesManyOthersButNotItsLifetime() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              Sessions sessions = new Sessions(world);
-              long endNanos = world.clock().nanoTime() + Sessions.LIFETIME_NANOS;
-              String used = sessions.begin(login("alice"));
-              String unused = sessions.begin(login("bob"));
-              for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
-                assertThat(sessions.use(used)).isPresent();
-                sessions.begin(login("user-" + i));
-              }
-              assertThat(sessions.use(unused)).isEmpty();
-              while (world.clock().nanoTime() - endNanos < 0) {
-                assertThat(sessions.use(used)).isPresent();
-                world.threads().sleep(Sessions.IDLE_NANOS * 7 / 10);
-              }
-              assertThat(sessions.use(used)).isEmpty();
-            });
+        world.run(() -> {
+          Sessions sessions = new Sessions(world);
+          long endNanos = world.clock().nanoTime() + Sessions.LIFETIME_NANOS;
+          String used = sessions.begin(login("alice"));
+          String unused = sessions.begin(login("bob"));
+          for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
+            assertThat(sessions.use(used)).isPresent();
+            sessions.begin(login("user-" + i));
+          }
+          assertThat(sessions.use(unused)).isEmpty();
+          while (world.clock().nanoTime() - endNanos < 0) {
+            assertThat(sessions.use(used)).isPresent();
+            world.threads().sleep(Sessions.IDLE_NANOS * 7 / 10);
+          }
+          assertThat(sessions.use(used)).isEmpty();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

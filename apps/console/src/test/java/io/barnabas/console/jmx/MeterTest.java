@@ -25,20 +25,19 @@ class MeterTest {
   private void afterGrowth(long growth, TimeUnit rateUnit, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(
-            world.run(
-                () -> {
-                  Meter meter =
-                      new Meter(
-                          new ObjectName("kafka.server:type=T,name=N"),
-                          new BeanKind.Meter("bytes", rateUnit, count::get),
-                          world.clock());
-                  count.addAndGet(growth);
-                  for (int i = 0; i < 2; i++) {
-                    world.threads().sleep(TimeUnit.SECONDS.toNanos(Meter.TICK_SECONDS));
-                    meter.tick();
-                  }
-                  body.run(meter);
-                }))
+            world.run(() -> {
+              Meter meter =
+                  new Meter(
+                      new ObjectName("kafka.server:type=T,name=N"),
+                      new BeanKind.Meter("bytes", rateUnit, count::get),
+                      world.clock());
+              count.addAndGet(growth);
+              for (int i = 0; i < 2; i++) {
+                world.threads().sleep(TimeUnit.SECONDS.toNanos(Meter.TICK_SECONDS));
+                meter.tick();
+              }
+              body.run(meter);
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 

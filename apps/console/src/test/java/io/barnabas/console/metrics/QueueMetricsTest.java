@@ -55,10 +55,8 @@ class QueueMetricsTest {
   private static List<String> samples(List<QueuePartition> partitions) throws IOException {
     var written = new ByteArrayOutputStream();
     var text =
-        new MetricText(
-            part ->
-                written.write(
-                    part.array(), part.arrayOffset() + part.position(), part.remaining()));
+        new MetricText(part ->
+            written.write(part.array(), part.arrayOffset() + part.position(), part.remaining()));
     QueueMetrics.write(new Stats(partitions, 1, 2, 3, 4, 5, 6), text);
     text.flush();
     return written.toString(UTF_8).lines().filter(line -> !line.startsWith("#")).toList();

@@ -21,17 +21,15 @@ class ConsoleMemoryTest {
     world.resizeHeap(64 << 20);
     List<String> ran = new ArrayList<>();
     RunEnd end =
-        world.run(
-            () -> {
-              ConsoleMemory memory = new ConsoleMemory(world);
-              memory.run(VIEW_BYTES, () -> memory.run(VIEW_BYTES, () -> ran.add("two at once")));
-              Heaps.exhaust(world.heap());
-              memory.run(VIEW_BYTES, () -> ran.add("alone"));
-              assertThatThrownBy(
-                      () ->
-                          memory.run(VIEW_BYTES, () -> memory.run(VIEW_BYTES, () -> ran.add("?"))))
-                  .hasMessageContaining("heap has no room");
-            });
+        world.run(() -> {
+          ConsoleMemory memory = new ConsoleMemory(world);
+          memory.run(VIEW_BYTES, () -> memory.run(VIEW_BYTES, () -> ran.add("two at once")));
+          Heaps.exhaust(world.heap());
+          memory.run(VIEW_BYTES, () -> ran.add("alone"));
+          assertThatThrownBy(
+                  () -> memory.run(VIEW_BYTES, () -> memory.run(VIEW_BYTES, () -> ran.add("?"))))
+              .hasMessageContaining("heap has no room");
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(ran).containsExactly("two at once", "alone");
     assertThat(world.heap().of(HeapShare.CONSOLE).usedBytes()).isZero();

@@ -57,19 +57,16 @@ class FairnessTest {
             Endpoint.search("/search", "", Work.class, Text.class, work));
     AccessPolicy policy = new AccessPolicy(Set.of("n1"), EnumSet.allOf(Kind.class), false, false);
     RunEnd end =
-        world.run(
-            () -> {
-              try (WebConsole console =
-                      new WebConsole(node, new WebConsoleTest.OpenCluster(), policy, endpoints);
-                  HttpServer _ =
-                      new HttpServer(
-                          node,
-                          node.network().listen(new InetSocketAddress(9404)),
-                          console::respond)) {
-                body.run();
-                held.forEach(Connection::close);
-              }
-            });
+        world.run(() -> {
+          try (WebConsole console =
+                  new WebConsole(node, new WebConsoleTest.OpenCluster(), policy, endpoints);
+              HttpServer _ =
+                  new HttpServer(
+                      node, node.network().listen(new InetSocketAddress(9404)), console::respond)) {
+            body.run();
+            held.forEach(Connection::close);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -99,59 +96,53 @@ class FairnessTest {
   @ParameterizedTest
   @ValueSource(ints = {100, 1_000_000})
   void unfinishedBodiesKeepNoOtherAddressOut(int length) {
-    run(
-        () -> {
-          hold(20, unfinished(length));
-          assertThat(status(modest, "/change")).isEqualTo(200);
-        });
+    run(() -> {
+      hold(20, unfinished(length));
+      assertThat(status(modest, "/change")).isEqualTo(200);
+    });
   }
 
   @Test
   void anUnfinishedShortBodyTakesNoPlaceAtAll() {
-    run(
-        () -> {
-          hold(20, unfinished(100));
-          assertThat(status(greedy, "/change")).isEqualTo(200);
-        });
+    run(() -> {
+      hold(20, unfinished(100));
+      assertThat(status(greedy, "/change")).isEqualTo(200);
+    });
   }
 
   @Test
   void longChangesOfOneAddressLeaveAWorkerForAnother() {
-    run(
-        () -> {
-          hold(20, request("/change", 50, 0));
-          assertThat(status(greedy, "/change")).isEqualTo(503);
-          assertThat(status(modest, "/change")).isEqualTo(200);
-        });
+    run(() -> {
+      hold(20, request("/change", 50, 0));
+      assertThat(status(greedy, "/change")).isEqualTo(503);
+      assertThat(status(modest, "/change")).isEqualTo(200);
+    });
   }
 
   @Test
   void aModestAddressGoesBeforeTheQueueOfAGreedyOne() {
-    run(
-        () -> {
-          hold(20, request("/search", 10, 0));
-          assertThat(status(modest, "/search")).isEqualTo(200);
-        });
+    run(() -> {
+      hold(20, request("/search", 10, 0));
+      assertThat(status(modest, "/search")).isEqualTo(200);
+    });
   }
 
   @Test
   void responsesThatAreNotReadGiveWay() {
-    run(
-        () -> {
-          hold(2, request("/search", 0, 2 << 20));
-          assertThat(status(greedy, "/search")).isEqualTo(200);
-        });
+    run(() -> {
+      hold(2, request("/search", 0, 2 << 20));
+      assertThat(status(greedy, "/search")).isEqualTo(200);
+    });
   }
 
   @Test
   void manyConnectionsOfOneAddressReplaceOnlyItsOwn() {
-    run(
-        () -> {
-          try (Connection first = modest.network().connect(ADDRESS, SECOND_NANOS)) {
-            hold(300, "POST");
-            first.write(UTF_8.encode(request("/change", 0, 0)));
-            assertThat(first.read(ByteBuffer.allocate(1))).isPositive();
-          }
-        });
+    run(() -> {
+      try (Connection first = modest.network().connect(ADDRESS, SECOND_NANOS)) {
+        hold(300, "POST");
+        first.write(UTF_8.encode(request("/change", 0, 0)));
+        assertThat(first.read(ByteBuffer.allocate(1))).isPositive();
+      }
+    });
   }
 }

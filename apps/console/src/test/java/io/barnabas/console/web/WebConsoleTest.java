@@ -131,16 +131,15 @@ class WebConsoleTest {
     AccessPolicy policy =
         new AccessPolicy(Set.of("console.example.org"), EnumSet.allOf(Kind.class), false, false);
     RunEnd end =
-        world.run(
-            () -> {
-              try (ConsolePages pages =
-                      new ConsolePages(
-                          () -> new WebConsole(world, new OpenCluster(), policy, endpoints()),
-                          (_, reply) -> reply.text(Reply.OK, "alive"));
-                  HttpServer _ = new HttpServer(world, world.network().listen(ADDRESS), pages)) {
-                body.run(world);
-              }
-            });
+        world.run(() -> {
+          try (ConsolePages pages =
+                  new ConsolePages(
+                      () -> new WebConsole(world, new OpenCluster(), policy, endpoints()),
+                      (_, reply) -> reply.text(Reply.OK, "alive"));
+              HttpServer _ = new HttpServer(world, world.network().listen(ADDRESS), pages)) {
+            body.run(world);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -159,32 +158,31 @@ class WebConsoleTest {
 
   @Test
   void anyTextAndAnyLongSurviveThePathTheQueryAndTheBody() {
-    run(
-        world -> {
-          Random random = new Random(1);
-          for (int i = 0; i < 100; i++) {
-            Echo echo =
-                new Echo(
-                    text(random),
-                    OptionalLong.of(random.nextLong()),
-                    List.of(text(random), text(random)),
-                    random.nextBoolean());
-            String path = "/echo/" + URLEncoder.encode(echo.name(), UTF_8).replace("+", "%20");
-            String query =
-                "?offset=%s&exact=%s&tag=%s&tag=%s"
-                    .formatted(
-                        echo.offset().orElseThrow(),
-                        echo.isExact(),
-                        URLEncoder.encode(echo.tag().getFirst(), UTF_8),
-                        URLEncoder.encode(echo.tag().getLast(), UTF_8));
-            String got = get(world, path + query).body();
-            assertThat(Json.read(got, Echo.class)).isEqualTo(echo);
-            assertThat(got).contains("\"offset\":\"" + echo.offset().orElseThrow() + "\"");
-            String body = got.replaceFirst("\"name\":\".*?\",\"offset\"", "\"offset\"");
-            assertThat(Page.parse(raw(world, "POST /api/v1" + path, body, HOST, CHANGE)))
-                .isEqualTo(new Page(200, got));
-          }
-        });
+    run(world -> {
+      Random random = new Random(1);
+      for (int i = 0; i < 100; i++) {
+        Echo echo =
+            new Echo(
+                text(random),
+                OptionalLong.of(random.nextLong()),
+                List.of(text(random), text(random)),
+                random.nextBoolean());
+        String path = "/echo/" + URLEncoder.encode(echo.name(), UTF_8).replace("+", "%20");
+        String query =
+            "?offset=%s&exact=%s&tag=%s&tag=%s"
+                .formatted(
+                    echo.offset().orElseThrow(),
+                    echo.isExact(),
+                    URLEncoder.encode(echo.tag().getFirst(), UTF_8),
+                    URLEncoder.encode(echo.tag().getLast(), UTF_8));
+        String got = get(world, path + query).body();
+        assertThat(Json.read(got, Echo.class)).isEqualTo(echo);
+        assertThat(got).contains("\"offset\":\"" + echo.offset().orElseThrow() + "\"");
+        String body = got.replaceFirst("\"name\":\".*?\",\"offset\"", "\"offset\"");
+        assertThat(Page.parse(raw(world, "POST /api/v1" + path, body, HOST, CHANGE)))
+            .isEqualTo(new Page(200, got));
+      }
+    });
   }
 
   private static String text(Random random) {
@@ -212,38 +210,32 @@ class WebConsoleTest {
         "/lines?count=0&fails      | 422 | Gone."
       })
   void aFailureIsJsonWithAFittingStatus(String path, int status, String text) {
-    run(
-        world -> {
-          Page page = get(world, path);
-          assertThat(page.status()).isEqualTo(status);
-          assertThat(page.body())
-              .startsWith("{\"error\":\"")
-              .contains(text)
-              .doesNotContain("secret");
-        });
+    run(world -> {
+      Page page = get(world, path);
+      assertThat(page.status()).isEqualTo(status);
+      assertThat(page.body()).startsWith("{\"error\":\"").contains(text).doesNotContain("secret");
+    });
   }
 
   @Test
   void aBadBodyIsRefused() {
-    run(
-        world -> {
-          for (String body : List.of("{", "[]", "{} {}", "{\"exakt\":true}", "{\"name\":\"b\"}")) {
-            assertThat(post(world, body).status()).as(body).isEqualTo(400);
-          }
-          assertThat(post(world, " ".repeat(2 << 20) + "{}").status()).isEqualTo(413);
-          assertThat(post(world, "{\"tag\":[" + "\"\",".repeat(200_000) + "\"\"]}").status())
-              .isEqualTo(413);
-          assertThat(raw(world, "GET /api/v1/echo/a", " ".repeat(5_000), HOST))
-              .startsWith("HTTP/1.1 413");
-          assertThat(raw(world, "GET /api/v1/echo/a?tag=" + "x".repeat(10_001), "", HOST))
-              .startsWith("HTTP/1.1 413");
-          assertThat(post(world, "{\"tag\":[\"" + "x".repeat(10_001) + "\"]}").status())
-              .isEqualTo(413);
-          assertThat(post(world, "{\"tag\":[\"x\"").status()).isEqualTo(400);
-          assertThat(raw(world, "PUT /api/v1/echo/a", "", HOST, CHANGE)).startsWith("HTTP/1.1 405");
-          assertThat(raw(world, "POST /api/v1/echo/a?exact", "", HOST, CHANGE))
-              .startsWith("HTTP/1.1 400");
-        });
+    run(world -> {
+      for (String body : List.of("{", "[]", "{} {}", "{\"exakt\":true}", "{\"name\":\"b\"}")) {
+        assertThat(post(world, body).status()).as(body).isEqualTo(400);
+      }
+      assertThat(post(world, " ".repeat(2 << 20) + "{}").status()).isEqualTo(413);
+      assertThat(post(world, "{\"tag\":[" + "\"\",".repeat(200_000) + "\"\"]}").status())
+          .isEqualTo(413);
+      assertThat(raw(world, "GET /api/v1/echo/a", " ".repeat(5_000), HOST))
+          .startsWith("HTTP/1.1 413");
+      assertThat(raw(world, "GET /api/v1/echo/a?tag=" + "x".repeat(10_001), "", HOST))
+          .startsWith("HTTP/1.1 413");
+      assertThat(post(world, "{\"tag\":[\"" + "x".repeat(10_001) + "\"]}").status()).isEqualTo(413);
+      assertThat(post(world, "{\"tag\":[\"x\"").status()).isEqualTo(400);
+      assertThat(raw(world, "PUT /api/v1/echo/a", "", HOST, CHANGE)).startsWith("HTTP/1.1 405");
+      assertThat(raw(world, "POST /api/v1/echo/a?exact", "", HOST, CHANGE))
+          .startsWith("HTTP/1.1 400");
+    });
   }
 
   @ParameterizedTest
@@ -262,103 +254,92 @@ class WebConsoleTest {
     "localhost:9404, Sec-Fetch-Site: cross-site, 403"
   })
   void otherSitesCanNeitherReadNorChange(String host, String header, int status) {
-    run(
-        world -> {
-          for (String line :
-              List.of("GET /api/v1/echo/a", "POST /api/v1/echo/a", "GET /api/v1/session")) {
-            assertThat(raw(world, line, "", "Host: " + host, header, CHANGE))
-                .startsWith("HTTP/1.1 " + status)
-                .contains("Cache-Control: no-store")
-                .doesNotContain("Access-Control");
-          }
-          assertThat(raw(world, "GET /", "", "Host: " + host, "Accept: text/html"))
-              .startsWith("HTTP/1.1 " + (status == 421 ? 421 : 200));
-        });
+    run(world -> {
+      for (String line :
+          List.of("GET /api/v1/echo/a", "POST /api/v1/echo/a", "GET /api/v1/session")) {
+        assertThat(raw(world, line, "", "Host: " + host, header, CHANGE))
+            .startsWith("HTTP/1.1 " + status)
+            .contains("Cache-Control: no-store")
+            .doesNotContain("Access-Control");
+      }
+      assertThat(raw(world, "GET /", "", "Host: " + host, "Accept: text/html"))
+          .startsWith("HTTP/1.1 " + (status == 421 ? 421 : 200));
+    });
   }
 
   @Test
   void aChangeNeedsTheHeader() {
-    run(
-        world ->
-            assertThat(raw(world, "POST /api/v1/echo/a", "{}", HOST)).startsWith("HTTP/1.1 403"));
+    run(world ->
+        assertThat(raw(world, "POST /api/v1/echo/a", "{}", HOST)).startsWith("HTTP/1.1 403"));
   }
 
   @Test
   void thePageAndItsLibrariesAreServedButNoOtherResource() {
-    run(
-        world -> {
-          String page = raw(world, "GET /", "", HOST, "Accept: text/html");
-          assertThat(page)
-              .contains("default-src 'self';", "frame-ancestors 'none'", "nosniff")
-              .as("addresses are relative, for a proxy with a prefix")
-              .doesNotContain("=\"/");
-          for (String file :
-              List.of("main.js", "vendor/preact.js", "vendor/uplot.js", "vendor/uplot.css")) {
-            String response = raw(world, "GET /static/" + file, "", HOST);
-            assertThat(response).as(file).startsWith("HTTP/1.1 200");
-            String tag =
-                response.lines().filter(line -> line.startsWith("ETag")).findFirst().orElseThrow();
-            assertThat(
-                    raw(
-                        world,
-                        "GET /static/" + file,
-                        "",
-                        HOST,
-                        tag.replace("ETag", "If-None-Match")))
-                .startsWith("HTTP/1.1 304")
-                .endsWith("\r\n\r\n");
-          }
-          for (String file :
-              List.of("../page/main.js", "%2e%2e/page/main.js", "../Console.class", "core")) {
-            assertThat(raw(world, "GET /static/" + file, "", HOST)).startsWith("HTTP/1.1 404");
-          }
-        });
+    run(world -> {
+      String page = raw(world, "GET /", "", HOST, "Accept: text/html");
+      assertThat(page)
+          .contains("default-src 'self';", "frame-ancestors 'none'", "nosniff")
+          .as("addresses are relative, for a proxy with a prefix")
+          .doesNotContain("=\"/");
+      for (String file :
+          List.of("main.js", "vendor/preact.js", "vendor/uplot.js", "vendor/uplot.css")) {
+        String response = raw(world, "GET /static/" + file, "", HOST);
+        assertThat(response).as(file).startsWith("HTTP/1.1 200");
+        String tag =
+            response.lines().filter(line -> line.startsWith("ETag")).findFirst().orElseThrow();
+        assertThat(
+                raw(world, "GET /static/" + file, "", HOST, tag.replace("ETag", "If-None-Match")))
+            .startsWith("HTTP/1.1 304")
+            .endsWith("\r\n\r\n");
+      }
+      for (String file :
+          List.of("../page/main.js", "%2e%2e/page/main.js", "../Console.class", "core")) {
+        assertThat(raw(world, "GET /static/" + file, "", HOST)).startsWith("HTTP/1.1 404");
+      }
+    });
   }
 
   @Test
   void anExportIsWholeOrVisiblyBroken() {
-    run(
-        world -> {
-          assertThat(get(world, "/lines?count=5000").body().lines())
-              .hasSize(5000)
-              .allMatch(line -> line.startsWith("{\"name\":\"\\u009b😀\",\"offset\":"))
-              .endsWith("{\"name\":\"\\u009b😀\",\"offset\":4999,\"tag\":[],\"exact\":false}");
-          assertThat(raw(world, "GET /api/v1/lines?count=5000&fails", "", HOST))
-              .startsWith("HTTP/1.1 200")
-              .contains("Content-Disposition: attachment")
-              .doesNotEndWith("0\r\n\r\n");
-        });
+    run(world -> {
+      assertThat(get(world, "/lines?count=5000").body().lines())
+          .hasSize(5000)
+          .allMatch(line -> line.startsWith("{\"name\":\"\\u009b😀\",\"offset\":"))
+          .endsWith("{\"name\":\"\\u009b😀\",\"offset\":4999,\"tag\":[],\"exact\":false}");
+      assertThat(raw(world, "GET /api/v1/lines?count=5000&fails", "", HOST))
+          .startsWith("HTTP/1.1 200")
+          .contains("Content-Disposition: attachment")
+          .doesNotEndWith("0\r\n\r\n");
+    });
   }
 
   @Test
   void constantsMayHaveAnyCaseAndOneValueStandsForAnArray() {
-    run(
-        world -> {
-          assertThat(get(world, "/choice?kind=state&kinds=Records").body())
-              .startsWith("{\"kind\":\"STATE\",\"kinds\":[\"RECORDS\"]");
-          String body = "{'kind':null,'kinds':'state','more':{'kinds':['changes']}}";
-          assertThat(
-                  raw(world, "POST /api/v1/choice", body.replace('\'', '"'), HOST, CHANGE)
-                      .replace('"', '\''))
-              .contains("{'kind':null,'kinds':['STATE'],'more':[{'kind':null,'kinds':['CHANGES']");
-          assertThat(post(world, "{\"tag\":\"One\"}").body()).contains("\"tag\":[\"One\"]");
-          assertThat(post(world, "{\"tag\":null}").body()).contains("\"tag\":[]");
-          assertThat(get(world, "/choice?kind=stat").body()).contains("one of [STATE, RECORDS");
-        });
+    run(world -> {
+      assertThat(get(world, "/choice?kind=state&kinds=Records").body())
+          .startsWith("{\"kind\":\"STATE\",\"kinds\":[\"RECORDS\"]");
+      String body = "{'kind':null,'kinds':'state','more':{'kinds':['changes']}}";
+      assertThat(
+              raw(world, "POST /api/v1/choice", body.replace('\'', '"'), HOST, CHANGE)
+                  .replace('"', '\''))
+          .contains("{'kind':null,'kinds':['STATE'],'more':[{'kind':null,'kinds':['CHANGES']");
+      assertThat(post(world, "{\"tag\":\"One\"}").body()).contains("\"tag\":[\"One\"]");
+      assertThat(post(world, "{\"tag\":null}").body()).contains("\"tag\":[]");
+      assertThat(get(world, "/choice?kind=stat").body()).contains("one of [STATE, RECORDS");
+    });
   }
 
   @Test
   void aSlowReaderGivesUpTheExportWorkerAfterTenMinutes() {
-    run(
-        world -> {
-          try (Connection slow = world.network().connect(ADDRESS, SECOND_NANOS)) {
-            slow.write(UTF_8.encode(Page.request("GET /api/v1/lines?count=9999999", "", HOST)));
-            readSlowly(world, slow, 9);
-            assertThat(get(world, "/lines?count=1").body()).contains("The console is busy.");
-            readSlowly(world, slow, 2);
-            assertThat(get(world, "/lines?count=1").status()).isEqualTo(200);
-          }
-        });
+    run(world -> {
+      try (Connection slow = world.network().connect(ADDRESS, SECOND_NANOS)) {
+        slow.write(UTF_8.encode(Page.request("GET /api/v1/lines?count=9999999", "", HOST)));
+        readSlowly(world, slow, 9);
+        assertThat(get(world, "/lines?count=1").body()).contains("The console is busy.");
+        readSlowly(world, slow, 2);
+        assertThat(get(world, "/lines?count=1").status()).isEqualTo(200);
+      }
+    });
   }
 
   /** Just fast enough for the limit on each write. */
@@ -377,22 +358,19 @@ class WebConsoleTest {
 
   @Test
   void searchesAreBoundedAndHoldUpNeitherHealthChecksNorViews() {
-    run(
-        world -> {
-          List<Connection> searches = new ArrayList<>();
-          for (int i = 0; i < 500; i++) {
-            searches.add(world.network().connect(ADDRESS, SECOND_NANOS));
-            searches
-                .getLast()
-                .write(UTF_8.encode("GET /api/v1/slow HTTP/1.1\r\n" + HOST + "\r\n\r\n"));
-          }
-          assertThat(Page.get(world, ADDRESS, "/live")).isEqualTo(new Page(200, "alive"));
-          assertThat(get(world, "/echo/a").status()).isEqualTo(200);
-          assertThat(post(world, "{}").status()).isEqualTo(200);
-          assertThat(get(world, "/slow").body()).contains("The console is busy.");
-          searches.forEach(Connection::close);
-          world.threads().sleep(60 * SECOND_NANOS);
-          assertThat(get(world, "/slow").status()).isEqualTo(200);
-        });
+    run(world -> {
+      List<Connection> searches = new ArrayList<>();
+      for (int i = 0; i < 500; i++) {
+        searches.add(world.network().connect(ADDRESS, SECOND_NANOS));
+        searches.getLast().write(UTF_8.encode("GET /api/v1/slow HTTP/1.1\r\n" + HOST + "\r\n\r\n"));
+      }
+      assertThat(Page.get(world, ADDRESS, "/live")).isEqualTo(new Page(200, "alive"));
+      assertThat(get(world, "/echo/a").status()).isEqualTo(200);
+      assertThat(post(world, "{}").status()).isEqualTo(200);
+      assertThat(get(world, "/slow").body()).contains("The console is busy.");
+      searches.forEach(Connection::close);
+      world.threads().sleep(60 * SECOND_NANOS);
+      assertThat(get(world, "/slow").status()).isEqualTo(200);
+    });
   }
 }

@@ -60,10 +60,9 @@ public final class DirectoryLocks implements Closeable {
     boolean exists = disk.exists(file);
     held.add(
         disk.tryLock(file)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        directory + " is in use. Stop its Kafka broker or Barnabas node first")));
+            .orElseThrow(() ->
+                new IOException(
+                    directory + " is in use. Stop its Kafka broker or Barnabas node first")));
     if (!exists) {
       added.add(file);
     }

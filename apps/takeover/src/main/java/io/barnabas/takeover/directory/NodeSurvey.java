@@ -147,14 +147,12 @@ public final class NodeSurvey {
       throws IOException {
     Optional<TopicIdPartition> id =
         KafkaDirectory.partitionOf(name)
-            .flatMap(
-                named ->
-                    plan.image()
-                        .topicByName(named.topic())
-                        .map(topic -> new TopicIdPartition(topic.id(), named)))
-            .filter(
-                each ->
-                    planned(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
+            .flatMap(named ->
+                plan.image()
+                    .topicByName(named.topic())
+                    .map(topic -> new TopicIdPartition(topic.id(), named)))
+            .filter(each ->
+                planned(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
     if (id.isEmpty() || isOfEarlierTopic(directory, directory.resolve(name), id.get())) {
       return Optional.empty();
     }
@@ -330,13 +328,12 @@ public final class NodeSurvey {
     for (TopicImage topic : plan.image().topics().values()) {
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                TopicPartition name = new TopicPartition(topic.name(), number);
-                if (state.isr().contains(nodeId) && !found.contains(name)) {
-                  lacks(state, "This node has no folder of its replica " + name);
-                }
-              });
+          .forEach((number, state) -> {
+            TopicPartition name = new TopicPartition(topic.name(), number);
+            if (state.isr().contains(nodeId) && !found.contains(name)) {
+              lacks(state, "This node has no folder of its replica " + name);
+            }
+          });
     }
   }
 }

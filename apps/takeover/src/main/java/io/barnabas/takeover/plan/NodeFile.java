@@ -82,19 +82,16 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
               + " listeners=PLAINTEXT://:%s, as Kafka had it."
                   .formatted(text("port").orElse("9092")));
     }
-    REPLACED.forEach(
-        (old, now) -> {
-          if (text(old).isPresent() && text(now).isEmpty()) {
-            findings.obstacle("Barnabas ignores the setting %s. Add %s.".formatted(old, now));
-          }
-        });
+    REPLACED.forEach((old, now) -> {
+      if (text(old).isPresent() && text(now).isEmpty()) {
+        findings.obstacle("Barnabas ignores the setting %s. Add %s.".formatted(old, now));
+      }
+    });
     for (String quota : List.of("quota.producer.default", "quota.consumer.default")) {
       text(quota)
-          .ifPresent(
-              _ ->
-                  findings.obstacle(
-                      "Barnabas ignores %s. Replace it by a default client quota."
-                          .formatted(quota)));
+          .ifPresent(_ ->
+              findings.obstacle(
+                  "Barnabas ignores %s. Replace it by a default client quota.".formatted(quota)));
     }
     if (Boolean.parseBoolean(text("zookeeper.metadata.migration.enable").orElse(""))) {
       findings.obstacle(

@@ -34,9 +34,8 @@ final class PlannedSecurity {
     records.addAll(quotas(kafka.quotas(), findings));
     kafka
         .credentials()
-        .forEach(
-            (user, keys) ->
-                records.add(new MetadataRecord.ScramCredentialChanged(user, Optional.of(keys))));
+        .forEach((user, keys) ->
+            records.add(new MetadataRecord.ScramCredentialChanged(user, Optional.of(keys))));
     for (TokenInformation token : kafka.tokens()) {
       records.add(
           new MetadataRecord.DelegationTokenChanged(
@@ -63,14 +62,13 @@ final class PlannedSecurity {
   private static List<MetadataRecord> quotas(
       Map<ClientQuotaEntity, Map<String, Double>> quotas, Findings findings) {
     List<Alteration> alterations = new ArrayList<>();
-    quotas.forEach(
-        (entity, values) ->
-            alterations.add(
-                new Alteration(
-                    entity,
-                    values.entrySet().stream()
-                        .map(each -> new Op(each.getKey(), Optional.of(each.getValue())))
-                        .toList())));
+    quotas.forEach((entity, values) ->
+        alterations.add(
+            new Alteration(
+                entity,
+                values.entrySet().stream()
+                    .map(each -> new Op(each.getKey(), Optional.of(each.getValue())))
+                    .toList())));
     var altered = new AlterClientQuotas(alterations, false).decide(ClusterImage.empty(""), 0);
     for (AlterClientQuotas.EntityResult result : altered.response()) {
       if (result.error() != Errors.NONE) {

@@ -67,13 +67,10 @@ final class PlannedSettings {
     Map<ConfigResource, Map<String, String>> all = new HashMap<>(kafka.configs());
     all.putIfAbsent(CLUSTER, Map.of());
     List<MetadataRecord> records = new ArrayList<>();
-    all.forEach(
-        (resource, kafkas) ->
-            carry(resource, new TreeMap<>(kafkas))
-                .forEach(
-                    (name, value) ->
-                        records.add(
-                            new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)))));
+    all.forEach((resource, kafkas) ->
+        carry(resource, new TreeMap<>(kafkas))
+            .forEach((name, value) ->
+                records.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)))));
     return records;
   }
 

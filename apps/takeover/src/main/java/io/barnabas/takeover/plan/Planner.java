@@ -48,21 +48,19 @@ public final class Planner {
     Map<Integer, Long> brokerEpochs = new TreeMap<>();
     kafka
         .brokers()
-        .forEach(
-            (id, broker) -> {
-              records.add(new MetadataRecord.BrokerRegistered(fenced(id, broker)));
-              brokerEpochs.put(id, broker.epoch());
-            });
+        .forEach((id, broker) -> {
+          records.add(new MetadataRecord.BrokerRegistered(fenced(id, broker)));
+          brokerEpochs.put(id, broker.epoch());
+        });
     for (KafkaMetadata.Topic topic : kafka.topics()) {
       Uuid id = topic.id().orElseGet(() -> NewIds.draw(world.randomness()));
       boolean isUnclean = allowsUncleanElections(topic.name(), kafka, file);
       records.add(new MetadataRecord.TopicCreated(topic.name(), id));
       topic
           .partitions()
-          .forEach(
-              (number, state) ->
-                  records.add(
-                      new MetadataRecord.PartitionAdded(id, number, leaderless(state, isUnclean))));
+          .forEach((number, state) ->
+              records.add(
+                  new MetadataRecord.PartitionAdded(id, number, leaderless(state, isUnclean))));
     }
     PlannedSettings settings = new PlannedSettings(kafka, file, findings);
     records.addAll(settings.records());
@@ -80,14 +78,13 @@ public final class Planner {
   private static List<MetadataRecord> features(KafkaMetadata kafka, Findings findings) {
     kafka
         .features()
-        .forEach(
-            (name, level) -> {
-              if (level > Features.supported(name).map(FeatureRange::maxLevel).orElse((short) 0)) {
-                findings.obstacle(
-                    "The feature %s has level %s, which is newer than Kafka 4.4."
-                        .formatted(name, level));
-              }
-            });
+        .forEach((name, level) -> {
+          if (level > Features.supported(name).map(FeatureRange::maxLevel).orElse((short) 0)) {
+            findings.obstacle(
+                "The feature %s has level %s, which is newer than Kafka 4.4."
+                    .formatted(name, level));
+          }
+        });
     List<MetadataRecord> records = new ArrayList<>();
     for (FeatureRange range : Features.supported()) {
       short level =
@@ -116,10 +113,9 @@ public final class Planner {
     return Stream.of(
             new ConfigResource(ConfigResource.Type.TOPIC, topic),
             new ConfigResource(ConfigResource.Type.BROKER, ""))
-        .flatMap(
-            resource ->
-                Stream.ofNullable(
-                    kafka.configs().getOrDefault(resource, Map.of()).get(Elections.UNCLEAN)))
+        .flatMap(resource ->
+            Stream.ofNullable(
+                kafka.configs().getOrDefault(resource, Map.of()).get(Elections.UNCLEAN)))
         .findFirst()
         .or(() -> file.text(Elections.UNCLEAN))
         .filter(value -> Boolean.parseBoolean(value.strip()))

@@ -181,13 +181,12 @@ final class KraftState {
         broker.rack(),
         new TreeMap<>(broker.listeners())
             .entrySet().stream()
-                .map(
-                    each ->
-                        new Endpoint(
-                            each.getKey(),
-                            each.getValue().securityProtocol().name,
-                            Objects.requireNonNullElse(each.getValue().host(), ""),
-                            each.getValue().port()))
+                .map(each ->
+                    new Endpoint(
+                        each.getKey(),
+                        each.getValue().securityProtocol().name,
+                        Objects.requireNonNullElse(each.getValue().host(), ""),
+                        each.getValue().port()))
                 .toList());
   }
 

@@ -99,11 +99,10 @@ public final class ZooKeeperMetadata {
     String clusterId =
         znodes
             .read("/cluster/id", Znodes.ClusterId.class, 1)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "ZooKeeper has no Kafka cluster at %s/. Check zookeeper.connect"
-                            .formatted(znodes.chroot())))
+            .orElseThrow(() ->
+                new IOException(
+                    "ZooKeeper has no Kafka cluster at %s/. Check zookeeper.connect"
+                        .formatted(znodes.chroot())))
             .id();
     if (znodes.has("/migration")) {
       findings.obstacle(

@@ -37,11 +37,10 @@ public record Endpoint(
     settings.put("bootstrap.servers", bootstrapServer());
     settings.put(
         "security.protocol", (user.isPresent() ? "SASL_" : "") + (hasTls() ? "SSL" : "PLAINTEXT"));
-    user.ifPresent(
-        each -> {
-          settings.put("sasl.mechanism", ScramUser.MECHANISM);
-          settings.put("sasl.jaas.config", each.jaasConfig());
-        });
+    user.ifPresent(each -> {
+      settings.put("sasl.mechanism", ScramUser.MECHANISM);
+      settings.put("sasl.jaas.config", each.jaasConfig());
+    });
     return settings;
   }
 }

@@ -23,11 +23,10 @@ public final class Workers {
       CompletionService<Job> ended = new ExecutorCompletionService<>(threads);
       for (Job job : jobs) {
         var _ =
-            ended.submit(
-                () -> {
-                  job.run();
-                  return job;
-                });
+            ended.submit(() -> {
+              job.run();
+              return job;
+            });
       }
       try {
         for (int i = 0; i < jobs.size(); i++) {

@@ -140,11 +140,10 @@ public final class MirrorMeasure implements FreshMeasure {
       String figure = "mirror or MirrorMaker 2, " + RECORD_BYTES + " B: ";
       target.add(figure + "MB/s", megabytes * 1e3 / tookMs);
       cpuSeconds(processes)
-          .forEach(
-              (who, after) ->
-                  target.add(
-                      figure + who + ", CPU s/GB",
-                      (after - before.getOrDefault(who, 0.0)) * 1e3 / megabytes));
+          .forEach((who, after) ->
+              target.add(
+                  figure + who + ", CPU s/GB",
+                  (after - before.getOrDefault(who, 0.0)) * 1e3 / megabytes));
     }
   }
 

@@ -108,13 +108,12 @@ public final class SearchMeasure implements FreshMeasure {
     AtomicBoolean goOn = new AtomicBoolean(true);
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
       Future<?> searches =
-          thread.submit(
-              () -> {
-                while (goOn.get()) {
-                  var _ = searcher.seconds(TEXT);
-                }
-                return null;
-              });
+          thread.submit(() -> {
+            while (goOn.get()) {
+              var _ = searcher.seconds(TEXT);
+            }
+            return null;
+          });
       try {
         load.run();
       } finally {

@@ -50,29 +50,27 @@ final class QueueMemory {
             "max.poll.records", Integer.toString(2 * held));
     List<Workers.Job> jobs = new ArrayList<>();
     for (String group : groups) {
-      jobs.add(
-          () -> {
-            try (KafkaShareConsumer<byte[], byte[]> consumer = topic.consumer(group, settings)) {
-              ConsumerRecords<byte[], byte[]> records = consumer.poll(FIRST_POLL);
-              if (records.count() != 2 * held) {
-                throw new IOException(group + " got " + records.count() + " of " + 2 * held);
-              }
-              acceptEveryOther(consumer, records, 1);
-              holding.countDown();
-              measured.await();
-              // This fails if the locks have not lasted.
-              acceptEveryOther(consumer, records, 0);
-            }
-          });
+      jobs.add(() -> {
+        try (KafkaShareConsumer<byte[], byte[]> consumer = topic.consumer(group, settings)) {
+          ConsumerRecords<byte[], byte[]> records = consumer.poll(FIRST_POLL);
+          if (records.count() != 2 * held) {
+            throw new IOException(group + " got " + records.count() + " of " + 2 * held);
+          }
+          acceptEveryOther(consumer, records, 1);
+          holding.countDown();
+          measured.await();
+          // This fails if the locks have not lasted.
+          acceptEveryOther(consumer, records, 0);
+        }
+      });
     }
-    jobs.add(
-        () -> {
-          holding.await();
-          trial.add(
-              groups.size() + " share groups, " + held + " records in flight each: live heap, KiB",
-              LiveHeap.bytes(trial.nodes()) / 1024.0);
-          measured.countDown();
-        });
+    jobs.add(() -> {
+      holding.await();
+      trial.add(
+          groups.size() + " share groups, " + held + " records in flight each: live heap, KiB",
+          LiveHeap.bytes(trial.nodes()) / 1024.0);
+      measured.countDown();
+    });
     Workers.run(jobs);
   }
 

@@ -105,10 +105,8 @@ public final class RegistryMeasure implements FreshMeasure {
   private static String schemaField(int number) {
     String fields =
         IntStream.range(0, 10)
-            .mapToObj(
-                i ->
-                    "{'name':'field_%s','type':'long','default':%s}"
-                        .formatted(i, number % VERSIONS))
+            .mapToObj(i ->
+                "{'name':'field_%s','type':'long','default':%s}".formatted(i, number % VERSIONS))
             .collect(Collectors.joining(","));
     String schema =
         "{'type':'record','name':'Record%s','fields':[%s]}".formatted(number / VERSIONS, fields);

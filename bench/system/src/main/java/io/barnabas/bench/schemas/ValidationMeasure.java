@@ -267,12 +267,10 @@ public final class ValidationMeasure implements FreshMeasure {
     ProduceRequestData request = PipelinedProducer.request(load);
     request
         .topicData()
-        .forEach(
-            each ->
-                each.partitionData()
-                    .forEach(
-                        partition ->
-                            partition.setRecords(MemoryRecords.withRecords(codec, records))));
+        .forEach(each ->
+            each.partitionData()
+                .forEach(
+                    partition -> partition.setRecords(MemoryRecords.withRecords(codec, records))));
     return new PipelinedProducer.Requests(
         load, List.of(RawConnection.frame(ApiKeys.PRODUCE, PipelinedProducer.VERSION, request)));
   }

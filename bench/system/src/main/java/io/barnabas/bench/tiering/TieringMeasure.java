@@ -155,14 +155,13 @@ public final class TieringMeasure implements FreshMeasure {
     for (int partition : IntStream.range(0, PARTITIONS).toArray()) {
       jobs.add(() -> read.addAndGet(RawReader.sweep(client, OLD, partition, goOn::get)));
     }
-    jobs.add(
-        () -> {
-          try {
-            produce(turn, client, turn, PARTITIONS + " cold readers");
-          } finally {
-            goOn.set(false);
-          }
-        });
+    jobs.add(() -> {
+      try {
+        produce(turn, client, turn, PARTITIONS + " cold readers");
+      } finally {
+        goOn.set(false);
+      }
+    });
     long beganNanos = System.nanoTime();
     Workers.run(jobs);
     turn.add(

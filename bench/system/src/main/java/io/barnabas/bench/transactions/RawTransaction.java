@@ -64,15 +64,14 @@ final class RawTransaction {
   void initialise(RawConnection coordinator) throws IOException, InterruptedException {
     var request =
         new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS);
-    untilAccepted(
-        () -> {
-          var response =
-              new InitProducerIdResponseData(
-                  coordinator.call(ApiKeys.INIT_PRODUCER_ID, INIT_VERSION, request), INIT_VERSION);
-          producerId = response.producerId();
-          epoch = response.producerEpoch();
-          return List.of(response.errorCode());
-        });
+    untilAccepted(() -> {
+      var response =
+          new InitProducerIdResponseData(
+              coordinator.call(ApiKeys.INIT_PRODUCER_ID, INIT_VERSION, request), INIT_VERSION);
+      producerId = response.producerId();
+      epoch = response.producerEpoch();
+      return List.of(response.errorCode());
+    });
   }
 
   void add(RawConnection coordinator, String topic, List<Integer> partitions)
@@ -85,15 +84,13 @@ final class RawTransaction {
     request
         .v3AndBelowTopics()
         .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(partitions));
-    untilAccepted(
-        () ->
-            new AddPartitionsToTxnResponseData(
-                    coordinator.call(ApiKeys.ADD_PARTITIONS_TO_TXN, ADD_VERSION, request),
-                    ADD_VERSION)
-                .resultsByTopicV3AndBelow().stream()
-                    .flatMap(result -> result.resultsByPartition().stream())
-                    .map(result -> result.partitionErrorCode())
-                    .toList());
+    untilAccepted(() ->
+        new AddPartitionsToTxnResponseData(
+                coordinator.call(ApiKeys.ADD_PARTITIONS_TO_TXN, ADD_VERSION, request), ADD_VERSION)
+            .resultsByTopicV3AndBelow().stream()
+                .flatMap(result -> result.resultsByPartition().stream())
+                .map(result -> result.partitionErrorCode())
+                .toList());
   }
 
   /** Writes one record to each partition. */
@@ -118,14 +115,13 @@ final class RawTransaction {
             .setAcks((short) -1)
             .setTimeoutMs(PRODUCE_TIMEOUT_MS);
     request.topicData().add(batches);
-    untilAccepted(
-        () ->
-            new ProduceResponseData(
-                    leader.call(ApiKeys.PRODUCE, PRODUCE_VERSION, request), PRODUCE_VERSION)
-                .responses().stream()
-                    .flatMap(result -> result.partitionResponses().stream())
-                    .map(result -> result.errorCode())
-                    .toList());
+    untilAccepted(() ->
+        new ProduceResponseData(
+                leader.call(ApiKeys.PRODUCE, PRODUCE_VERSION, request), PRODUCE_VERSION)
+            .responses().stream()
+                .flatMap(result -> result.partitionResponses().stream())
+                .map(result -> result.errorCode())
+                .toList());
   }
 
   void commit(RawConnection coordinator) throws IOException, InterruptedException {
@@ -135,12 +131,11 @@ final class RawTransaction {
             .setProducerId(producerId)
             .setProducerEpoch(epoch)
             .setCommitted(true);
-    untilAccepted(
-        () ->
-            List.of(
-                new EndTxnResponseData(
-                        coordinator.call(ApiKeys.END_TXN, END_VERSION, request), END_VERSION)
-                    .errorCode()));
+    untilAccepted(() ->
+        List.of(
+            new EndTxnResponseData(
+                    coordinator.call(ApiKeys.END_TXN, END_VERSION, request), END_VERSION)
+                .errorCode()));
   }
 
   /** Whether a response has no error. Fails for an error that another try cannot mend. */

@@ -52,13 +52,12 @@ final class TransactionRates implements AutoCloseable {
     for (int i = 0; i < MANY_PRODUCERS; i++) {
       Producer<byte[], byte[]> producer = trial.producer(Map.of("transactional.id", "rate-" + i));
       producers.add(producer);
-      jobs.add(
-          () -> {
-            producer.initTransactions();
-            producer.beginTransaction();
-            producer.send(NumberedRecords.to(TOPIC, NumberedRecords.ABORTED)).get();
-            producer.abortTransaction();
-          });
+      jobs.add(() -> {
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(NumberedRecords.to(TOPIC, NumberedRecords.ABORTED)).get();
+        producer.abortTransaction();
+      });
     }
     Workers.run(jobs);
   }
@@ -86,12 +85,11 @@ final class TransactionRates implements AutoCloseable {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     List<Workers.Job> jobs = new ArrayList<>();
     for (Producer<byte[], byte[]> producer : producers.subList(0, producerCount)) {
-      jobs.add(
-          () -> {
-            while (System.nanoTime() - endNanos < 0) {
-              commitOne(producer, recordsEach);
-            }
-          });
+      jobs.add(() -> {
+        while (System.nanoTime() - endNanos < 0) {
+          commitOne(producer, recordsEach);
+        }
+      });
     }
     Workers.run(jobs);
   }

@@ -65,11 +65,10 @@ public record ClusterTrial(ClusterProcess cluster, ContenderTurn turn) implement
             .next();
     return !now.partitions().isEmpty()
         && now.partitions().stream()
-            .allMatch(
-                partition ->
-                    partition.leader() != null
-                        && partition.leader().id() == partition.replicas().getFirst().id()
-                        && partition.isr().size() == SIZE);
+            .allMatch(partition ->
+                partition.leader() != null
+                    && partition.leader().id() == partition.replicas().getFirst().id()
+                    && partition.isr().size() == SIZE);
   }
 
   /** Waits until all nodes are there. */

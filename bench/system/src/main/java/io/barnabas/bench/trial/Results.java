@@ -61,14 +61,13 @@ public final class Results {
     contenders.forEach(c -> table.append(' ').append(c).append(" |"));
     ratios.forEach(r -> table.append(' ').append(r.title()).append(" |"));
     table.append("\n|---|").append("---:|".repeat(contenders.size() + ratios.size())).append('\n');
-    figures.forEach(
-        (figure, values) -> {
-          table.append("| ").append(figure).append(" |");
-          contenders.forEach(
-              c -> table.append(' ').append(cell(values.getOrDefault(c, List.of()))).append(" |"));
-          ratios.forEach(r -> table.append(' ').append(proportion(values, r)).append(" |"));
-          table.append('\n');
-        });
+    figures.forEach((figure, values) -> {
+      table.append("| ").append(figure).append(" |");
+      contenders.forEach(
+          c -> table.append(' ').append(cell(values.getOrDefault(c, List.of()))).append(" |"));
+      ratios.forEach(r -> table.append(' ').append(proportion(values, r)).append(" |"));
+      table.append('\n');
+    });
     return table.toString();
   }
 

@@ -113,15 +113,14 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       Call call) {
     CompletableFuture<ApiMessage> _ =
         Forwarder.here(handler, request, client, admission.access(client, request.api()))
-            .whenComplete(
-                (response, failure) -> {
-                  if (response == null) {
-                    LOG.error("A defect: {} could not be answered", request.api(), failure);
-                    refuse(call, Errors.UNKNOWN_SERVER_ERROR);
-                  } else {
-                    respond(request, response, acls, call);
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (response == null) {
+                LOG.error("A defect: {} could not be answered", request.api(), failure);
+                refuse(call, Errors.UNKNOWN_SERVER_ERROR);
+              } else {
+                respond(request, response, acls, call);
+              }
+            });
   }
 
   /**
@@ -161,13 +160,12 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     CompletableFuture<Void> _ =
         controller
             .readBarrier()
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure == null && controller.image().security().acls() == acls.acls()) {
-                    call.respond(refusal);
-                  } else {
-                    refuse(call, Errors.NOT_CONTROLLER);
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (failure == null && controller.image().security().acls() == acls.acls()) {
+                call.respond(refusal);
+              } else {
+                refuse(call, Errors.NOT_CONTROLLER);
+              }
+            });
   }
 }

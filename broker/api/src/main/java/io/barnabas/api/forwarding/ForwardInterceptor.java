@@ -32,14 +32,13 @@ public final class ForwardInterceptor<Q extends ApiMessage> extends Handler<Q> {
     CompletableFuture<ApiMessage> _ =
         forwarder
             .forward(handler, enclosed, call.client())
-            .whenComplete(
-                (response, failure) -> {
-                  if (response != null) {
-                    call.respond(response);
-                  } else {
-                    LOG.error("A defect: {} could not be answered", api(), failure);
-                    call.close("The response could not be built");
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (response != null) {
+                call.respond(response);
+              } else {
+                LOG.error("A defect: {} could not be answered", api(), failure);
+                call.close("The response could not be built");
+              }
+            });
   }
 }

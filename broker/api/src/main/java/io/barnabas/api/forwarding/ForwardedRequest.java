@@ -137,16 +137,14 @@ final class ForwardedRequest {
   private void here() {
     CompletableFuture<ApiMessage> _ =
         Forwarder.here(handler, request, client, access)
-            .whenComplete(
-                (message, failure) ->
-                    settling(
-                        () -> {
-                          if (message == null) {
-                            response.completeExceptionally(failure);
-                          } else {
-                            finishUnlessNotController(message);
-                          }
-                        }));
+            .whenComplete((message, failure) ->
+                settling(() -> {
+                  if (message == null) {
+                    response.completeExceptionally(failure);
+                  } else {
+                    finishUnlessNotController(message);
+                  }
+                }));
   }
 
   /**
@@ -177,27 +175,20 @@ final class ForwardedRequest {
         way == Way.DIRECT
             ? peers.send(address, request.api(), request.version(), request.message(), leftMs())
             : inTime(peers.versions(address))
-                .thenCompose(
-                    versions ->
-                        peers.send(
-                            address,
-                            ApiKeys.ENVELOPE,
-                            ENVELOPE_VERSION,
-                            envelope(versions),
-                            leftMs()));
+                .thenCompose(versions ->
+                    peers.send(
+                        address, ApiKeys.ENVELOPE, ENVELOPE_VERSION, envelope(versions), leftMs()));
     CompletableFuture<ApiMessage> _ =
-        reply.whenComplete(
-            (message, failure) ->
-                settling(
-                    () -> {
-                      if (message instanceof EnvelopeResponseData opened) {
-                        disclose(opened);
-                      } else if (message != null) {
-                        finishUnlessNotController(message);
-                      } else {
-                        failed(failure);
-                      }
-                    }));
+        reply.whenComplete((message, failure) ->
+            settling(() -> {
+              if (message instanceof EnvelopeResponseData opened) {
+                disclose(opened);
+              } else if (message != null) {
+                finishUnlessNotController(message);
+              } else {
+                failed(failure);
+              }
+            }));
   }
 
   /** The same result, or a failure once the request's time is up. */
@@ -274,15 +265,14 @@ final class ForwardedRequest {
         forwarder
             .controller()
             .awaitVersion(imageVersion)
-            .whenComplete(
-                (seen, failure) -> {
-                  timer.cancel();
-                  if (failure == null) {
-                    response.complete(message);
-                  } else {
-                    refuse(Errors.REQUEST_TIMED_OUT);
-                  }
-                });
+            .whenComplete((seen, failure) -> {
+              timer.cancel();
+              if (failure == null) {
+                response.complete(message);
+              } else {
+                refuse(Errors.REQUEST_TIMED_OUT);
+              }
+            });
   }
 
   private static int timeoutMs(ApiMessage request) {

@@ -114,13 +114,12 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
   private static void addLevels(ApiVersionsResponseData response, ClusterImage now) {
     FinalizedFeatureKeyCollection levels = new FinalizedFeatureKeyCollection();
     new TreeMap<>(now.features())
-        .forEach(
-            (feature, level) ->
-                levels.add(
-                    new FinalizedFeatureKey()
-                        .setName(feature)
-                        .setMinVersionLevel(level)
-                        .setMaxVersionLevel(level)));
+        .forEach((feature, level) ->
+            levels.add(
+                new FinalizedFeatureKey()
+                    .setName(feature)
+                    .setMinVersionLevel(level)
+                    .setMaxVersionLevel(level)));
     response.setFinalizedFeatures(levels).setFinalizedFeaturesEpoch(now.version());
   }
 }

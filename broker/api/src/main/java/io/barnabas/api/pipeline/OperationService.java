@@ -74,16 +74,15 @@ final class OperationService {
     }
     Futures.respond(
         call,
-        result.handle(
-            (json, failure) -> {
-              if (failure == null) {
-                TaggedField.OPERATION_RESPONSE.put(response, json);
-                return response;
-              }
-              return response
-                  .setErrorCode(FutureFailures.error(failure).code())
-                  .setErrorMessage(FutureFailures.message(failure));
-            }));
+        result.handle((json, failure) -> {
+          if (failure == null) {
+            TaggedField.OPERATION_RESPONSE.put(response, json);
+            return response;
+          }
+          return response
+              .setErrorCode(FutureFailures.error(failure).code())
+              .setErrorMessage(FutureFailures.message(failure));
+        }));
   }
 
   private static CompletableFuture<byte[]> unknown(DescribeClusterRequestData request) {
@@ -164,14 +163,13 @@ final class OperationService {
   }
 
   private void execute(Runnable task) {
-    lock.runLocked(
-        () -> {
-          if (threads < MAX_THREADS) {
-            WorldThread _ = world.threads().startPlatform("barnabas-reports", this::work);
-            threads++;
-          }
-          tasks.add(task);
-        });
+    lock.runLocked(() -> {
+      if (threads < MAX_THREADS) {
+        WorldThread _ = world.threads().startPlatform("barnabas-reports", this::work);
+        threads++;
+      }
+      tasks.add(task);
+    });
   }
 
   private void work() {
@@ -182,12 +180,11 @@ final class OperationService {
 
   /** Empty if the calling thread must end. */
   private Optional<Runnable> next() {
-    return lock.locked(
-        () -> {
-          if (tasks.isEmpty()) {
-            threads--;
-          }
-          return Optional.ofNullable(tasks.poll());
-        });
+    return lock.locked(() -> {
+      if (tasks.isEmpty()) {
+        threads--;
+      }
+      return Optional.ofNullable(tasks.poll());
+    });
   }
 }

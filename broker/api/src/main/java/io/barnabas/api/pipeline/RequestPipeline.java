@@ -257,9 +257,8 @@ public final class RequestPipeline {
     ApiHandler<?> handler = route(request).handler();
     return forwarder
         .map(present -> present.forward(handler, request, client))
-        .orElseGet(
-            () ->
-                Forwarder.here(handler, request, client, admission.access(client, request.api())));
+        .orElseGet(() ->
+            Forwarder.here(handler, request, client, admission.access(client, request.api())));
   }
 
   /** Has the active controller carry out a request of this node itself. */
@@ -278,14 +277,11 @@ public final class RequestPipeline {
       return response;
     }
     ClusterImage before = image();
-    return response.thenApply(
-        message -> {
-          List<Change> changes = auditor.get().list(request.message(), message, before);
-          audit.responded(
-              client,
-              request.api(),
-              changes.stream().filter(change -> !change.isRefused()).toList());
-          return message;
-        });
+    return response.thenApply(message -> {
+      List<Change> changes = auditor.get().list(request.message(), message, before);
+      audit.responded(
+          client, request.api(), changes.stream().filter(change -> !change.isRefused()).toList());
+      return message;
+    });
   }
 }

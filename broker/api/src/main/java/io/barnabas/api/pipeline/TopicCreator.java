@@ -100,9 +100,8 @@ public final class TopicCreator {
         .setNumPartitions(declared.partitions())
         .setReplicationFactor((short) declared.replicationFactor().applyAsInt(image));
     new TreeMap<>(declared.configs())
-        .forEach(
-            (config, value) ->
-                topic.configs().add(new CreatableTopicConfig().setName(config).setValue(value)));
+        .forEach((config, value) ->
+            topic.configs().add(new CreatableTopicConfig().setName(config).setValue(value)));
   }
 
   /** The next request for the topic creates it as it is declared. */
@@ -140,9 +139,8 @@ public final class TopicCreator {
     if (response == null) {
       LOG.warn("Topic {} is not created for a client that asked for it: {}", name, failure);
     } else {
-      refusals.forEach(
-          topic ->
-              LOG.info("Topic {} is not created for a client: {}", name, topic.errorMessage()));
+      refusals.forEach(topic ->
+          LOG.info("Topic {} is not created for a client: {}", name, topic.errorMessage()));
     }
   }
 }

@@ -52,14 +52,13 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
     Map<Optional<String>, Integer> given = new HashMap<>();
     security
         .quotas()
-        .forEach(
-            (entity, quotas) -> {
-              Double rate = quotas.get(KEY);
-              if (rate != null) {
-                @Nullable String host = entity.entries().get(ClientQuotaEntity.IP);
-                given.put(Optional.ofNullable(host), rate.intValue());
-              }
-            });
+        .forEach((entity, quotas) -> {
+          Double rate = quotas.get(KEY);
+          if (rate != null) {
+            @Nullable String host = entity.entries().get(ClientQuotaEntity.IP);
+            given.put(Optional.ofNullable(host), rate.intValue());
+          }
+        });
     return given;
   }
 

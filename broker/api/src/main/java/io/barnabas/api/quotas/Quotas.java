@@ -94,15 +94,14 @@ public final class Quotas {
     }
     return limits
         .get(security, new QuotaKey(kind, call.client().principal().getName(), call.clientId()))
-        .map(
-            limit ->
-                new Quota(
-                    clock,
-                    kind,
-                    buckets.of(limit.holder()),
-                    limit.perSecond(),
-                    turns,
-                    call.activity()));
+        .map(limit ->
+            new Quota(
+                clock,
+                kind,
+                buckets.of(limit.holder()),
+                limit.perSecond(),
+                turns,
+                call.activity()));
   }
 
   private static Optional<Limit> search(SecurityImage security, QuotaKey asked) {
@@ -133,15 +132,14 @@ public final class Quotas {
     List<Usage> usages = new ArrayList<>();
     buckets
         .inUse()
-        .forEach(
-            (holder, bucket) ->
-                usages.add(
-                    new Usage(
-                        holder.kind(),
-                        holder.user().orElse(""),
-                        holder.clientId().orElse(""),
-                        bucket.perSecond(now),
-                        bucket.averagePauseMs(now))));
+        .forEach((holder, bucket) ->
+            usages.add(
+                new Usage(
+                    holder.kind(),
+                    holder.user().orElse(""),
+                    holder.clientId().orElse(""),
+                    bucket.perSecond(now),
+                    bucket.averagePauseMs(now))));
     return usages;
   }
 }

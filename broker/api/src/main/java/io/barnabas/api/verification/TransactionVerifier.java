@@ -56,19 +56,14 @@ public final class TransactionVerifier {
   private CompletableFuture<Map<TopicPartition, Errors>> ask(
       VerificationRequest request, long deadlineNanos, long pauseNanos) {
     return ask(request)
-        .thenCompose(
-            errors ->
-                request.adds()
-                        && errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)
-                        && world.clock().nanoTime() + pauseNanos < deadlineNanos
-                    ? pause(pauseNanos)
-                        .thenCompose(
-                            _ ->
-                                ask(
-                                    request,
-                                    deadlineNanos,
-                                    Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)))
-                    : CompletableFuture.completedFuture(errors));
+        .thenCompose(errors ->
+            request.adds()
+                    && errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)
+                    && world.clock().nanoTime() + pauseNanos < deadlineNanos
+                ? pause(pauseNanos)
+                    .thenCompose(
+                        _ -> ask(request, deadlineNanos, Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)))
+                : CompletableFuture.completedFuture(errors));
   }
 
   private CompletableFuture<Void> pause(long nanos) {

@@ -95,14 +95,13 @@ final class VerificationQueue {
     asked.values().forEach(each -> transactions.add(each.verification().inRequest()));
     CompletableFuture<AddPartitionsToTxnResponseData> _ =
         ask(new AddPartitionsToTxnRequestData().setTransactions(transactions))
-            .whenComplete(
-                (reply, failure) -> {
-                  try {
-                    asked.values().forEach(each -> respond(each, reply, failure));
-                  } finally {
-                    sendNext(true);
-                  }
-                });
+            .whenComplete((reply, failure) -> {
+              try {
+                asked.values().forEach(each -> respond(each, reply, failure));
+              } finally {
+                sendNext(true);
+              }
+            });
   }
 
   /** A defect costs these verifications, and not those after them. */

@@ -33,9 +33,8 @@ class AuditLogTest {
 
   private static List<Change> deletedRecords(String... topics) {
     return Stream.of(topics)
-        .map(
-            topic ->
-                new Change(Change.Deed.DELETE_RECORDS, Change.partition(topic, 0), "", Errors.NONE))
+        .map(topic ->
+            new Change(Change.Deed.DELETE_RECORDS, Change.partition(topic, 0), "", Errors.NONE))
         .toList();
   }
 
@@ -46,60 +45,54 @@ class AuditLogTest {
   @Test
   void whatHasChangedComesFirst() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("a", Errors.POLICY_VIOLATION)))
-              .isEmpty();
-          List<Change> many =
-              new ArrayList<>(
-                  Collections.nCopies(60, created("a", Errors.POLICY_VIOLATION).getFirst()));
-          many.addAll(created("b", Errors.NONE));
-          assertThat(log.line(ALICE, CREATE_TOPICS, many).orElseThrow())
-              .startsWith("User:alice at 127.0.0.1 created the topic b, could not create");
-        });
+    world.run(() -> {
+      AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("a", Errors.POLICY_VIOLATION))).isEmpty();
+      List<Change> many =
+          new ArrayList<>(
+              Collections.nCopies(60, created("a", Errors.POLICY_VIOLATION).getFirst()));
+      many.addAll(created("b", Errors.NONE));
+      assertThat(log.line(ALICE, CREATE_TOPICS, many).orElseThrow())
+          .startsWith("User:alice at 127.0.0.1 created the topic b, could not create");
+    });
   }
 
   @Test
   void theAuditTopicNamesAnAclAsReleasedVersionsDo() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              AuditTrail trail = new AuditTrail(world, 1, true);
-              Change change =
-                  new Change(
-                      Change.Deed.CREATE, "ACL ALLOW User:bob READ TOPIC a", "", Errors.NONE);
-              new AuditLog(world.clock(), trail).responded(ALICE, CREATE_ACLS, List.of(change));
-              assertThat(trail.next().getFirst().json())
-                  .contains("\"resource\":\"rule ALLOW User:bob READ TOPIC a\"");
-            });
+        world.run(() -> {
+          AuditTrail trail = new AuditTrail(world, 1, true);
+          Change change =
+              new Change(Change.Deed.CREATE, "ACL ALLOW User:bob READ TOPIC a", "", Errors.NONE);
+          new AuditLog(world.clock(), trail).responded(ALICE, CREATE_ACLS, List.of(change));
+          assertThat(trail.next().getFirst().json())
+              .contains("\"resource\":\"rule ALLOW User:bob READ TOPIC a\"");
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void noClientCanFillTheLog() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("a\n", Errors.NONE)))
-              .contains("User:alice at 127.0.0.1 created the topic a\\n");
-          assertThat(
-                  log.line(ALICE, CREATE_TOPICS, created("a".repeat(5_000), Errors.NONE))
-                      .orElseThrow())
-              .hasSizeLessThan(1_100);
-          for (int i = 2; i < AuditLog.MAX_LINES; i++) {
-            assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
-          }
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
-          world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
-              .contains("2 requests with changes");
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
-              .endsWith(" x");
-        });
+    world.run(() -> {
+      AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("a\n", Errors.NONE)))
+          .contains("User:alice at 127.0.0.1 created the topic a\\n");
+      assertThat(
+              log.line(ALICE, CREATE_TOPICS, created("a".repeat(5_000), Errors.NONE)).orElseThrow())
+          .hasSizeLessThan(1_100);
+      for (int i = 2; i < AuditLog.MAX_LINES; i++) {
+        assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+      }
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
+      world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
+          .contains("2 requests with changes");
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
+          .endsWith(" x");
+    });
   }
 
   @Test
@@ -112,50 +105,47 @@ class AuditLogTest {
             ALICE.localAddress(),
             ALICE.remoteAddress(),
             new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "bob"));
-    world.run(
-        () -> {
-          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-          for (Errors outcome : List.of(Errors.REQUEST_TIMED_OUT, Errors.NONE)) {
-            for (int i = 0; i <= AuditLog.MAX_LINES; i++) {
-              assertThat(log.line(bob, CREATE_TOPICS, created("x", outcome)).isPresent())
-                  .isEqualTo(i < AuditLog.MAX_LINES);
-            }
-          }
+    world.run(() -> {
+      AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+      for (Errors outcome : List.of(Errors.REQUEST_TIMED_OUT, Errors.NONE)) {
+        for (int i = 0; i <= AuditLog.MAX_LINES; i++) {
+          assertThat(log.line(bob, CREATE_TOPICS, created("x", outcome)).isPresent())
+              .isEqualTo(i < AuditLog.MAX_LINES);
+        }
+      }
 
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
-        });
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+    });
   }
 
   @Test
   void kafkaStreamsLeavesTheLinesOfOtherChanges() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-              List<Change> purged = deletedRecords("app-a-repartition");
-              for (int i = 0; i < AuditLog.MAX_LINES; i++) {
-                assertThat(log.line(ALICE, DELETE_RECORDS, purged).isPresent())
-                    .isEqualTo(i < AuditLog.MAX_LINES_OF_STREAMS);
-              }
-              List<Change> mixed = deletedRecords("app-a-repartition", "orders");
-              assertThat(log.line(ALICE, DELETE_RECORDS, mixed)).isPresent();
-            });
+        world.run(() -> {
+          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+          List<Change> purged = deletedRecords("app-a-repartition");
+          for (int i = 0; i < AuditLog.MAX_LINES; i++) {
+            assertThat(log.line(ALICE, DELETE_RECORDS, purged).isPresent())
+                .isEqualTo(i < AuditLog.MAX_LINES_OF_STREAMS);
+          }
+          List<Change> mixed = deletedRecords("app-a-repartition", "orders");
+          assertThat(log.line(ALICE, DELETE_RECORDS, mixed)).isPresent();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void requestsForTokensLeaveTheLinesOfOtherChanges() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-          List<Change> renewed = List.of(new Change(Change.Deed.RENEW, "token", "", Errors.NONE));
-          for (int i = 0; i < AuditLog.MAX_LINES; i++) {
-            assertThat(log.line(ALICE, RENEW_DELEGATION_TOKEN, renewed).isPresent())
-                .isEqualTo(i < AuditLog.MAX_LINES_OF_TOKENS);
-          }
-          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
-        });
+    world.run(() -> {
+      AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+      List<Change> renewed = List.of(new Change(Change.Deed.RENEW, "token", "", Errors.NONE));
+      for (int i = 0; i < AuditLog.MAX_LINES; i++) {
+        assertThat(log.line(ALICE, RENEW_DELEGATION_TOKEN, renewed).isPresent())
+            .isEqualTo(i < AuditLog.MAX_LINES_OF_TOKENS);
+      }
+      assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+    });
   }
 }

@@ -47,47 +47,44 @@ class AuditTrailTest {
 
   @Test
   void whatIsTooMuchIsCounted() {
-    run(
-        trail -> {
-          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE + 10; i++) {
-            trail.changed(created("topic " + i));
-          }
-          assertThat(rest(trail))
-              .hasSize(AuditTrail.MAX_PER_MINUTE + 1)
-              .last()
-              .asString()
-              .endsWith("\"node\":7,\"omitted\":10}");
-        });
+    run(trail -> {
+      for (int i = 0; i < AuditTrail.MAX_PER_MINUTE + 10; i++) {
+        trail.changed(created("topic " + i));
+      }
+      assertThat(rest(trail))
+          .hasSize(AuditTrail.MAX_PER_MINUTE + 1)
+          .last()
+          .asString()
+          .endsWith("\"node\":7,\"omitted\":10}");
+    });
   }
 
   @Test
   void recordsThatWaitTakeLittleMemory() {
-    run(
-        trail -> {
-          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-            trail.changed(
-                new AuditRecord(
-                    CLIENT,
-                    ApiKeys.CREATE_ACLS,
-                    "\u0001".repeat(100_000),
-                    "\u0001".repeat(100_000),
-                    AuditRecord.DONE,
-                    "\u0001".repeat(100_000)));
-          }
-          List<String> kept = rest(trail);
-          assertThat(kept.stream().mapToLong(String::length).sum()).isLessThan(5 << 20);
-          assertThat(kept).last().asString().contains("omitted");
-        });
+    run(trail -> {
+      for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+        trail.changed(
+            new AuditRecord(
+                CLIENT,
+                ApiKeys.CREATE_ACLS,
+                "\u0001".repeat(100_000),
+                "\u0001".repeat(100_000),
+                AuditRecord.DONE,
+                "\u0001".repeat(100_000)));
+      }
+      List<String> kept = rest(trail);
+      assertThat(kept.stream().mapToLong(String::length).sum()).isLessThan(5 << 20);
+      assertThat(kept).last().asString().contains("omitted");
+    });
   }
 
   @Test
   void namesCannotForgeFields() {
-    run(
-        trail -> {
-          trail.changed(created("a\",\"outcome\":\"x\\\n\uD83D\uDE00"));
-          assertThat(rest(trail).getFirst())
-              .contains("\"a\\\",\\\"outcome\\\":\\\"x\\\\\\u000a\\ud83d\\ude00\"");
-        });
+    run(trail -> {
+      trail.changed(created("a\",\"outcome\":\"x\\\n\uD83D\uDE00"));
+      assertThat(rest(trail).getFirst())
+          .contains("\"a\\\",\\\"outcome\\\":\\\"x\\\\\\u000a\\ud83d\\ude00\"");
+    });
   }
 
   private static AuditRecord ofToken(String detail) {
@@ -96,22 +93,21 @@ class AuditTrailTest {
 
   @Test
   void requestsForTokensLeaveTheRecordsOfOtherChanges() {
-    run(
-        trail -> {
-          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-            trail.refused(ofToken("for " + i));
-            trail.changed(ofToken(""));
-          }
-          trail.refused(created("refused"));
-          for (int i = 1; i < AuditTrail.MAX_PER_MINUTE; i++) {
-            trail.changed(created("topic"));
-          }
-          List<String> kept = rest(trail);
-          assertThat(kept.stream().filter(line -> line.contains("CreateTopics")).count())
-              .isEqualTo(AuditTrail.MAX_PER_MINUTE);
-          assertThat(kept.stream().filter(line -> line.contains("token")).count())
-              .isEqualTo(AuditTrail.MAX_OF_TOKENS_PER_MINUTE);
-        });
+    run(trail -> {
+      for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+        trail.refused(ofToken("for " + i));
+        trail.changed(ofToken(""));
+      }
+      trail.refused(created("refused"));
+      for (int i = 1; i < AuditTrail.MAX_PER_MINUTE; i++) {
+        trail.changed(created("topic"));
+      }
+      List<String> kept = rest(trail);
+      assertThat(kept.stream().filter(line -> line.contains("CreateTopics")).count())
+          .isEqualTo(AuditTrail.MAX_PER_MINUTE);
+      assertThat(kept.stream().filter(line -> line.contains("token")).count())
+          .isEqualTo(AuditTrail.MAX_OF_TOKENS_PER_MINUTE);
+    });
   }
 
   private static AuditRecord deletedRecords(String topic) {
@@ -127,29 +123,27 @@ class AuditTrailTest {
         "app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic"
       })
   void kafkaStreamsLeavesTheRecordsOfOtherChanges(String repartitionTopic) {
-    run(
-        trail -> {
-          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-            trail.changed(deletedRecords(repartitionTopic));
-          }
-          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
-            trail.changed(deletedRecords("orders"));
-          }
-          List<String> kept = rest(trail);
-          assertThat(kept.stream().filter(line -> line.contains("orders")).count())
-              .isEqualTo(AuditTrail.MAX_PER_MINUTE);
-          assertThat(kept).anyMatch(line -> line.contains(repartitionTopic));
-        });
+    run(trail -> {
+      for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+        trail.changed(deletedRecords(repartitionTopic));
+      }
+      for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+        trail.changed(deletedRecords("orders"));
+      }
+      List<String> kept = rest(trail);
+      assertThat(kept.stream().filter(line -> line.contains("orders")).count())
+          .isEqualTo(AuditTrail.MAX_PER_MINUTE);
+      assertThat(kept).anyMatch(line -> line.contains(repartitionTopic));
+    });
   }
 
   @Test
   void requestsForTokensLeaveMostOfTheMemory() {
-    run(
-        trail -> {
-          for (int i = 0; i < AuditTrail.MAX_OF_TOKENS_PER_MINUTE; i++) {
-            trail.changed(ofToken("\u0001".repeat(500)));
-          }
-          assertThat(rest(trail).stream().mapToLong(String::length).sum()).isLessThan(600 << 10);
-        });
+    run(trail -> {
+      for (int i = 0; i < AuditTrail.MAX_OF_TOKENS_PER_MINUTE; i++) {
+        trail.changed(ofToken("\u0001".repeat(500)));
+      }
+      assertThat(rest(trail).stream().mapToLong(String::length).sum()).isLessThan(600 << 10);
+    });
   }
 }

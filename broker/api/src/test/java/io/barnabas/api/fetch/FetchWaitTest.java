@@ -41,19 +41,18 @@ class FetchWaitTest {
     List<String> calls = new ArrayList<>();
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              FetchWait<FetchSource.Result> wait =
-                  new FetchWait<>(
-                      world,
-                      new Defective(calls),
-                      1,
-                      new DelayedWatermark(world.clock()),
-                      _ -> calls.add("answered"),
-                      reason -> calls.add("closed"));
-              wait.start(100, false);
-              world.threads().sleep(SECOND_NANOS);
-            });
+        world.run(() -> {
+          FetchWait<FetchSource.Result> wait =
+              new FetchWait<>(
+                  world,
+                  new Defective(calls),
+                  1,
+                  new DelayedWatermark(world.clock()),
+                  _ -> calls.add("answered"),
+                  reason -> calls.add("closed"));
+          wait.start(100, false);
+          world.threads().sleep(SECOND_NANOS);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(calls).containsExactly("listens", "ignores", "closed");
   }

@@ -118,16 +118,15 @@ public final class AbsenceTracker {
   private <K> Set<K> lost(Map<K, Watch> watches, BalancerSettings settings) {
     long nowMs = cluster.nowMs();
     Set<K> lost = new HashSet<>();
-    watches.forEach(
-        (each, watch) -> {
-          long watchedMs =
-              TimeUnit.NANOSECONDS.toMillis(cluster.nowNanos() - watch.watchedSinceNanos());
-          if (nowMs
-              >= BalancerDeadlines.lostAtMs(
-                  settings, watch.awaySinceMs(), nowMs - watchedMs, watch.isBeingReplaced())) {
-            lost.add(each);
-          }
-        });
+    watches.forEach((each, watch) -> {
+      long watchedMs =
+          TimeUnit.NANOSECONDS.toMillis(cluster.nowNanos() - watch.watchedSinceNanos());
+      if (nowMs
+          >= BalancerDeadlines.lostAtMs(
+              settings, watch.awaySinceMs(), nowMs - watchedMs, watch.isBeingReplaced())) {
+        lost.add(each);
+      }
+    });
     return lost;
   }
 }

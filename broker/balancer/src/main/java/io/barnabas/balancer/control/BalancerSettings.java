@@ -128,10 +128,9 @@ public record BalancerSettings(
 
   boolean excludes(String topic) {
     return excluded.stream()
-        .anyMatch(
-            name ->
-                name.endsWith("*")
-                    ? topic.startsWith(name.substring(0, name.length() - 1))
-                    : topic.equals(name));
+        .anyMatch(name ->
+            name.endsWith("*")
+                ? topic.startsWith(name.substring(0, name.length() - 1))
+                : topic.equals(name));
   }
 }

@@ -53,15 +53,14 @@ public final class CommandSubmitter {
   /** Waits for a change, as {@link #make} does. */
   public boolean await(String what, CompletableFuture<?> change) {
     CompletableFuture<Boolean> done =
-        change.handle(
-            (_, failure) -> {
-              if (failure == null) {
-                status.succeeded(subject(what));
-              } else {
-                report(what, FutureFailures.cause(failure));
-              }
-              return failure == null;
-            });
+        change.handle((_, failure) -> {
+          if (failure == null) {
+            status.succeeded(subject(what));
+          } else {
+            report(what, FutureFailures.cause(failure));
+          }
+          return failure == null;
+        });
     return signal.await(done, LIMIT_NANOS).orElse(false);
   }
 

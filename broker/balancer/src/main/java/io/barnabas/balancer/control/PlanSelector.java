@@ -169,11 +169,10 @@ public record PlanSelector(
       int broker =
           with(Status.LEAVING).stream()
               .findFirst()
-              .or(
-                  () ->
-                      conditions.lostDirectories().stream()
-                          .map(its -> its.broker())
-                          .min(Integer::compare))
+              .or(() ->
+                  conditions.lostDirectories().stream()
+                      .map(its -> its.broker())
+                      .min(Integer::compare))
               .orElse(Cause.NO_NODE);
       return Optional.of(Cause.of(Cause.Type.NO_TARGET, broker));
     }
@@ -273,15 +272,14 @@ public record PlanSelector(
     List<BalancePlan.Broker> brokers = new ArrayList<>();
     conditions
         .brokers()
-        .forEach(
-            (id, status) ->
-                brokers.add(
-                    new BalancePlan.Broker(
-                        id,
-                        image.broker(id).flatMap(BrokerImage::rack),
-                        statusFor(goals, id, trusted.contains(id) ? Status.ACTIVE : status),
-                        loads.disk(id),
-                        lost.getOrDefault(id, Set.of()))));
+        .forEach((id, status) ->
+            brokers.add(
+                new BalancePlan.Broker(
+                    id,
+                    image.broker(id).flatMap(BrokerImage::rack),
+                    statusFor(goals, id, trusted.contains(id) ? Status.ACTIVE : status),
+                    loads.disk(id),
+                    lost.getOrDefault(id, Set.of()))));
     return brokers;
   }
 
@@ -313,12 +311,11 @@ public record PlanSelector(
       for (TopicImage topic : image.topics().values()) {
         topic
             .partitions()
-            .forEach(
-                (number, partition) -> {
-                  if (partition.directoryOf(directory.broker()).equals(directory.id())) {
-                    its.add(new TopicPartition(topic.name(), number));
-                  }
-                });
+            .forEach((number, partition) -> {
+              if (partition.directoryOf(directory.broker()).equals(directory.id())) {
+                its.add(new TopicPartition(topic.name(), number));
+              }
+            });
       }
     }
     return lost;

@@ -78,12 +78,11 @@ public final class AlterPartitionReassignmentsHandler
     for (ReassignableTopic topic : request.topics()) {
       topic
           .partitions()
-          .forEach(
-              partition ->
-                  targets.add(
-                      new Target(
-                          new TopicPartition(topic.name(), partition.partitionIndex()),
-                          Optional.ofNullable(partition.replicas()).map(List::copyOf))));
+          .forEach(partition ->
+              targets.add(
+                  new Target(
+                      new TopicPartition(topic.name(), partition.partitionIndex()),
+                      Optional.ofNullable(partition.replicas()).map(List::copyOf))));
     }
     return targets;
   }

@@ -39,11 +39,10 @@ public final class ListPartitionReassignmentsHandler
     } else {
       request
           .topics()
-          .forEach(
-              named ->
-                  image
-                      .topicByName(named.name())
-                      .ifPresent(topic -> add(response, topic, named.partitionIndexes())));
+          .forEach(named ->
+              image
+                  .topicByName(named.name())
+                  .ifPresent(topic -> add(response, topic, named.partitionIndexes())));
     }
     call.respond(response);
   }

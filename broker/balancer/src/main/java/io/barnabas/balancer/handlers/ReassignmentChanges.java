@@ -74,20 +74,16 @@ public final class ReassignmentChanges implements Auditor {
       topic.partitions().forEach(each -> wishes.put(each.partitionIndex(), each));
     }
     return response.responses().stream()
-        .flatMap(
-            topic -> {
-              var wishes = asked.getOrDefault(topic.name(), Map.of());
-              return topic.partitions().stream()
-                  .map(
-                      each ->
-                          moved(
-                              Change.partition(topic.name(), each.partitionIndex()),
-                              wishes.get(each.partitionIndex()),
-                              Errors.forCode(
-                                  response.errorCode() == 0
-                                      ? each.errorCode()
-                                      : response.errorCode())));
-            });
+        .flatMap(topic -> {
+          var wishes = asked.getOrDefault(topic.name(), Map.of());
+          return topic.partitions().stream()
+              .map(each ->
+                  moved(
+                      Change.partition(topic.name(), each.partitionIndex()),
+                      wishes.get(each.partitionIndex()),
+                      Errors.forCode(
+                          response.errorCode() == 0 ? each.errorCode() : response.errorCode())));
+        });
   }
 
   private static Change moved(String what, @Nullable ReassignablePartition asked, Errors error) {

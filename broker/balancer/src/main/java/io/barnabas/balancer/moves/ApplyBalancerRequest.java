@@ -162,11 +162,10 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
   private static List<PartitionId> select(ClusterImage image, BalancerRequest.Pins pins) {
     List<PartitionId> selected =
         image.topics().values().stream()
-            .flatMap(
-                topic ->
-                    topic.partitions().keySet().stream()
-                        .filter(number -> pins.selects(topic.name(), number))
-                        .map(number -> new PartitionId(topic.id(), number)))
+            .flatMap(topic ->
+                topic.partitions().keySet().stream()
+                    .filter(number -> pins.selects(topic.name(), number))
+                    .map(number -> new PartitionId(topic.id(), number)))
             .toList();
     if (selected.isEmpty() && pins.topic().isPresent()) {
       throw new UnknownTopicOrPartitionException("There is no such topic or partition.");
@@ -181,13 +180,12 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     balancer.queued().keySet().forEach(steps::drop);
     balancer
         .running()
-        .forEach(
-            (id, move) -> {
-              List<Integer> copying = AdvanceMoves.dispensable(steps.partition(id));
-              if (!copying.isEmpty()) {
-                steps.giveUp(id, move, copying, Cause.of(Cause.Type.MOVES_CANCELLED));
-              }
-            });
+        .forEach((id, move) -> {
+          List<Integer> copying = AdvanceMoves.dispensable(steps.partition(id));
+          if (!copying.isEmpty()) {
+            steps.giveUp(id, move, copying, Cause.of(Cause.Type.MOVES_CANCELLED));
+          }
+        });
   }
 
   private static List<MetadataRecord> maintain(ClusterImage image, int broker, boolean isOn) {

@@ -34,13 +34,12 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
     image
         .balancer()
         .queued()
-        .forEach(
-            (id, old) -> {
-              ManagedMove next = moves.get(id);
-              if (!old.isRequested() && (next == null || !isAllowed(image, id, next))) {
-                steps.drop(id);
-              }
-            });
+        .forEach((id, old) -> {
+          ManagedMove next = moves.get(id);
+          if (!old.isRequested() && (next == null || !isAllowed(image, id, next))) {
+            steps.drop(id);
+          }
+        });
     int queued = 0;
     for (var move : moves.entrySet()) {
       if (isAllowed(image, move.getKey(), move.getValue())) {

@@ -160,11 +160,10 @@ final class BalancePlanner {
     List<PlannedBroker> to = pin.stream().map(placement::broker).toList();
     boolean isPossible =
         to.stream()
-            .allMatch(
-                on ->
-                    on.isActive()
-                        && !on.hasLost(partition.given().id())
-                        && (partition.replicas().contains(on) || hasSpace(on, partition)));
+            .allMatch(on ->
+                on.isActive()
+                    && !on.hasLost(partition.given().id())
+                    && (partition.replicas().contains(on) || hasSpace(on, partition)));
     if (!to.isEmpty()
         && isPossible
         && !to.equals(partition.replicas())

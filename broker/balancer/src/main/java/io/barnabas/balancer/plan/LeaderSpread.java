@@ -167,12 +167,11 @@ final class LeaderSpread {
                   topic.map(each -> " of " + each.name()).orElse(""),
                   to.id(),
                   count.applyAsInt(to));
-      chain.forEach(
-          (partition, leader) -> {
-            ledBy(partition.replicas().getFirst()).remove(partition);
-            placement.change(partition, partition.ledBy(leader), Goal.LEADERS, to.id(), reason);
-            offer(partition);
-          });
+      chain.forEach((partition, leader) -> {
+        ledBy(partition.replicas().getFirst()).remove(partition);
+        placement.change(partition, partition.ledBy(leader), Goal.LEADERS, to.id(), reason);
+        offer(partition);
+      });
       return true;
     }
   }

@@ -171,10 +171,9 @@ public record BalancerReports(
 
   private static OptionalLong overruledMs(Stream<StoredEvent> events) {
     return events
-        .filter(
-            each ->
-                each.kind() == ClusterEvent.Kind.REPLICAS_CHANGED
-                    || each.kind() == ClusterEvent.Kind.BALANCER_PAUSED)
+        .filter(each ->
+            each.kind() == ClusterEvent.Kind.REPLICAS_CHANGED
+                || each.kind() == ClusterEvent.Kind.BALANCER_PAUSED)
         .map(StoredEvent::event)
         .filter(event -> OVERRULING.contains(event.cause().type()))
         .mapToLong(ClusterEvent::timeMs)

@@ -53,12 +53,11 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     if (hold.isPresent()) {
       return hold.filter(_ -> now.conditions().awaited().isPresent())
           .filter(_ -> !image.balancer().stall().equals(hold))
-          .map(
-              it ->
-                  new Wait(
-                      "replace the replicas of absent brokers",
-                      ReportedState.reason(it),
-                      OptionalLong.empty()));
+          .map(it ->
+              new Wait(
+                  "replace the replicas of absent brokers",
+                  ReportedState.reason(it),
+                  OptionalLong.empty()));
     }
     return now.conditions().awaited().isPresent()
         ? Optional.empty()
@@ -114,12 +113,11 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     return now.forecast(Goal.RACKS)
         .filter(plan -> !plan.unplaced().isEmpty())
         .findFirst()
-        .map(
-            _ ->
-                endless(
-                    RACKS,
-                    "RACK_TOO_SMALL",
-                    "a rack has too few brokers for a replica of each partition"));
+        .map(_ ->
+            endless(
+                RACKS,
+                "RACK_TOO_SMALL",
+                "a rack has too few brokers for a replica of each partition"));
   }
 
   private static Wait endless(String work, String cause, String text) {

@@ -27,9 +27,8 @@ public final class PinList {
             .toList();
     List<PinsReport.Pin> page =
         topics.stream()
-            .flatMap(
-                topic ->
-                    pinsOf(image, topic).entrySet().stream().map(pin -> pin(image, topic, pin)))
+            .flatMap(topic ->
+                pinsOf(image, topic).entrySet().stream().map(pin -> pin(image, topic, pin)))
             .skip(query.from())
             .limit(BalancerQuery.MAX_LIMIT)
             .toList();

@@ -41,10 +41,9 @@ public record ReportedState(
         balancer.marked(Mark.Kind.FILLING),
         absent(),
         first(Mark.Kind.VOTER_LOST)
-            .flatMap(
-                lost ->
-                    first(Mark.Kind.VOTER_CHOSEN)
-                        .map(chosen -> new BalancerReport.VoterReplacement(lost, chosen))),
+            .flatMap(lost ->
+                first(Mark.Kind.VOTER_CHOSEN)
+                    .map(chosen -> new BalancerReport.VoterReplacement(lost, chosen))),
         balancer.running().size(),
         balancer.queued().size(),
         Stream.of(balancer.running(), balancer.queued())

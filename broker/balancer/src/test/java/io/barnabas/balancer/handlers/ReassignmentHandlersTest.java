@@ -29,17 +29,16 @@ class ReassignmentHandlersTest {
   private static final int WAIT_MS = 1_000;
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(
-        node -> {
-          node.install(
-              new BalancerFeature(
-                  node.world(),
-                  node.settings(),
-                  node.controller(),
-                  node.client(),
-                  _ -> Optional.empty()));
-          body.run(node);
-        });
+    ControlNode.run(node -> {
+      node.install(
+          new BalancerFeature(
+              node.world(),
+              node.settings(),
+              node.controller(),
+              node.client(),
+              _ -> Optional.empty()));
+      body.run(node);
+    });
   }
 
   private static Command<Integer> topics() {
@@ -85,18 +84,14 @@ class ReassignmentHandlersTest {
     List<String> results = new ArrayList<>();
     response
         .responses()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        p ->
-                            results.add(
-                                "%s-%s %s"
-                                    .formatted(
-                                        topic.name(),
-                                        p.partitionIndex(),
-                                        Errors.forCode(p.errorCode())))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(p ->
+                    results.add(
+                        "%s-%s %s"
+                            .formatted(
+                                topic.name(), p.partitionIndex(), Errors.forCode(p.errorCode())))));
     return results;
   }
 
@@ -117,83 +112,78 @@ class ReassignmentHandlersTest {
             request,
             ListPartitionReassignmentsResponseData.class)
         .topics()
-        .forEach(
-            found ->
-                found
-                    .partitions()
-                    .forEach(
-                        p ->
-                            ongoing.add(
-                                "%s-%s %s +%s -%s"
-                                    .formatted(
-                                        found.name(),
-                                        p.partitionIndex(),
-                                        p.replicas(),
-                                        p.addingReplicas(),
-                                        p.removingReplicas()))));
+        .forEach(found ->
+            found
+                .partitions()
+                .forEach(p ->
+                    ongoing.add(
+                        "%s-%s %s +%s -%s"
+                            .formatted(
+                                found.name(),
+                                p.partitionIndex(),
+                                p.replicas(),
+                                p.addingReplicas(),
+                                p.removingReplicas()))));
     return ongoing;
   }
 
   /** As Apache Kafka does: its admin client takes an error without the partitions for a bug. */
   @Test
   void whatTakesTooLongIsRefusedByPartition() {
-    run(
-        node -> {
-          node.controller().submit(topics()).join();
-          AlterPartitionReassignmentsResponseData response =
-              ControlNode.ask(
-                  node.handler(ApiKeys.ALTER_PARTITION_REASSIGNMENTS),
-                  1,
-                  new AlterPartitionReassignmentsRequestData()
-                      .setTimeoutMs(0)
-                      .setTopics(List.of(topic("b", partition(1, 3, 2), partition(0, 4)))),
-                  AlterPartitionReassignmentsResponseData.class);
-          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.REQUEST_TIMED_OUT);
-          assertThat(response.responses())
-              .singleElement()
-              .satisfies(
-                  topic ->
-                      assertThat(topic.partitions())
-                          .extracting(each -> Errors.forCode(each.errorCode()))
-                          .containsExactly(Errors.REQUEST_TIMED_OUT, Errors.REQUEST_TIMED_OUT));
-        });
+    run(node -> {
+      node.controller().submit(topics()).join();
+      AlterPartitionReassignmentsResponseData response =
+          ControlNode.ask(
+              node.handler(ApiKeys.ALTER_PARTITION_REASSIGNMENTS),
+              1,
+              new AlterPartitionReassignmentsRequestData()
+                  .setTimeoutMs(0)
+                  .setTopics(List.of(topic("b", partition(1, 3, 2), partition(0, 4)))),
+              AlterPartitionReassignmentsResponseData.class);
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.REQUEST_TIMED_OUT);
+      assertThat(response.responses())
+          .singleElement()
+          .satisfies(topic ->
+              assertThat(topic.partitions())
+                  .extracting(each -> Errors.forCode(each.errorCode()))
+                  .containsExactly(Errors.REQUEST_TIMED_OUT, Errors.REQUEST_TIMED_OUT));
+    });
   }
 
   @Test
   void eachPartitionGetsAResultAndMovesAreListedUntilCancelled() {
-    run(
-        node -> {
-          node.controller().submit(topics()).join();
-          assertThat(
-                  alter(
-                      node,
-                      true,
-                      topic("b", partition(1, 3, 2), partition(9, 1), partition(0, 4)),
-                      topic("a", partition(1, 2, 9), partition(0, 2, 3, 4))))
-              .containsExactly(
-                  "b-1 NONE",
-                  "b-9 UNKNOWN_TOPIC_OR_PARTITION",
-                  "b-0 NONE",
-                  "a-1 INVALID_REPLICA_ASSIGNMENT",
-                  "a-0 NONE");
-          assertThat(list(node, null))
-              .containsExactly(
-                  "a-0 [2, 3, 4, 1] +[3, 4] -[1]",
-                  "b-0 [4, 1, 2] +[4] -[1, 2]",
-                  "b-1 [3, 2, 1] +[3] -[1]");
-          assertThat(list(node, "b"))
-              .containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]", "b-1 [3, 2, 1] +[3] -[1]");
-          assertThat(list(node, "none")).isEmpty();
-          Integer[] cancelled = null;
-          assertThat(
-                  alter(
-                      node,
-                      false,
-                      topic("b", partition(1, cancelled)),
-                      topic("a", partition(1, cancelled), partition(1, 1, 2, 3))))
-              .containsExactly(
-                  "b-1 NONE", "a-1 NO_REASSIGNMENT_IN_PROGRESS", "a-1 INVALID_REPLICATION_FACTOR");
-          assertThat(list(node, "b")).containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]");
-        });
+    run(node -> {
+      node.controller().submit(topics()).join();
+      assertThat(
+              alter(
+                  node,
+                  true,
+                  topic("b", partition(1, 3, 2), partition(9, 1), partition(0, 4)),
+                  topic("a", partition(1, 2, 9), partition(0, 2, 3, 4))))
+          .containsExactly(
+              "b-1 NONE",
+              "b-9 UNKNOWN_TOPIC_OR_PARTITION",
+              "b-0 NONE",
+              "a-1 INVALID_REPLICA_ASSIGNMENT",
+              "a-0 NONE");
+      assertThat(list(node, null))
+          .containsExactly(
+              "a-0 [2, 3, 4, 1] +[3, 4] -[1]",
+              "b-0 [4, 1, 2] +[4] -[1, 2]",
+              "b-1 [3, 2, 1] +[3] -[1]");
+      assertThat(list(node, "b"))
+          .containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]", "b-1 [3, 2, 1] +[3] -[1]");
+      assertThat(list(node, "none")).isEmpty();
+      Integer[] cancelled = null;
+      assertThat(
+              alter(
+                  node,
+                  false,
+                  topic("b", partition(1, cancelled)),
+                  topic("a", partition(1, cancelled), partition(1, 1, 2, 3))))
+          .containsExactly(
+              "b-1 NONE", "a-1 NO_REASSIGNMENT_IN_PROGRESS", "a-1 INVALID_REPLICATION_FACTOR");
+      assertThat(list(node, "b")).containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]");
+    });
   }
 }

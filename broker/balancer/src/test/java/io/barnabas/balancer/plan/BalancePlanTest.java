@@ -57,10 +57,9 @@ class BalancePlanTest {
     Map<TopicPartition, List<Integer>> changed =
         plan.moves().stream().collect(Collectors.toMap(Move::id, Move::to));
     return before.stream()
-        .map(
-            p ->
-                Partition.settled(p.id(), changed.getOrDefault(p.id(), p.replicas()), p.sizeBytes())
-                    .fixed(p.isFixed()))
+        .map(p ->
+            Partition.settled(p.id(), changed.getOrDefault(p.id(), p.replicas()), p.sizeBytes())
+                .fixed(p.isFixed()))
         .toList();
   }
 
@@ -90,12 +89,11 @@ class BalancePlanTest {
 
   private static List<Partition> onThree(String topic, int count, long bytes) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                Partition.settled(
-                    new TopicPartition(topic, i),
-                    List.of(i % 3 + 1, (i + 1) % 3 + 1, (i + 2) % 3 + 1),
-                    bytes * (i + 1)))
+        .mapToObj(i ->
+            Partition.settled(
+                new TopicPartition(topic, i),
+                List.of(i % 3 + 1, (i + 1) % 3 + 1, (i + 2) % 3 + 1),
+                bytes * (i + 1)))
         .toList();
   }
 
@@ -232,14 +230,13 @@ class BalancePlanTest {
     assertThat(even(partitions).after()).extracting(Load::leaders).containsExactly(2, 1, 1);
     assertThat(even(partitions).moves())
         .singleElement()
-        .satisfies(
-            move -> {
-              assertThat(move.added()).isEmpty();
-              assertThat(move.to()).containsAll(move.from());
-              assertThat(move.reasons())
-                  .containsExactly(
-                      "broker 1 is the preferred leader of 3 partitions of t, broker 3 of 0");
-            });
+        .satisfies(move -> {
+          assertThat(move.added()).isEmpty();
+          assertThat(move.to()).containsAll(move.from());
+          assertThat(move.reasons())
+              .containsExactly(
+                  "broker 1 is the preferred leader of 3 partitions of t, broker 3 of 0");
+        });
   }
 
   private static BalancePlan even(List<Partition> partitions) {

@@ -59,10 +59,8 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
     List<Op> ops = new ArrayList<>();
     entry
         .ops()
-        .forEach(
-            op ->
-                ops.add(
-                    new Op(op.key(), op.remove() ? Optional.empty() : Optional.of(op.value()))));
+        .forEach(op ->
+            ops.add(new Op(op.key(), op.remove() ? Optional.empty() : Optional.of(op.value()))));
     return new Alteration(new ClientQuotaEntity(entity), ops);
   }
 
@@ -75,9 +73,8 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
               .setErrorMessage(
                   result.error() == Errors.NONE ? null : result.message().orElse(null));
       new TreeMap<>(result.entity().entries())
-          .forEach(
-              (type, name) ->
-                  entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
+          .forEach((type, name) ->
+              entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
       response.entries().add(entry);
     }
     return response;

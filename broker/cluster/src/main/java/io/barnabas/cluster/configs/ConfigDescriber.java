@@ -116,12 +116,11 @@ public final class ConfigDescriber {
     return settings.values(setting, image).stream()
         .filter(value -> value.source() == LiveSettings.Source.ALL_NODES)
         .findFirst()
-        .map(
-            value ->
-                result(setting.name(), Optional.of(value.value()), List.of(synonym(value)))
-                    .setConfigSource(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
-                    .setConfigType(type(setting.type()))
-                    .setDocumentation(setting.documentation()));
+        .map(value ->
+            result(setting.name(), Optional.of(value.value()), List.of(synonym(value)))
+                .setConfigSource(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
+                .setConfigType(type(setting.type()))
+                .setDocumentation(setting.documentation()));
   }
 
   /**
@@ -159,9 +158,8 @@ public final class ConfigDescriber {
         .atStart()
         .descriptions()
         .find(name)
-        .map(
-            setting ->
-                settings.values(setting, image).stream().map(ConfigDescriber::synonym).toList())
+        .map(setting ->
+            settings.values(setting, image).stream().map(ConfigDescriber::synonym).toList())
         .orElseGet(() -> List.of(synonym(name, defaultOf(key), ConfigSource.DEFAULT_CONFIG)));
   }
 
@@ -189,15 +187,13 @@ public final class ConfigDescriber {
   /** The levels of this program's loggers; none if they cannot be changed while it runs. */
   static List<DescribeConfigsResourceResult> loggers(Optional<LoggerLevels> loggers) {
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
-    loggers.ifPresent(
-        levels ->
-            levels
-                .levels()
-                .forEach(
-                    (name, level) ->
-                        all.add(
-                            result(name, Optional.of(level), List.of())
-                                .setConfigSource(ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG.id()))));
+    loggers.ifPresent(levels ->
+        levels
+            .levels()
+            .forEach((name, level) ->
+                all.add(
+                    result(name, Optional.of(level), List.of())
+                        .setConfigSource(ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG.id()))));
     return all;
   }
 

@@ -91,9 +91,8 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
   private static EntryData entry(ClientQuotaEntity entity, Map<String, Double> quotas) {
     EntryData entry = new EntryData();
     new TreeMap<>(entity.entries())
-        .forEach(
-            (type, name) ->
-                entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
+        .forEach((type, name) ->
+            entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
     new TreeMap<>(quotas)
         .forEach((key, value) -> entry.values().add(new ValueData().setKey(key).setValue(value)));
     return entry;

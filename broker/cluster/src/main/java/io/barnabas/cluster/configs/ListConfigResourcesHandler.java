@@ -58,14 +58,13 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
     for (ConfigResource.Type type : ALL) {
       if (types.contains(type)) {
         names(type, image)
-            .forEach(
-                name ->
-                    response
-                        .configResources()
-                        .add(
-                            new ListConfigResourcesResponseData.ConfigResource()
-                                .setResourceType(type.id())
-                                .setResourceName(name)));
+            .forEach(name ->
+                response
+                    .configResources()
+                    .add(
+                        new ListConfigResourcesResponseData.ConfigResource()
+                            .setResourceType(type.id())
+                            .setResourceName(name)));
       }
     }
     call.respond(response);

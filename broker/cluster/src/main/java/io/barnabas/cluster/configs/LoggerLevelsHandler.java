@@ -162,12 +162,11 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
     }
     op.value()
         .filter(level -> type == OpType.SET && !LEVELS.contains(level))
-        .ifPresent(
-            level -> {
-              throw new InvalidConfigurationException(
-                  ("Cannot set the log level of %s to %s as it is not a supported log level. Valid"
-                          + " log levels are %s")
-                      .formatted(op.name(), level, VALID_LEVELS));
-            });
+        .ifPresent(level -> {
+          throw new InvalidConfigurationException(
+              ("Cannot set the log level of %s to %s as it is not a supported log level. Valid"
+                      + " log levels are %s")
+                  .formatted(op.name(), level, VALID_LEVELS));
+        });
   }
 }

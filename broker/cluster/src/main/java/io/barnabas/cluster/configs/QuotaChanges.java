@@ -44,18 +44,17 @@ final class QuotaChanges implements Auditor {
           entry.ops());
     }
     return response.entries().stream()
-        .map(
-            each -> {
-              List<String> parts =
-                  each.entity().stream()
-                      .map(part -> part(part.entityType(), part.entityName()))
-                      .toList();
-              return new Change(
-                  Deed.CHANGE_QUOTAS,
-                  String.join(" and ", parts),
-                  values(asked.getOrDefault(Set.copyOf(parts), List.of())),
-                  Errors.forCode(each.errorCode()));
-            });
+        .map(each -> {
+          List<String> parts =
+              each.entity().stream()
+                  .map(part -> part(part.entityType(), part.entityName()))
+                  .toList();
+          return new Change(
+              Deed.CHANGE_QUOTAS,
+              String.join(" and ", parts),
+              values(asked.getOrDefault(Set.copyOf(parts), List.of())),
+              Errors.forCode(each.errorCode()));
+        });
   }
 
   private static String values(List<OpData> ops) {

@@ -61,10 +61,8 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
           asked.put(all.resource(), withOmitted(before, all));
         }
         yield it.responses().stream()
-            .map(
-                each ->
-                    change(
-                        before, each.resourceType(), each.resourceName(), asked, each.errorCode()));
+            .map(each ->
+                change(before, each.resourceType(), each.resourceName(), asked, each.errorCode()));
       }
       case IncrementalAlterConfigsResponseData it -> {
         Map<ConfigResource, List<Op>> asked = new HashMap<>();
@@ -73,10 +71,8 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
           asked.put(some.resource(), some.ops());
         }
         yield it.responses().stream()
-            .map(
-                each ->
-                    change(
-                        before, each.resourceType(), each.resourceName(), asked, each.errorCode()));
+            .map(each ->
+                change(before, each.resourceType(), each.resourceName(), asked, each.errorCode()));
       }
       default -> Stream.empty();
     };
@@ -104,9 +100,8 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
         asked.getOrDefault(resource, List.of()).stream()
             .sorted(Comparator.comparing(op -> isUnchanged(before, resource, op)))
             .limit(MAX_SETTINGS + 1L)
-            .map(
-                op ->
-                    error == Errors.NONE ? made(before, resource, op) : Change.shortened(op.name()))
+            .map(op ->
+                error == Errors.NONE ? made(before, resource, op) : Change.shortened(op.name()))
             .collect(Collectors.toCollection(ArrayList::new));
     if (settings.size() > MAX_SETTINGS) {
       settings.set(MAX_SETTINGS, "and more");

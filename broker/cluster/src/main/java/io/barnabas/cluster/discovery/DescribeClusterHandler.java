@@ -59,17 +59,16 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
                     ? AuthorizedOperations.onCluster(call.access())
                     : AuthorizedOperations.NOT_ASKED);
     (request.includeFencedBrokers() ? view.allBrokers() : view.brokers())
-        .forEach(
-            (id, broker) ->
-                response
-                    .brokers()
-                    .add(
-                        new DescribeClusterBroker()
-                            .setBrokerId(id)
-                            .setHost(broker.endpoint().host())
-                            .setPort(broker.endpoint().port())
-                            .setRack(broker.rack().orElse(null))
-                            .setIsFenced(broker.fenced())));
+        .forEach((id, broker) ->
+            response
+                .brokers()
+                .add(
+                    new DescribeClusterBroker()
+                        .setBrokerId(id)
+                        .setHost(broker.endpoint().host())
+                        .setPort(broker.endpoint().port())
+                        .setRack(broker.rack().orElse(null))
+                        .setIsFenced(broker.fenced())));
     return response;
   }
 }

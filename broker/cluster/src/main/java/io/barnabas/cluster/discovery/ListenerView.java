@@ -48,19 +48,17 @@ final class ListenerView {
           .filter(endpoint -> endpoint.listener().equals(client.listenerName()))
           .findFirst()
           .map(endpoint -> isOwnConsole(client) ? atAddressOf(client, endpoint) : endpoint)
-          .ifPresent(
-              endpoint ->
-                  reachable.put(
-                      broker.id(),
-                      new Broker(
-                          endpoint, broker.rack(), broker.fenced() || away.contains(broker.id()))));
+          .ifPresent(endpoint ->
+              reachable.put(
+                  broker.id(),
+                  new Broker(
+                      endpoint, broker.rack(), broker.fenced() || away.contains(broker.id()))));
     }
-    reachable.forEach(
-        (id, broker) -> {
-          if (!broker.fenced()) {
-            brokers.put(id, broker);
-          }
-        });
+    reachable.forEach((id, broker) -> {
+      if (!broker.fenced()) {
+        brokers.put(id, broker);
+      }
+    });
   }
 
   /**

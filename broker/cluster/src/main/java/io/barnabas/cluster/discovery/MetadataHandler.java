@@ -73,16 +73,15 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                     ? AuthorizedOperations.onCluster(call.access())
                     : AuthorizedOperations.NOT_ASKED);
     view.brokers()
-        .forEach(
-            (id, broker) ->
-                response
-                    .brokers()
-                    .add(
-                        new MetadataResponseBroker()
-                            .setNodeId(id)
-                            .setHost(broker.endpoint().host())
-                            .setPort(broker.endpoint().port())
-                            .setRack(broker.rack().orElse(null))));
+        .forEach((id, broker) ->
+            response
+                .brokers()
+                .add(
+                    new MetadataResponseBroker()
+                        .setNodeId(id)
+                        .setHost(broker.endpoint().host())
+                        .setPort(broker.endpoint().port())
+                        .setRack(broker.rack().orElse(null))));
     Shown shown = new Shown(view, call.access(), request.includeTopicAuthorizedOperations());
     addTopics(response.topics(), request, shown, call);
     adaptToOldVersion(response, call.version());
@@ -153,17 +152,13 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
         .view()
         .image()
         .topicById(id)
-        .map(
-            topic ->
-                shown.mayDescribe(topic.name())
-                    ? found(topic, shown)
-                    : forbidden(null).setTopicId(id))
-        .orElseGet(
-            () ->
-                new MetadataResponseTopic()
-                    .setTopicId(id)
-                    .setName(null)
-                    .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+        .map(topic ->
+            shown.mayDescribe(topic.name()) ? found(topic, shown) : forbidden(null).setTopicId(id))
+        .orElseGet(() ->
+            new MetadataResponseTopic()
+                .setTopicId(id)
+                .setName(null)
+                .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
   }
 
   /** Reveals nothing about a topic, not even whether it exists. */

@@ -101,19 +101,18 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
         new TreeMap<>();
     Map<TopicPartition, Errors> all = new LinkedHashMap<>(refused);
     all.putAll(moved);
-    all.forEach(
-        (partition, error) ->
-            topics
-                .computeIfAbsent(
-                    partition.topic(),
-                    name ->
-                        new AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult()
-                            .setTopicName(name))
-                .partitions()
-                .add(
-                    new AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult()
-                        .setPartitionIndex(partition.partition())
-                        .setErrorCode(error.code())));
+    all.forEach((partition, error) ->
+        topics
+            .computeIfAbsent(
+                partition.topic(),
+                name ->
+                    new AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult()
+                        .setTopicName(name))
+            .partitions()
+            .add(
+                new AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult()
+                    .setPartitionIndex(partition.partition())
+                    .setErrorCode(error.code())));
     return new AlterReplicaLogDirsResponseData().setResults(List.copyOf(topics.values()));
   }
 }

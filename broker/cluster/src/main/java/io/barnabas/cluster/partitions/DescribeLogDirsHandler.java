@@ -109,11 +109,10 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
     Map<String, Set<Integer>> wanted = new HashMap<>();
     asked
         .get()
-        .forEach(
-            topic ->
-                wanted
-                    .computeIfAbsent(topic.topic(), name -> new HashSet<>())
-                    .addAll(topic.partitions()));
+        .forEach(topic ->
+            wanted
+                .computeIfAbsent(topic.topic(), name -> new HashSet<>())
+                .addAll(topic.partitions()));
     return partition ->
         wanted.getOrDefault(partition.topic(), Set.of()).contains(partition.partition());
   }

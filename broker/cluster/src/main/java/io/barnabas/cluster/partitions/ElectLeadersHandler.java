@@ -59,13 +59,12 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     Futures.respond(
         call,
         compare(type.get(), partitions)
-            .thenCompose(
-                comparison ->
-                    writer.submitAndReconcile(
-                        new ElectLeaders(type.get(), partitions, comparison),
-                        false,
-                        Result::error,
-                        request.timeoutMs())),
+            .thenCompose(comparison ->
+                writer.submitAndReconcile(
+                    new ElectLeaders(type.get(), partitions, comparison),
+                    false,
+                    Result::error,
+                    request.timeoutMs())),
         ElectLeadersHandler::toResponse,
         error -> refusal(partitions, error));
   }
@@ -94,14 +93,12 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
 
   private static Optional<List<TopicPartition>> partitions(ElectLeadersRequestData request) {
     return Optional.ofNullable(request.topicPartitions())
-        .map(
-            topics ->
-                topics.stream()
-                    .flatMap(
-                        topic ->
-                            topic.partitions().stream()
-                                .map(number -> new TopicPartition(topic.topic(), number)))
-                    .toList());
+        .map(topics ->
+            topics.stream()
+                .flatMap(topic ->
+                    topic.partitions().stream()
+                        .map(number -> new TopicPartition(topic.topic(), number)))
+                .toList());
   }
 
   /** Version 0 has no error for the whole, so each partition has it too. */

@@ -36,16 +36,14 @@ final class PartitionChanges implements Auditor {
       return Stream.of(new Change(Deed.ELECT_LEADER, "partitions of all topics", way, error));
     }
     return response.replicaElectionResults().stream()
-        .flatMap(
-            topic ->
-                topic.partitionResult().stream()
-                    .map(
-                        each ->
-                            new Change(
-                                Deed.ELECT_LEADER,
-                                Change.partition(topic.topic(), each.partitionId()),
-                                way,
-                                Errors.forCode(each.errorCode()))));
+        .flatMap(topic ->
+            topic.partitionResult().stream()
+                .map(each ->
+                    new Change(
+                        Deed.ELECT_LEADER,
+                        Change.partition(topic.topic(), each.partitionId()),
+                        way,
+                        Errors.forCode(each.errorCode()))));
   }
 
   private static Stream<Change> moves(
@@ -60,17 +58,15 @@ final class PartitionChanges implements Auditor {
       }
     }
     return response.results().stream()
-        .flatMap(
-            topic -> {
-              Map<Integer, String> details = asked.getOrDefault(topic.topicName(), Map.of());
-              return topic.partitions().stream()
-                  .map(
-                      each ->
-                          new Change(
-                              Deed.MOVE,
-                              Change.partition(topic.topicName(), each.partitionIndex()),
-                              details.getOrDefault(each.partitionIndex(), ELSEWHERE),
-                              Errors.forCode(each.errorCode())));
-            });
+        .flatMap(topic -> {
+          Map<Integer, String> details = asked.getOrDefault(topic.topicName(), Map.of());
+          return topic.partitions().stream()
+              .map(each ->
+                  new Change(
+                      Deed.MOVE,
+                      Change.partition(topic.topicName(), each.partitionIndex()),
+                      details.getOrDefault(each.partitionIndex(), ELSEWHERE),
+                      Errors.forCode(each.errorCode())));
+        });
   }
 }

@@ -89,19 +89,17 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     return new DescribeQuorumResponseData()
         .setTopics(
             request.topics().stream()
-                .map(
-                    topic ->
-                        new TopicData()
-                            .setTopicName(topic.topicName())
-                            .setPartitions(
-                                topic.partitions().stream()
-                                    .map(
-                                        partition ->
-                                            new PartitionData()
-                                                .setPartitionIndex(partition.partitionIndex())
-                                                .setErrorCode(error.code())
-                                                .setErrorMessage(error.message()))
-                                    .toList()))
+                .map(topic ->
+                    new TopicData()
+                        .setTopicName(topic.topicName())
+                        .setPartitions(
+                            topic.partitions().stream()
+                                .map(partition ->
+                                    new PartitionData()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(error.code())
+                                        .setErrorMessage(error.message()))
+                                .toList()))
                 .toList());
   }
 
@@ -125,14 +123,13 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
 
   private static List<ReplicaState> replicas(List<QuorumStatus.Progress> members, int version) {
     return members.stream()
-        .map(
-            progress ->
-                new ReplicaState()
-                    .setReplicaId(progress.member().nodeId())
-                    .setReplicaDirectoryId(directoryId(progress.member(), version))
-                    .setLogEndOffset(progress.lastIndex() < 0 ? -1 : progress.lastIndex() + 1)
-                    .setLastFetchTimestamp(progress.lastContactMs())
-                    .setLastCaughtUpTimestamp(progress.lastCaughtUpMs()))
+        .map(progress ->
+            new ReplicaState()
+                .setReplicaId(progress.member().nodeId())
+                .setReplicaDirectoryId(directoryId(progress.member(), version))
+                .setLogEndOffset(progress.lastIndex() < 0 ? -1 : progress.lastIndex() + 1)
+                .setLastFetchTimestamp(progress.lastContactMs())
+                .setLastCaughtUpTimestamp(progress.lastCaughtUpMs()))
         .toList();
   }
 

@@ -71,11 +71,10 @@ public final class LeaderlessQuorum {
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture<Void> _ =
         CompletableFuture.allOf(attempts)
-            .thenRun(
-                () -> {
-                  underWay.set(null);
-                  search.complete(Set.copyOf(found));
-                });
+            .thenRun(() -> {
+              underWay.set(null);
+              search.complete(Set.copyOf(found));
+            });
     return search;
   }
 

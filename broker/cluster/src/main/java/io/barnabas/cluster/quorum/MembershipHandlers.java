@@ -58,11 +58,10 @@ final class MembershipHandlers {
         0,
         (request, _) ->
             outcome(controller, new UnregisterBroker(request.brokerId()))
-                .thenApply(
-                    error ->
-                        new UnregisterBrokerResponseData()
-                            .setErrorCode(error.error().code())
-                            .setErrorMessage(error.message())));
+                .thenApply(error ->
+                    new UnregisterBrokerResponseData()
+                        .setErrorCode(error.error().code())
+                        .setErrorMessage(error.message())));
   }
 
   /** Removes the registration of a controller that is gone (KIP-1312). */
@@ -73,11 +72,10 @@ final class MembershipHandlers {
         0,
         (request, _) ->
             outcome(controller, new UnregisterController(request.controllerId()))
-                .thenApply(
-                    error ->
-                        new UnregisterControllerResponseData()
-                            .setErrorCode(error.error().code())
-                            .setErrorMessage(error.message())));
+                .thenApply(error ->
+                    new UnregisterControllerResponseData()
+                        .setErrorCode(error.error().code())
+                        .setErrorMessage(error.message())));
   }
 
   private static CompletableFuture<ApiError> outcome(Controller controller, Command<?> command) {

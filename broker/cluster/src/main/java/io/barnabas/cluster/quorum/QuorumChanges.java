@@ -32,13 +32,12 @@ final class QuorumChanges implements Auditor {
       case UpdateFeaturesResponseData it ->
           ((UpdateFeaturesRequestData) request)
               .featureUpdates().stream()
-                  .map(
-                      each ->
-                          new Change(
-                              Deed.SET_FEATURE,
-                              "feature " + each.feature(),
-                              " to " + each.maxVersionLevel(),
-                              Errors.forCode(it.errorCode())));
+                  .map(each ->
+                      new Change(
+                          Deed.SET_FEATURE,
+                          "feature " + each.feature(),
+                          " to " + each.maxVersionLevel(),
+                          Errors.forCode(it.errorCode())));
       case UnregisterBrokerResponseData it ->
           Stream.of(
               new Change(

@@ -97,14 +97,13 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
     CompletableFuture<Void> _ =
         leaderless
             .reachable(known())
-            .thenAccept(
-                found -> {
-                  if (leader.isPresent() && found.contains(leader.getAsInt())) {
-                    giveUpOnceLeaderless(call, result, left - 1);
-                  } else {
-                    respondLocally(call, result);
-                  }
-                });
+            .thenAccept(found -> {
+              if (leader.isPresent() && found.contains(leader.getAsInt())) {
+                giveUpOnceLeaderless(call, result, left - 1);
+              } else {
+                respondLocally(call, result);
+              }
+            });
   }
 
   private void respondLocally(Call call, CompletableFuture<ApiMessage> result) {

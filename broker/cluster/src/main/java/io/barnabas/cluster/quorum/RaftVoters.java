@@ -54,15 +54,14 @@ final class RaftVoters {
   static void respond(
       Call call, CompletableFuture<Void> change, BiFunction<Errors, String, ApiMessage> response) {
     CompletableFuture<Void> _ =
-        change.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                call.respond(response.apply(Errors.NONE, ""));
-              } else {
-                Refusal refusal = refusal(failure);
-                call.respond(response.apply(refusal.error(), refusal.message()));
-              }
-            });
+        change.whenComplete((done, failure) -> {
+          if (failure == null) {
+            call.respond(response.apply(Errors.NONE, ""));
+          } else {
+            Refusal refusal = refusal(failure);
+            call.respond(response.apply(refusal.error(), refusal.message()));
+          }
+        });
   }
 
   private static Refusal refusal(Throwable failure) {

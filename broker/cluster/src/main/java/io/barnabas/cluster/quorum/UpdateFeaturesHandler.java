@@ -68,11 +68,10 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
         new UpdateFeaturesResponseData().setErrorCode(result.error().code());
     result
         .message()
-        .ifPresent(
-            message ->
-                response.setErrorMessage(
-                    "The update failed for all features since the following feature had an error: "
-                        + message));
+        .ifPresent(message ->
+            response.setErrorMessage(
+                "The update failed for all features since the following feature had an error: "
+                    + message));
     if (version < NO_RESULTS && result.error() == Errors.NONE) {
       for (String feature : features) {
         response

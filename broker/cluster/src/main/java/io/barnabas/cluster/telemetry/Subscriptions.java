@@ -39,12 +39,11 @@ final class Subscriptions {
     Map<String, Map<String, String>> found = new TreeMap<>();
     image
         .configs()
-        .forEach(
-            (resource, own) -> {
-              if (resource.type() == ConfigResource.Type.CLIENT_METRICS && !own.isEmpty()) {
-                found.put(resource.name(), own);
-              }
-            });
+        .forEach((resource, own) -> {
+          if (resource.type() == ConfigResource.Type.CLIENT_METRICS && !own.isEmpty()) {
+            found.put(resource.name(), own);
+          }
+        });
     return found;
   }
 

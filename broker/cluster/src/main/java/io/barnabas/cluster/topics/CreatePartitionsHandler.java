@@ -85,12 +85,11 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
             topics.stream()
                 .map(Growth::topic)
                 .distinct()
-                .map(
-                    name ->
-                        new CreatePartitionsTopicResult()
-                            .setName(name)
-                            .setErrorCode(error.code())
-                            .setErrorMessage(reason))
+                .map(name ->
+                    new CreatePartitionsTopicResult()
+                        .setName(name)
+                        .setErrorCode(error.code())
+                        .setErrorMessage(reason))
                 .toList());
   }
 
@@ -99,12 +98,11 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
     return new CreatePartitionsResponseData()
         .setResults(
             results.stream()
-                .map(
-                    result ->
-                        new CreatePartitionsTopicResult()
-                            .setName(result.topic())
-                            .setErrorCode(result.error().code())
-                            .setErrorMessage(result.message().orElse(null)))
+                .map(result ->
+                    new CreatePartitionsTopicResult()
+                        .setName(result.topic())
+                        .setErrorCode(result.error().code())
+                        .setErrorMessage(result.message().orElse(null)))
                 .toList());
   }
 }

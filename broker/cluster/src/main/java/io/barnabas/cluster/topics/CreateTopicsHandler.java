@@ -132,15 +132,14 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     topics.stream()
         .map(CreateTopics.NewTopic::name)
         .distinct()
-        .forEach(
-            name ->
-                response
-                    .topics()
-                    .add(
-                        new CreatableTopicResult()
-                            .setName(name)
-                            .setErrorCode(error.code())
-                            .setErrorMessage(reason)));
+        .forEach(name ->
+            response
+                .topics()
+                .add(
+                    new CreatableTopicResult()
+                        .setName(name)
+                        .setErrorCode(error.code())
+                        .setErrorMessage(reason)));
     return response;
   }
 

@@ -33,12 +33,11 @@ final class TopicChanges implements Auditor {
               .map(each -> new Change(Deed.CREATE, "topic " + each.name(), each.errorCode()));
       case DeleteTopicsResponseData it ->
           it.responses().stream()
-              .map(
-                  each ->
-                      new Change(
-                          Deed.DELETE,
-                          "topic " + (each.name() == null ? each.topicId() : each.name()),
-                          each.errorCode()));
+              .map(each ->
+                  new Change(
+                      Deed.DELETE,
+                      "topic " + (each.name() == null ? each.topicId() : each.name()),
+                      each.errorCode()));
       case CreatePartitionsResponseData it -> extended((CreatePartitionsRequestData) request, it);
       default -> Stream.empty();
     };
@@ -47,14 +46,13 @@ final class TopicChanges implements Auditor {
   private static Stream<Change> extended(
       CreatePartitionsRequestData request, CreatePartitionsResponseData response) {
     return response.results().stream()
-        .map(
-            each -> {
-              var asked = request.topics().find(each.name());
-              return new Change(
-                  Deed.EXTEND,
-                  "topic " + each.name(),
-                  asked == null ? "" : " to %s partitions".formatted(asked.count()),
-                  Errors.forCode(each.errorCode()));
-            });
+        .map(each -> {
+          var asked = request.topics().find(each.name());
+          return new Change(
+              Deed.EXTEND,
+              "topic " + each.name(),
+              asked == null ? "" : " to %s partitions".formatted(asked.count()),
+              Errors.forCode(each.errorCode()));
+        });
   }
 }

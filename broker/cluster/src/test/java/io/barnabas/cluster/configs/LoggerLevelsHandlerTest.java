@@ -67,17 +67,16 @@ class LoggerLevelsHandlerTest {
     byte loggers = ConfigResource.Type.BROKER_LOGGER.id();
     byte group = ConfigResource.Type.GROUP.id();
     Levels levels = new Levels(new TreeMap<>(Map.of("root", "INFO", "a.B", "INFO")));
-    run(
-        node -> {
-          Map<Byte, Errors> errors =
-              alter(
-                  node,
-                  Optional.of(levels),
-                  resource(ConfigResource.Type.BROKER_LOGGER, "1", "a.B", "DEBUG"),
-                  resource(ConfigResource.Type.GROUP, "g", "nope", "1"));
-          assertThat(errors).isEqualTo(Map.of(loggers, Errors.NONE, group, Errors.INVALID_CONFIG));
-          assertThat(levels.levels()).containsEntry("a.B", "DEBUG").containsEntry("root", "INFO");
-        });
+    run(node -> {
+      Map<Byte, Errors> errors =
+          alter(
+              node,
+              Optional.of(levels),
+              resource(ConfigResource.Type.BROKER_LOGGER, "1", "a.B", "DEBUG"),
+              resource(ConfigResource.Type.GROUP, "g", "nope", "1"));
+      assertThat(errors).isEqualTo(Map.of(loggers, Errors.NONE, group, Errors.INVALID_CONFIG));
+      assertThat(levels.levels()).containsEntry("a.B", "DEBUG").containsEntry("root", "INFO");
+    });
   }
 
   /** Comparing each of them with each other would keep a processor busy for minutes. */
@@ -92,28 +91,25 @@ class LoggerLevelsHandlerTest {
             new AlterConfigsResource()
                 .setResourceType(ConfigResource.Type.BROKER_LOGGER.id())
                 .setResourceName("n" + i));
-    run(
-        node ->
-            assertThat(alter(node, Optional.empty(), resources))
-                .containsValue(Errors.INVALID_REQUEST));
+    run(node ->
+        assertThat(alter(node, Optional.empty(), resources)).containsValue(Errors.INVALID_REQUEST));
   }
 
   @Test
   void levelsThatCannotBe() {
     Optional<LoggerLevels> levels = Optional.of(new Levels(new TreeMap<>(Map.of("root", "INFO"))));
     ConfigResource.Type loggers = ConfigResource.Type.BROKER_LOGGER;
-    run(
-        node -> {
-          assertThat(alter(node, levels, resource(loggers, "1", "root", "LOUD")))
-              .containsValue(Errors.INVALID_CONFIG);
-          assertThat(alter(node, levels, resource(loggers, "1", "none", "INFO")))
-              .containsValue(Errors.INVALID_CONFIG);
-          assertThat(alter(node, levels, resource(loggers, "2", "root", "INFO")))
-              .containsValue(Errors.INVALID_REQUEST);
-          assertThat(alter(node, levels, resource(loggers, "x", "root", "INFO")))
-              .containsValue(Errors.INVALID_REQUEST);
-          assertThat(alter(node, Optional.empty(), resource(loggers, "1", "root", "INFO")))
-              .containsValue(Errors.INVALID_REQUEST);
-        });
+    run(node -> {
+      assertThat(alter(node, levels, resource(loggers, "1", "root", "LOUD")))
+          .containsValue(Errors.INVALID_CONFIG);
+      assertThat(alter(node, levels, resource(loggers, "1", "none", "INFO")))
+          .containsValue(Errors.INVALID_CONFIG);
+      assertThat(alter(node, levels, resource(loggers, "2", "root", "INFO")))
+          .containsValue(Errors.INVALID_REQUEST);
+      assertThat(alter(node, levels, resource(loggers, "x", "root", "INFO")))
+          .containsValue(Errors.INVALID_REQUEST);
+      assertThat(alter(node, Optional.empty(), resource(loggers, "1", "root", "INFO")))
+          .containsValue(Errors.INVALID_REQUEST);
+    });
   }
 }

@@ -87,28 +87,26 @@ class MetadataHandlerTest {
 
   @Test
   void aLeaderWithoutTheClientsListener() {
-    run(
-        node -> {
-          createOn(node, List.of(1));
-          for (int version = 0; version <= LATEST; version++) {
-            MetadataResponsePartition partition = ask(node, version);
-            assertThat(error(partition.errorCode()))
-                .as("version %s", version)
-                .isEqualTo(version < 6 ? Errors.LEADER_NOT_AVAILABLE : Errors.LISTENER_NOT_FOUND);
-            assertThat(partition.leaderId()).isEqualTo(-1);
-          }
-        });
+    run(node -> {
+      createOn(node, List.of(1));
+      for (int version = 0; version <= LATEST; version++) {
+        MetadataResponsePartition partition = ask(node, version);
+        assertThat(error(partition.errorCode()))
+            .as("version %s", version)
+            .isEqualTo(version < 6 ? Errors.LEADER_NOT_AVAILABLE : Errors.LISTENER_NOT_FOUND);
+        assertThat(partition.leaderId()).isEqualTo(-1);
+      }
+    });
   }
 
   @Test
   void clientsOfTheFirstVersionHearOfNoBrokerWithoutAnAddress() {
-    run(
-        node -> {
-          createOn(node, List.of(2, 1));
-          assertThat(ask(node, 0).replicaNodes()).containsExactly(2);
-          assertThat(error(ask(node, 0).errorCode())).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
-          assertThat(ask(node, 1).replicaNodes()).containsExactly(2, 1);
-          assertThat(error(ask(node, 1).errorCode())).isEqualTo(Errors.NONE);
-        });
+    run(node -> {
+      createOn(node, List.of(2, 1));
+      assertThat(ask(node, 0).replicaNodes()).containsExactly(2);
+      assertThat(error(ask(node, 0).errorCode())).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
+      assertThat(ask(node, 1).replicaNodes()).containsExactly(2, 1);
+      assertThat(error(ask(node, 1).errorCode())).isEqualTo(Errors.NONE);
+    });
   }
 }

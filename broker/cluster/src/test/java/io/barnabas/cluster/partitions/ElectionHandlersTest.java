@@ -37,45 +37,40 @@ class ElectionHandlersTest {
 
   /** With the topic "t" of two partitions. */
   private static void run(BiConsumer<ControlNode, TopicImage> body) {
-    ControlNode.run(
-        node -> {
-          CreateTopics command =
-              new CreateTopics(
-                  List.of(new CreateTopics.NewTopic("t", 2, 1, List.of(), Map.of())),
-                  false,
-                  new TopicDefaults(1, 1, Map.of()),
-                  () -> new Uuid(3, 4),
-                  PartitionQuota.UNLIMITED);
-          node.controller().submit(command).join();
-          body.accept(node, node.image().topicByName("t").orElseThrow());
-        });
+    ControlNode.run(node -> {
+      CreateTopics command =
+          new CreateTopics(
+              List.of(new CreateTopics.NewTopic("t", 2, 1, List.of(), Map.of())),
+              false,
+              new TopicDefaults(1, 1, Map.of()),
+              () -> new Uuid(3, 4),
+              PartitionQuota.UNLIMITED);
+      node.controller().submit(command).join();
+      body.accept(node, node.image().topicByName("t").orElseThrow());
+    });
   }
 
   @Test
   void electionsHaveAResultPerPartition() {
-    run(
-        (node, topic) -> {
-          ElectLeadersRequestData request =
-              new ElectLeadersRequestData().setElectionType(PREFERRED).setTimeoutMs(1_000);
-          request
-              .topicPartitions()
-              .add(new TopicPartitions().setTopic("t").setPartitions(List.of(1, 7)));
-          ElectLeadersResponseData response = elect(node, request);
-          assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
-          assertThat(response.replicaElectionResults())
-              .singleElement()
-              .extracting(ReplicaElectionResult::partitionResult)
-              .satisfies(
-                  results ->
-                      assertThat(results)
-                          .extracting(result -> Errors.forCode(result.errorCode()))
-                          .containsExactly(
-                              Errors.ELECTION_NOT_NEEDED, Errors.UNKNOWN_TOPIC_OR_PARTITION));
-          assertThat(elect(node, request.setTopicPartitions(null)).replicaElectionResults())
-              .isEmpty();
-          assertThat(elect(node, request.setElectionType((byte) 9)).errorCode())
-              .isEqualTo(Errors.INVALID_REQUEST.code());
-        });
+    run((node, topic) -> {
+      ElectLeadersRequestData request =
+          new ElectLeadersRequestData().setElectionType(PREFERRED).setTimeoutMs(1_000);
+      request
+          .topicPartitions()
+          .add(new TopicPartitions().setTopic("t").setPartitions(List.of(1, 7)));
+      ElectLeadersResponseData response = elect(node, request);
+      assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+      assertThat(response.replicaElectionResults())
+          .singleElement()
+          .extracting(ReplicaElectionResult::partitionResult)
+          .satisfies(results ->
+              assertThat(results)
+                  .extracting(result -> Errors.forCode(result.errorCode()))
+                  .containsExactly(Errors.ELECTION_NOT_NEEDED, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+      assertThat(elect(node, request.setTopicPartitions(null)).replicaElectionResults()).isEmpty();
+      assertThat(elect(node, request.setElectionType((byte) 9)).errorCode())
+          .isEqualTo(Errors.INVALID_REQUEST.code());
+    });
   }
 
   private static ElectLeadersResponseData elect(ControlNode node, ElectLeadersRequestData request) {
@@ -88,25 +83,24 @@ class ElectionHandlersTest {
 
   @Test
   void theLeaderLearnsWhatItsPartitionIsLike() {
-    run(
-        (node, topic) -> {
-          AlterPartitionRequestData request = alteration(node, topic);
-          AlterPartitionResponseData response = alter(node, request);
-          assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
-          AlterPartitionResponseData.PartitionData partition =
-              response.topics().getFirst().partitions().getFirst();
-          PartitionImage state = node.image().partition(topic.id(), 1).orElseThrow();
-          assertThat(partition)
-              .isEqualTo(
-                  new AlterPartitionResponseData.PartitionData()
-                      .setPartitionIndex(1)
-                      .setLeaderId(1)
-                      .setLeaderEpoch(state.leaderEpoch())
-                      .setIsr(List.of(1))
-                      .setPartitionEpoch(state.partitionEpoch()));
-          assertThat(alter(node, request.setBrokerEpoch(99)).errorCode())
-              .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
-        });
+    run((node, topic) -> {
+      AlterPartitionRequestData request = alteration(node, topic);
+      AlterPartitionResponseData response = alter(node, request);
+      assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+      AlterPartitionResponseData.PartitionData partition =
+          response.topics().getFirst().partitions().getFirst();
+      PartitionImage state = node.image().partition(topic.id(), 1).orElseThrow();
+      assertThat(partition)
+          .isEqualTo(
+              new AlterPartitionResponseData.PartitionData()
+                  .setPartitionIndex(1)
+                  .setLeaderId(1)
+                  .setLeaderEpoch(state.leaderEpoch())
+                  .setIsr(List.of(1))
+                  .setPartitionEpoch(state.partitionEpoch()));
+      assertThat(alter(node, request.setBrokerEpoch(99)).errorCode())
+          .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
+    });
   }
 
   private static AlterPartitionRequestData alteration(ControlNode node, TopicImage topic) {
@@ -140,32 +134,31 @@ class ElectionHandlersTest {
 
   @Test
   void aBrokerSaysWhereItsReplicasAre() {
-    run(
-        (node, topic) -> {
-          Uuid directory = new Uuid(6, 6);
-          AssignReplicasToDirsRequestData request =
-              new AssignReplicasToDirsRequestData()
-                  .setBrokerId(1)
-                  .setBrokerEpoch(node.image().broker(1).orElseThrow().epoch())
-                  .setDirectories(
-                      List.of(
-                          new DirectoryData()
-                              .setId(directory)
-                              .setTopics(
-                                  List.of(
-                                      new AssignReplicasToDirsRequestData.TopicData()
-                                          .setTopicId(topic.id())
-                                          .setPartitions(List.of(assigned(0), assigned(5)))))));
-          AssignReplicasToDirsResponseData response = assign(node, request);
-          assertThat(response.directories().getFirst().id()).isEqualTo(directory);
-          assertThat(response.directories().getFirst().topics().getFirst().partitions())
-              .extracting(each -> Errors.forCode(each.errorCode()))
-              .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(node.image().partition(topic.id(), 0).orElseThrow().directoryOf(1))
-              .isEqualTo(directory);
-          assertThat(assign(node, request.setBrokerEpoch(99)).errorCode())
-              .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
-        });
+    run((node, topic) -> {
+      Uuid directory = new Uuid(6, 6);
+      AssignReplicasToDirsRequestData request =
+          new AssignReplicasToDirsRequestData()
+              .setBrokerId(1)
+              .setBrokerEpoch(node.image().broker(1).orElseThrow().epoch())
+              .setDirectories(
+                  List.of(
+                      new DirectoryData()
+                          .setId(directory)
+                          .setTopics(
+                              List.of(
+                                  new AssignReplicasToDirsRequestData.TopicData()
+                                      .setTopicId(topic.id())
+                                      .setPartitions(List.of(assigned(0), assigned(5)))))));
+      AssignReplicasToDirsResponseData response = assign(node, request);
+      assertThat(response.directories().getFirst().id()).isEqualTo(directory);
+      assertThat(response.directories().getFirst().topics().getFirst().partitions())
+          .extracting(each -> Errors.forCode(each.errorCode()))
+          .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(node.image().partition(topic.id(), 0).orElseThrow().directoryOf(1))
+          .isEqualTo(directory);
+      assertThat(assign(node, request.setBrokerEpoch(99)).errorCode())
+          .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
+    });
   }
 
   private static AssignReplicasToDirsRequestData.PartitionData assigned(int partition) {

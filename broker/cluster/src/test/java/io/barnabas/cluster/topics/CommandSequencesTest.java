@@ -56,12 +56,11 @@ class CommandSequencesTest {
     Map<String, Uuid> ids = new HashMap<>();
     image
         .topics()
-        .forEach(
-            (id, topic) -> {
-              assertThat(topic.id()).isEqualTo(id);
-              assertThat(Uuid.RESERVED).doesNotContain(id);
-              ids.put(topic.name(), id);
-            });
+        .forEach((id, topic) -> {
+          assertThat(topic.id()).isEqualTo(id);
+          assertThat(Uuid.RESERVED).doesNotContain(id);
+          ids.put(topic.name(), id);
+        });
     assertThat(image.topicIds()).isEqualTo(ids);
     assertThat(ids.keySet().stream().map(Topic::unifyCollisionChars)).doesNotHaveDuplicates();
     ids.keySet().forEach(CommandSequencesTest::checkName);
@@ -97,14 +96,13 @@ class CommandSequencesTest {
   private static void checkConfigs(ClusterImage image) {
     image
         .configs()
-        .forEach(
-            (resource, values) -> {
-              assertThat(values).isNotEmpty();
-              if (resource.type() == ConfigResource.Type.TOPIC) {
-                assertThat(image.topicIds()).containsKey(resource.name());
-                TopicSettings.validate(values, Map.of());
-              }
-            });
+        .forEach((resource, values) -> {
+          assertThat(values).isNotEmpty();
+          if (resource.type() == ConfigResource.Type.TOPIC) {
+            assertThat(image.topicIds()).containsKey(resource.name());
+            TopicSettings.validate(values, Map.of());
+          }
+        });
   }
 
   /** Epochs and ids only grow, and topics only lose partitions as a whole. */
@@ -113,17 +111,15 @@ class CommandSequencesTest {
     assertThat(after.nextProducerId()).isGreaterThanOrEqualTo(before.nextProducerId());
     before
         .brokers()
-        .forEach(
-            (id, broker) ->
-                assertThat(Optional.ofNullable(after.brokers().get(id)).orElseThrow())
-                    .satisfies(
-                        now -> {
-                          if (now.incarnation().equals(broker.incarnation())) {
-                            assertThat(now.epoch()).isEqualTo(broker.epoch());
-                          } else {
-                            assertThat(now.epoch()).isGreaterThan(broker.epoch());
-                          }
-                        }));
+        .forEach((id, broker) ->
+            assertThat(Optional.ofNullable(after.brokers().get(id)).orElseThrow())
+                .satisfies(now -> {
+                  if (now.incarnation().equals(broker.incarnation())) {
+                    assertThat(now.epoch()).isEqualTo(broker.epoch());
+                  } else {
+                    assertThat(now.epoch()).isGreaterThan(broker.epoch());
+                  }
+                }));
     for (TopicImage topic : before.topics().values()) {
       after.topicById(topic.id()).ifPresent(now -> checkProgress(topic, now));
     }
@@ -132,18 +128,16 @@ class CommandSequencesTest {
   private static void checkProgress(TopicImage before, TopicImage after) {
     before
         .partitions()
-        .forEach(
-            (number, partition) -> {
-              PartitionImage now =
-                  Optional.ofNullable(after.partitions().get(number)).orElseThrow();
-              assertThat(now.leaderEpoch()).isGreaterThanOrEqualTo(partition.leaderEpoch());
-              if (now.leader() != partition.leader()) {
-                assertThat(now.leaderEpoch()).isGreaterThan(partition.leaderEpoch());
-              }
-              if (!now.equals(partition)) {
-                assertThat(now.partitionEpoch()).isGreaterThan(partition.partitionEpoch());
-              }
-            });
+        .forEach((number, partition) -> {
+          PartitionImage now = Optional.ofNullable(after.partitions().get(number)).orElseThrow();
+          assertThat(now.leaderEpoch()).isGreaterThanOrEqualTo(partition.leaderEpoch());
+          if (now.leader() != partition.leader()) {
+            assertThat(now.leaderEpoch()).isGreaterThan(partition.leaderEpoch());
+          }
+          if (!now.equals(partition)) {
+            assertThat(now.partitionEpoch()).isGreaterThan(partition.partitionEpoch());
+          }
+        });
     assertThat(List.copyOf(after.partitions().keySet())).containsAll(before.partitions().keySet());
   }
 }

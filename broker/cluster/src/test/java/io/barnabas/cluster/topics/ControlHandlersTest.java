@@ -79,16 +79,15 @@ class ControlHandlersTest {
 
   @Test
   void aResourceIsDescribedOnceHoweverOftenItIsNamed() {
-    run(
-        node -> {
-          assertThat(describe(node, ConfigResource.Type.BROKER, 100, i -> "1"))
-              .singleElement()
-              .satisfies(result -> assertThat(result.configs()).isNotEmpty());
-          assertThat(describe(node, ConfigResource.Type.BROKER, 100, i -> "0".repeat(i) + "1"))
-              .filteredOn(result -> !result.configs().isEmpty())
-              .extracting(DescribeConfigsResult::resourceName)
-              .containsExactly("1");
-        });
+    run(node -> {
+      assertThat(describe(node, ConfigResource.Type.BROKER, 100, i -> "1"))
+          .singleElement()
+          .satisfies(result -> assertThat(result.configs()).isNotEmpty());
+      assertThat(describe(node, ConfigResource.Type.BROKER, 100, i -> "0".repeat(i) + "1"))
+          .filteredOn(result -> !result.configs().isEmpty())
+          .extracting(DescribeConfigsResult::resourceName)
+          .containsExactly("1");
+    });
   }
 
   private static CreateTopicsResponseData create(ControlNode node, boolean validateOnly) {
@@ -140,62 +139,59 @@ class ControlHandlersTest {
 
   @Test
   void onlyWhatChangesSomethingWaitsForTheNodeAndNotForEver() {
-    run(
-        node -> {
-          assertThat(only(create(node, true))).isEqualTo(Errors.NONE);
-          assertThat(delete(node, "t")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(alter(node, "t", false)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(only(create(node, false))).isEqualTo(Errors.REQUEST_TIMED_OUT);
-          assertThat(only(create(node, false))).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
-          assertThat(alter(node, "t", true)).isEqualTo(Errors.NONE);
-          assertThat(alter(node, "t", false)).isEqualTo(Errors.REQUEST_TIMED_OUT);
-          assertThat(delete(node, "t")).isEqualTo(Errors.REQUEST_TIMED_OUT);
-        });
+    run(node -> {
+      assertThat(only(create(node, true))).isEqualTo(Errors.NONE);
+      assertThat(delete(node, "t")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(alter(node, "t", false)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(only(create(node, false))).isEqualTo(Errors.REQUEST_TIMED_OUT);
+      assertThat(only(create(node, false))).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
+      assertThat(alter(node, "t", true)).isEqualTo(Errors.NONE);
+      assertThat(alter(node, "t", false)).isEqualTo(Errors.REQUEST_TIMED_OUT);
+      assertThat(delete(node, "t")).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    });
   }
 
   @Test
   void aTopicThatIsBeingCreatedIsNotDeletedWithoutAnAcl() {
-    run(
-        node -> {
-          CreateTopicsRequestData creation = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
-          creation
-              .topics()
-              .add(
-                  new CreatableTopic()
-                      .setName("t")
-                      .setNumPartitions(1)
-                      .setReplicationFactor((short) 1));
-          FakeCall creating = new FakeCall(CREATE_TOPICS);
-          node.handler(ApiKeys.CREATE_TOPICS).handle(creation, creating);
-          assertThat(node.image().topicByName("t")).isEmpty();
-          DeleteTopicsRequestData deletion = new DeleteTopicsRequestData().setTimeoutMs(WAIT_MS);
-          deletion.topics().add(new DeleteTopicState().setName("t"));
-          FakeCall deleting =
-              new FakeCall(DELETE_TOPICS, "test", (wish, _, _) -> wish == AclOperation.DESCRIBE);
+    run(node -> {
+      CreateTopicsRequestData creation = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
+      creation
+          .topics()
+          .add(
+              new CreatableTopic()
+                  .setName("t")
+                  .setNumPartitions(1)
+                  .setReplicationFactor((short) 1));
+      FakeCall creating = new FakeCall(CREATE_TOPICS);
+      node.handler(ApiKeys.CREATE_TOPICS).handle(creation, creating);
+      assertThat(node.image().topicByName("t")).isEmpty();
+      DeleteTopicsRequestData deletion = new DeleteTopicsRequestData().setTimeoutMs(WAIT_MS);
+      deletion.topics().add(new DeleteTopicState().setName("t"));
+      FakeCall deleting =
+          new FakeCall(DELETE_TOPICS, "test", (wish, _, _) -> wish == AclOperation.DESCRIBE);
 
-          node.handler(ApiKeys.DELETE_TOPICS).handle(deletion, deleting);
+      node.handler(ApiKeys.DELETE_TOPICS).handle(deletion, deleting);
 
-          creating.await(CreateTopicsResponseData.class);
-          assertThat(deleting.await(DeleteTopicsResponseData.class).responses())
-              .extracting(result -> Errors.forCode(result.errorCode()))
-              .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(node.image().topicByName("t")).isPresent();
-        });
+      creating.await(CreateTopicsResponseData.class);
+      assertThat(deleting.await(DeleteTopicsResponseData.class).responses())
+          .extracting(result -> Errors.forCode(result.errorCode()))
+          .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(node.image().topicByName("t")).isPresent();
+    });
   }
 
   @Test
   void howManyResourcesAreDescribedAtOnceIsBounded() {
-    run(
-        node -> {
-          assertThat(describe(node, ConfigResource.Type.TOPIC, 10_001, i -> "t" + i))
-              .hasSize(10_001)
-              .allMatch(r -> r.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-          assertThat(describe(node, ConfigResource.Type.GROUP, 10_000, i -> "g" + i))
-              .hasSize(10_000)
-              .allMatch(r -> r.errorCode() == Errors.NONE.code());
-          assertThat(describe(node, ConfigResource.Type.GROUP, 10_001, i -> "g" + i))
-              .hasSize(10_001)
-              .allMatch(r -> r.errorCode() == Errors.INVALID_REQUEST.code());
-        });
+    run(node -> {
+      assertThat(describe(node, ConfigResource.Type.TOPIC, 10_001, i -> "t" + i))
+          .hasSize(10_001)
+          .allMatch(r -> r.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+      assertThat(describe(node, ConfigResource.Type.GROUP, 10_000, i -> "g" + i))
+          .hasSize(10_000)
+          .allMatch(r -> r.errorCode() == Errors.NONE.code());
+      assertThat(describe(node, ConfigResource.Type.GROUP, 10_001, i -> "g" + i))
+          .hasSize(10_001)
+          .allMatch(r -> r.errorCode() == Errors.INVALID_REQUEST.code());
+    });
   }
 }

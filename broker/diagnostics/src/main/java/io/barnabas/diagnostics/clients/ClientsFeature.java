@@ -57,10 +57,9 @@ public record ClientsFeature(
         clock.wallTimeMillis(),
         clients,
         newestFailures,
-        advertised(
-            listener ->
-                caller.seesCluster()
-                    || clients.stream().anyMatch(each -> each.key().listener().equals(listener))),
+        advertised(listener ->
+            caller.seesCluster()
+                || clients.stream().anyMatch(each -> each.key().listener().equals(listener))),
         !caller.seesCluster(),
         matching.size() - clients.size(),
         failures.size() - newestFailures.size());
@@ -72,9 +71,8 @@ public record ClientsFeature(
         .map(MetadataRecord.BrokerImage::endpoints)
         .flatMap(List::stream)
         .filter(each -> isVisible.test(each.listener()))
-        .forEach(
-            each ->
-                addresses.put(each.listener(), ClientsReport.address(each.host(), each.port())));
+        .forEach(each ->
+            addresses.put(each.listener(), ClientsReport.address(each.host(), each.port())));
     return addresses;
   }
 }

@@ -65,16 +65,15 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
     Comparator<StoredEvent> order = oldest ? bySequence : bySequence.reversed();
     TreeSet<StoredEvent> nearest = new TreeSet<>(order);
     visible()
-        .forEach(
-            each -> {
-              boolean isFull = nearest.size() > query.limit();
-              if ((!isFull || order.compare(each, nearest.last()) < 0) && matches(each)) {
-                nearest.add(each);
-                if (isFull) {
-                  nearest.removeLast();
-                }
-              }
-            });
+        .forEach(each -> {
+          boolean isFull = nearest.size() > query.limit();
+          if ((!isFull || order.compare(each, nearest.last()) < 0) && matches(each)) {
+            nearest.add(each);
+            if (isFull) {
+              nearest.removeLast();
+            }
+          }
+        });
     return List.copyOf(nearest);
   }
 

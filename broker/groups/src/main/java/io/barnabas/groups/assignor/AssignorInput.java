@@ -43,12 +43,11 @@ public record AssignorInput(
   /** All partitions, in their order. */
   List<PartitionId> all() {
     List<PartitionId> all = new ArrayList<>();
-    partitions.forEach(
-        (topic, count) -> {
-          for (int i = 0; i < count; i++) {
-            all.add(new PartitionId(topic, i));
-          }
-        });
+    partitions.forEach((topic, count) -> {
+      for (int i = 0; i < count; i++) {
+        all.add(new PartitionId(topic, i));
+      }
+    });
     return all;
   }
 

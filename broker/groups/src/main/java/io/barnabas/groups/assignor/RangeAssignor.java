@@ -26,13 +26,11 @@ public final class RangeAssignor implements Assignor {
   public Map<String, NavigableSet<PartitionId>> assign(AssignorInput input) {
     Map<String, NavigableSet<PartitionId>> shares = input.emptyShares();
     topicsByReaders(input)
-        .forEach(
-            (readers, topics) -> {
-              List<String> inOrder = inOrder(input, readers, topics);
-              topics.forEach(
-                  topic ->
-                      assign(topic, MapValues.require(input.partitions(), topic), inOrder, shares));
-            });
+        .forEach((readers, topics) -> {
+          List<String> inOrder = inOrder(input, readers, topics);
+          topics.forEach(topic ->
+              assign(topic, MapValues.require(input.partitions(), topic), inOrder, shares));
+        });
     return shares;
   }
 
@@ -41,14 +39,13 @@ public final class RangeAssignor implements Assignor {
     Map<Uuid, List<String>> readers = new TreeMap<>();
     input
         .members()
-        .forEach(
-            (id, member) -> {
-              for (Uuid topic : member.topics()) {
-                if (input.partitions().containsKey(topic)) {
-                  readers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(id);
-                }
-              }
-            });
+        .forEach((id, member) -> {
+          for (Uuid topic : member.topics()) {
+            if (input.partitions().containsKey(topic)) {
+              readers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(id);
+            }
+          }
+        });
     Map<List<String>, List<Uuid>> topics = new LinkedHashMap<>();
     readers.forEach((topic, ids) -> topics.computeIfAbsent(ids, _ -> new ArrayList<>()).add(topic));
     return topics;

@@ -36,11 +36,10 @@ public final class UniformAssignor implements Assignor {
     Map<PartitionId, String> owners = new TreeMap<>();
     input
         .members()
-        .forEach(
-            (id, member) ->
-                member.before().stream()
-                    .filter(partition -> input.mayHave(member, partition))
-                    .forEach(partition -> owners.putIfAbsent(partition, id)));
+        .forEach((id, member) ->
+            member.before().stream()
+                .filter(partition -> input.mayHave(member, partition))
+                .forEach(partition -> owners.putIfAbsent(partition, id)));
     owners.forEach((partition, id) -> MapValues.require(shares, id).add(partition));
     if (input.isHomogeneous()) {
       shareEqually(input, shares, owners);
@@ -90,12 +89,10 @@ public final class UniformAssignor implements Assignor {
     Map<Uuid, List<String>> readers = new HashMap<>();
     input
         .members()
-        .forEach(
-            (id, member) ->
-                member
-                    .topics()
-                    .forEach(
-                        topic -> readers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(id)));
+        .forEach((id, member) ->
+            member
+                .topics()
+                .forEach(topic -> readers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(id)));
     // Topics with few readers go first, so that members with more choice stay free for these
     // topics.
     List<Uuid> topics =

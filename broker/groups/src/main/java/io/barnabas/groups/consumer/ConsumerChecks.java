@@ -148,10 +148,8 @@ final class ConsumerChecks {
     ConsumerMember member =
         group
             .staticMember(instanceId)
-            .orElseThrow(
-                () ->
-                    new UnknownMemberIdException(
-                        "Instance id %s is unknown.".formatted(instanceId)));
+            .orElseThrow(() ->
+                new UnknownMemberIdException("Instance id %s is unknown.".formatted(instanceId)));
     if (!member.id().equals(memberId)) {
       throw new FencedInstanceIdException(
           "Static member %s with instance id %s was fenced by member %s."

@@ -165,12 +165,11 @@ public final class ConsumerHeartbeats {
   private static ConsumerGroupHeartbeatResponseData.Assignment assignment(Set<PartitionId> share) {
     Map<Uuid, List<Integer>> byTopic = PartitionId.byTopic(share);
     List<ConsumerGroupHeartbeatResponseData.TopicPartitions> topics = new ArrayList<>();
-    byTopic.forEach(
-        (topic, numbers) ->
-            topics.add(
-                new ConsumerGroupHeartbeatResponseData.TopicPartitions()
-                    .setTopicId(topic)
-                    .setPartitions(numbers)));
+    byTopic.forEach((topic, numbers) ->
+        topics.add(
+            new ConsumerGroupHeartbeatResponseData.TopicPartitions()
+                .setTopicId(topic)
+                .setPartitions(numbers)));
     return new ConsumerGroupHeartbeatResponseData.Assignment().setTopicPartitions(topics);
   }
 

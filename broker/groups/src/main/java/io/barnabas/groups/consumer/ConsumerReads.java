@@ -62,17 +62,15 @@ public final class ConsumerReads {
   private static Assignment assignment(Collection<PartitionId> share, ClusterImage image) {
     Map<Uuid, List<Integer>> byTopic = PartitionId.byTopic(share);
     List<TopicPartitions> topics = new ArrayList<>();
-    byTopic.forEach(
-        (id, numbers) ->
-            image
-                .topicById(id)
-                .ifPresent(
-                    topic ->
-                        topics.add(
-                            new TopicPartitions()
-                                .setTopicId(id)
-                                .setTopicName(topic.name())
-                                .setPartitions(numbers))));
+    byTopic.forEach((id, numbers) ->
+        image
+            .topicById(id)
+            .ifPresent(topic ->
+                topics.add(
+                    new TopicPartitions()
+                        .setTopicId(id)
+                        .setTopicName(topic.name())
+                        .setPartitions(numbers))));
     return new Assignment().setTopicPartitions(topics);
   }
 }

@@ -32,13 +32,12 @@ final class ConsumerTargets {
     group
         .members()
         .values()
-        .forEach(
-            member ->
-                member
-                    .metadata()
-                    .assignor()
-                    .filter(limits.assignors()::contains)
-                    .ifPresent(name -> votes.merge(name, 1, Integer::sum)));
+        .forEach(member ->
+            member
+                .metadata()
+                .assignor()
+                .filter(limits.assignors()::contains)
+                .ifPresent(name -> votes.merge(name, 1, Integer::sum)));
     String chosen =
         votes.entrySet().stream()
             .max(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
@@ -57,11 +56,10 @@ final class ConsumerTargets {
       for (String name : group.topicsOf(member)) {
         image
             .topicByName(name)
-            .ifPresent(
-                topic -> {
-                  topics.add(topic.id());
-                  partitions.put(topic.id(), topic.partitions().size());
-                });
+            .ifPresent(topic -> {
+              topics.add(topic.id());
+              partitions.put(topic.id(), topic.partitions().size());
+            });
       }
       members.put(
           member.id(),

@@ -81,12 +81,9 @@ public final class GroupDowngrade {
     Bytes assignment =
         group
             .seenImage()
-            .map(
-                seenImage ->
-                    ClassicSubscription.assignment(
-                        member.current().assigned().keySet(),
-                        classic.protocols(),
-                        seenImage.image()))
+            .map(seenImage ->
+                ClassicSubscription.assignment(
+                    member.current().assigned().keySet(), classic.protocols(), seenImage.image()))
             .orElse(Bytes.EMPTY);
     return new ClassicMember(
         member.id(),

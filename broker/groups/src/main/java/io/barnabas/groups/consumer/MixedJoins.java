@@ -106,9 +106,8 @@ public final class MixedJoins {
         other
             .metadata()
             .classic()
-            .ifPresent(
-                classic ->
-                    common.retainAll(classic.protocols().stream().map(Protocol::name).toList()));
+            .ifPresent(classic ->
+                common.retainAll(classic.protocols().stream().map(Protocol::name).toList()));
       }
     }
     return !common.isEmpty();

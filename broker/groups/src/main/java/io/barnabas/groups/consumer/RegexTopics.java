@@ -73,11 +73,10 @@ final class RegexTopics {
       member
           .metadata()
           .regex()
-          .filter(
-              regex ->
-                  before.isCompared(regex, seen.image())
-                      || !before.regexes().containsKey(regex)
-                      || found(regex, seen).isPresent())
+          .filter(regex ->
+              before.isCompared(regex, seen.image())
+                  || !before.regexes().containsKey(regex)
+                  || found(regex, seen).isPresent())
           .ifPresent(compared::add);
     }
     return compared;
@@ -94,11 +93,10 @@ final class RegexTopics {
   private static Set<String> matching(
       ConsumerGroup group, String regex, ConsumerMembership.Seen seen) {
     return found(regex, seen)
-        .or(
-            () ->
-                group.regexes().containsKey(regex)
-                    ? Optional.empty()
-                    : matching(group, regex, seen.image().topicIds().keySet(), seen.isVisible()))
+        .or(() ->
+            group.regexes().containsKey(regex)
+                ? Optional.empty()
+                : matching(group, regex, seen.image().topicIds().keySet(), seen.isVisible()))
         .orElseGet(() -> left(group, regex, seen.image()));
   }
 

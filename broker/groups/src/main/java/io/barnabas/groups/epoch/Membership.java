@@ -215,8 +215,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
                 : GroupTrigger.of(cause, member.name()).after(member.rebalanceTimeoutMs());
     records
         .find(step.state(), id)
-        .ifPresent(
-            group ->
-                remove(step, group, group.member(memberId).filter(isDue).stream().toList(), why));
+        .ifPresent(group ->
+            remove(step, group, group.member(memberId).filter(isDue).stream().toList(), why));
   }
 }

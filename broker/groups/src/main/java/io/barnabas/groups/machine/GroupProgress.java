@@ -24,22 +24,20 @@ public final class GroupProgress {
   /** The longest max.poll.interval.ms of the members; empty if there are none. */
   public static OptionalLong pollIntervalMs(Group group) {
     return group.members().values().stream()
-        .mapToLong(
-            member ->
-                member instanceof EpochMember<?, ?> withEpochs
-                    ? withEpochs.rebalanceTimeoutMs()
-                    : ((ClassicMember) member).rebalanceTimeoutMs())
+        .mapToLong(member ->
+            member instanceof EpochMember<?, ?> withEpochs
+                ? withEpochs.rebalanceTimeoutMs()
+                : ((ClassicMember) member).rebalanceTimeoutMs())
         .max();
   }
 
   /** The client id of each member. */
   public static Stream<String> clientIds(Group group) {
     return group.members().values().stream()
-        .map(
-            member ->
-                member instanceof EpochMember<?, ?> withEpochs
-                    ? withEpochs.name().client()
-                    : ((ClassicMember) member).clientId());
+        .map(member ->
+            member instanceof EpochMember<?, ?> withEpochs
+                ? withEpochs.name().client()
+                : ((ClassicMember) member).clientId());
   }
 
   /** What the other members wait for from this one. */

@@ -55,13 +55,12 @@ public final class GroupReads {
     state
         .offsets()
         .of(group)
-        .forEach(
-            (name, numbers) -> {
-              Uuid id = image.topicIds().get(name);
-              if (id != null) {
-                found.put(new NamedTopic(name, id), committedFor(id, numbers));
-              }
-            });
+        .forEach((name, numbers) -> {
+          Uuid id = image.topicIds().get(name);
+          if (id != null) {
+            found.put(new NamedTopic(name, id), committedFor(id, numbers));
+          }
+        });
     found.values().removeIf(Map::isEmpty);
     return found;
   }

@@ -47,12 +47,11 @@ final class DeletedCommits {
       for (ConsumerMember each : group.members().values()) {
         each.current()
             .assigned()
-            .forEach(
-                (partition, since) -> {
-                  if (since <= member.epoch()) {
-                    longHeld.add(partition);
-                  }
-                });
+            .forEach((partition, since) -> {
+              if (since <= member.epoch()) {
+                longHeld.add(partition);
+              }
+            });
       }
     }
   }
@@ -82,10 +81,9 @@ final class DeletedCommits {
   private static boolean hasAll(
       CurrentAssignment<PartitionId> current, OffsetCommitRequestData request) {
     return request.topics().stream()
-        .allMatch(
-            topic ->
-                topic.partitions().stream()
-                    .allMatch(each -> has(current, topic.topicId(), each.partitionIndex())));
+        .allMatch(topic ->
+            topic.partitions().stream()
+                .allMatch(each -> has(current, topic.topicId(), each.partitionIndex())));
   }
 
   private static boolean has(CurrentAssignment<PartitionId> current, Uuid topic, int number) {

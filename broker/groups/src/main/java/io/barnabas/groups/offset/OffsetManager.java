@@ -192,21 +192,20 @@ public final class OffsetManager {
     OffsetDeleteResponseTopic response = new OffsetDeleteResponseTopic().setName(topic.name());
     topic
         .partitions()
-        .forEach(
-            asked -> {
-              TopicPartition partition = new TopicPartition(topic.name(), asked.partitionIndex());
-              if (!inUse && has(step.state(), group, partition)) {
-                lost.add(OffsetResets.loss(step.state(), group, partition));
-                step.forget(group, partition);
-              }
-              Errors error = inUse ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
-              response
-                  .partitions()
-                  .add(
-                      new OffsetDeleteResponsePartition()
-                          .setPartitionIndex(partition.partition())
-                          .setErrorCode(error.code()));
-            });
+        .forEach(asked -> {
+          TopicPartition partition = new TopicPartition(topic.name(), asked.partitionIndex());
+          if (!inUse && has(step.state(), group, partition)) {
+            lost.add(OffsetResets.loss(step.state(), group, partition));
+            step.forget(group, partition);
+          }
+          Errors error = inUse ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
+          response
+              .partitions()
+              .add(
+                  new OffsetDeleteResponsePartition()
+                      .setPartitionIndex(partition.partition())
+                      .setErrorCode(error.code()));
+        });
     return response;
   }
 
@@ -238,9 +237,8 @@ public final class OffsetManager {
     step.state()
         .offsets()
         .of(group)
-        .forEach(
-            (topic, numbers) ->
-                numbers.keySet().forEach(n -> partitions.add(new TopicPartition(topic, n))));
+        .forEach((topic, numbers) ->
+            numbers.keySet().forEach(n -> partitions.add(new TopicPartition(topic, n))));
     return partitions;
   }
 

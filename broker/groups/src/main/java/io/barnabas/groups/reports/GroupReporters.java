@@ -146,9 +146,8 @@ public final class GroupReporters {
     state
         .offsets()
         .of(group)
-        .forEach(
-            (topic, all) ->
-                all.keySet().forEach(n -> partitions.add(new TopicPartition(topic, n))));
+        .forEach((topic, all) ->
+            all.keySet().forEach(n -> partitions.add(new TopicPartition(topic, n))));
     Map<TopicPartition, GroupReport.Backlog> backlogs = lags.of(group).backlogs();
     partitions.addAll(backlogs.keySet());
     List<GroupReport.Commit> commits = new ArrayList<>();

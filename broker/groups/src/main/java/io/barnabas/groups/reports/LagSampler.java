@@ -112,14 +112,13 @@ public final class LagSampler {
   /** How many partitions are overdue for a commit, for each group with members that has some. */
   public Map<String, Long> overduePartitions() {
     Map<String, Long> counts = new TreeMap<>();
-    byGroup.forEach(
-        (group, series) -> {
-          if (series.owners().pollIntervalMs().isPresent()) {
-            series.backlogs().values().stream()
-                .filter(backlog -> backlog.is(Course.OVERDUE))
-                .forEach(_ -> counts.merge(group, 1L, Long::sum));
-          }
-        });
+    byGroup.forEach((group, series) -> {
+      if (series.owners().pollIntervalMs().isPresent()) {
+        series.backlogs().values().stream()
+            .filter(backlog -> backlog.is(Course.OVERDUE))
+            .forEach(_ -> counts.merge(group, 1L, Long::sum));
+      }
+    });
     return counts;
   }
 

@@ -69,13 +69,12 @@ final class RecordTimes {
   private List<Position> led(String topic, Map<Integer, Long> offsets, ClusterImage image) {
     Uuid id = image.topicIds().getOrDefault(topic, Uuid.ZERO_UUID);
     return offsets.entrySet().stream()
-        .flatMap(
-            each ->
-                replicas
-                    .get(new TopicIdPartition(id, each.getKey(), topic))
-                    .filter(Replica::isLeader)
-                    .map(replica -> new Position(replica, each.getValue()))
-                    .stream())
+        .flatMap(each ->
+            replicas
+                .get(new TopicIdPartition(id, each.getKey(), topic))
+                .filter(Replica::isLeader)
+                .map(replica -> new Position(replica, each.getValue()))
+                .stream())
         .toList();
   }
 
@@ -85,11 +84,8 @@ final class RecordTimes {
       TopicIdPartition id = each.replica().id();
       try {
         timestamp(each.replica(), each.offset())
-            .ifPresent(
-                ms ->
-                    found
-                        .computeIfAbsent(id.topic(), _ -> new HashMap<>())
-                        .put(id.partition(), ms));
+            .ifPresent(ms ->
+                found.computeIfAbsent(id.topic(), _ -> new HashMap<>()).put(id.partition(), ms));
       } catch (ApiException | IOException e) {
         // The leader, the log start or the disk has just changed. The report lacks this partition.
       }

@@ -107,14 +107,13 @@ final class SuspectDetector {
     addIf(Sign.WAITS, waits());
     addIf(Sign.MISSING_TOPIC, !image.topicIds().keySet().containsAll(topics));
     long lastCommitMs = backlogs.isEmpty() ? 0 : lastCommitMs();
-    backlogs.forEach(
-        (id, backlog) -> {
-          boolean isLeftBehind =
-              backlog.offset() >= 0 && lastCommitMs - fromMs(backlog) >= Patience.LEFT_BEHIND_MS;
-          if (topics.contains(id.topic()) && (hasWaited(backlog) || isLeftBehind)) {
-            uncommitted.put(id, backlog);
-          }
-        });
+    backlogs.forEach((id, backlog) -> {
+      boolean isLeftBehind =
+          backlog.offset() >= 0 && lastCommitMs - fromMs(backlog) >= Patience.LEFT_BEHIND_MS;
+      if (topics.contains(id.topic()) && (hasWaited(backlog) || isLeftBehind)) {
+        uncommitted.put(id, backlog);
+      }
+    });
     addIf(Sign.UNCOMMITTED, !uncommitted.isEmpty());
   }
 
@@ -201,11 +200,10 @@ final class SuspectDetector {
   private Map<String, Map<Integer, Long>> marks() {
     Map<String, Map<Integer, Long>> marks = new HashMap<>();
     if (group.takesOffsets() && uncommitted.size() <= MAX_MARKS) {
-      uncommitted.forEach(
-          (id, backlog) ->
-              marks
-                  .computeIfAbsent(id.topic(), _ -> new HashMap<>())
-                  .put(id.partition(), backlog.earlierEnd().orElse(backlog.end())));
+      uncommitted.forEach((id, backlog) ->
+          marks
+              .computeIfAbsent(id.topic(), _ -> new HashMap<>())
+              .put(id.partition(), backlog.earlierEnd().orElse(backlog.end())));
     }
     return marks;
   }

@@ -107,14 +107,13 @@ public final class OffsetRecords {
     long committedMs = in.int64();
     long[] expiresMs = {version == WITH_EXPIRY ? in.int64() : NEVER};
     Uuid[] topicId = {Uuid.ZERO_UUID};
-    in.tagged(
-        (tag, field) -> {
-          if (tag == TOPIC_ID_TAG && field.remaining() == UUID_BYTES) {
-            topicId[0] = new Uuid(field.getLong(), field.getLong());
-          } else if (tag == EXPIRY_TAG && field.remaining() == Long.BYTES) {
-            expiresMs[0] = field.getLong();
-          }
-        });
+    in.tagged((tag, field) -> {
+      if (tag == TOPIC_ID_TAG && field.remaining() == UUID_BYTES) {
+        topicId[0] = new Uuid(field.getLong(), field.getLong());
+      } else if (tag == EXPIRY_TAG && field.remaining() == Long.BYTES) {
+        expiresMs[0] = field.getLong();
+      }
+    });
     return new CommittedOffset(
         offset,
         leaderEpoch,

@@ -93,19 +93,17 @@ public record PendingOffsets(
   /** The topics of all offsets that may begin to count. */
   public Set<NamedTopic> topics() {
     Set<NamedTopic> topics = new HashSet<>();
-    byProducer.forEach(
-        (producerId, places) ->
-            places.forEach(place -> topic(producerId, place).ifPresent(topics::add)));
+    byProducer.forEach((producerId, places) ->
+        places.forEach(place -> topic(producerId, place).ifPresent(topics::add)));
     return topics;
   }
 
   /** The partitions of a topic for which offsets may begin to count. */
   public List<Place> of(NamedTopic topic) {
     return byProducer.entrySet().stream()
-        .flatMap(
-            producer ->
-                producer.getValue().stream()
-                    .filter(place -> topic(producer.getKey(), place).equals(Optional.of(topic))))
+        .flatMap(producer ->
+            producer.getValue().stream()
+                .filter(place -> topic(producer.getKey(), place).equals(Optional.of(topic))))
         .distinct()
         .toList();
   }

@@ -51,16 +51,15 @@ final class StreamsEndpoints {
       topology.subtopologies().forEach(part -> inputs.put(part.id(), part.inputs()));
     }
     List<EndpointToPartitions> entries = new ArrayList<>();
-    tasks.forEach(
-        (endpoint, there) ->
-            entries.add(
-                new EndpointToPartitions()
-                    .setUserEndpoint(
-                        new StreamsGroupHeartbeatResponseData.Endpoint()
-                            .setHost(endpoint.host())
-                            .setPort(endpoint.port()))
-                    .setActivePartitions(partitions(there, Task.Role.ACTIVE, inputs, image))
-                    .setStandbyPartitions(partitions(there, Task.Role.STANDBY, inputs, image))));
+    tasks.forEach((endpoint, there) ->
+        entries.add(
+            new EndpointToPartitions()
+                .setUserEndpoint(
+                    new StreamsGroupHeartbeatResponseData.Endpoint()
+                        .setHost(endpoint.host())
+                        .setPort(endpoint.port()))
+                .setActivePartitions(partitions(there, Task.Role.ACTIVE, inputs, image))
+                .setStandbyPartitions(partitions(there, Task.Role.STANDBY, inputs, image))));
     return entries;
   }
 
@@ -69,16 +68,15 @@ final class StreamsEndpoints {
       SortedSet<Task> tasks, Task.Role role, Map<String, List<String>> inputs, ClusterImage image) {
     SortedMap<String, TopicPartition> byTopic = new TreeMap<>();
     Task.bySubtopology(tasks, role)
-        .forEach(
-            (subtopology, numbers) -> {
-              for (String topic : inputs.getOrDefault(subtopology, List.of())) {
-                int count = image.topicByName(topic).map(it -> it.partitions().size()).orElse(0);
-                byTopic
-                    .computeIfAbsent(topic, _ -> new TopicPartition().setTopic(topic))
-                    .partitions()
-                    .addAll(numbers.stream().takeWhile(number -> number < count).toList());
-              }
-            });
+        .forEach((subtopology, numbers) -> {
+          for (String topic : inputs.getOrDefault(subtopology, List.of())) {
+            int count = image.topicByName(topic).map(it -> it.partitions().size()).orElse(0);
+            byTopic
+                .computeIfAbsent(topic, _ -> new TopicPartition().setTopic(topic))
+                .partitions()
+                .addAll(numbers.stream().takeWhile(number -> number < count).toList());
+          }
+        });
     return List.copyOf(byTopic.values());
   }
 }

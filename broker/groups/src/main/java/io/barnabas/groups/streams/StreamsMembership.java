@@ -124,20 +124,19 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
         .passing()
         .planned()
         .filter(last -> last.imageVersion() == image.version())
-        .orElseGet(
-            () -> {
-              TopicPlan plan = TopicPlan.of(group.topology().orElseThrow(), image);
-              FieldWriter fields = new FieldWriter();
-              for (TopicPlan.Tasks each : tasksOf(plan)) {
-                fields.compactString(each.subtopology()).int32(each.count());
-              }
-              int partitions =
-                  group.readers().keySet().stream()
-                      .flatMap(topic -> image.topicByName(topic).stream())
-                      .mapToInt(topic -> topic.partitions().size())
-                      .sum();
-              return new StreamsGroup.Planned(image.version(), plan, fields.hash(), partitions);
-            });
+        .orElseGet(() -> {
+          TopicPlan plan = TopicPlan.of(group.topology().orElseThrow(), image);
+          FieldWriter fields = new FieldWriter();
+          for (TopicPlan.Tasks each : tasksOf(plan)) {
+            fields.compactString(each.subtopology()).int32(each.count());
+          }
+          int partitions =
+              group.readers().keySet().stream()
+                  .flatMap(topic -> image.topicByName(topic).stream())
+                  .mapToInt(topic -> topic.partitions().size())
+                  .sum();
+          return new StreamsGroup.Planned(image.version(), plan, fields.hash(), partitions);
+        });
   }
 
   private static List<TopicPlan.Tasks> tasksOf(TopicPlan plan) {
@@ -199,10 +198,8 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     }
     List<TaskAssignor.Member> members =
         group.members().values().stream()
-            .map(
-                it ->
-                    new TaskAssignor.Member(
-                        it.id(), it.metadata().process(), group.targetOf(it.id())))
+            .map(it ->
+                new TaskAssignor.Member(it.id(), it.metadata().process(), group.targetOf(it.id())))
             .toList();
     return assign(
         step,

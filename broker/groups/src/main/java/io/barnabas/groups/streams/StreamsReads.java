@@ -41,14 +41,11 @@ public final class StreamsReads {
     var topology = new StreamsGroupDescribeResponseData.Topology().setSubtopologies(List.of());
     group
         .topology()
-        .ifPresent(
-            known ->
-                topology
-                    .setEpoch(known.epoch())
-                    .setSubtopologies(
-                        known.subtopologies().stream()
-                            .map(part -> describe(part, image))
-                            .toList()));
+        .ifPresent(known ->
+            topology
+                .setEpoch(known.epoch())
+                .setSubtopologies(
+                    known.subtopologies().stream().map(part -> describe(part, image)).toList()));
     return new DescribedGroup()
         .setGroupId(group.id())
         .setGroupState(group.stateText())

@@ -125,10 +125,9 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   protected void writeAssigned(FieldWriter out, SortedMap<Task, Integer> tasks) {
     SortedMap<String, List<Integer>> active = Task.bySubtopology(tasks.keySet(), Task.Role.ACTIVE);
     out.compactCount(active.size());
-    active.forEach(
-        (id, numbers) ->
-            writeNumbers(
-                out.compactString(id), numbers, n -> new Task(Task.Role.ACTIVE, id, n), tasks));
+    active.forEach((id, numbers) ->
+        writeNumbers(
+            out.compactString(id), numbers, n -> new Task(Task.Role.ACTIVE, id, n), tasks));
     withoutEpochs(out, Task.bySubtopology(tasks.keySet(), Task.Role.STANDBY));
     out.compactCount(0);
   }

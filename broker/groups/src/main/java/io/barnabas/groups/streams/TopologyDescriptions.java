@@ -123,8 +123,7 @@ public final class TopologyDescriptions {
     return Stream.concat(
             description.subtopologies().stream().flatMap(part -> part.nodes().stream()),
             description.globalStores().stream().map(store -> store.source()))
-        .flatMap(
-            node ->
-                Stream.concat(node.sourceTopics().stream(), Stream.ofNullable(node.sinkTopic())));
+        .flatMap(node ->
+            Stream.concat(node.sourceTopics().stream(), Stream.ofNullable(node.sinkTopic())));
   }
 }

@@ -76,16 +76,14 @@ class AssignorTest {
 
   /** Nobody has two partitions more than another one who could have one of them. */
   private void checkThatNoMoveWouldHelp(Map<String, NavigableSet<PartitionId>> shares) {
-    members.forEach(
-        (other, reader) ->
-            shares.forEach(
-                (owner, share) -> {
-                  if (share.stream().anyMatch(each -> reader.topics().contains(each.topic()))) {
-                    assertThat(share.size())
-                        .as(owner + " and " + other)
-                        .isLessThanOrEqualTo(MapValues.require(shares, other).size() + 1);
-                  }
-                }));
+    members.forEach((other, reader) ->
+        shares.forEach((owner, share) -> {
+          if (share.stream().anyMatch(each -> reader.topics().contains(each.topic()))) {
+            assertThat(share.size())
+                .as(owner + " and " + other)
+                .isLessThanOrEqualTo(MapValues.require(shares, other).size() + 1);
+          }
+        }));
   }
 
   @Test
@@ -104,12 +102,11 @@ class AssignorTest {
   private void check(Map<String, NavigableSet<PartitionId>> shares) {
     assertThat(shares.keySet()).isEqualTo(members.keySet());
     List<PartitionId> given = new ArrayList<>();
-    shares.forEach(
-        (id, share) -> {
-          given.addAll(share);
-          assertThat(share)
-              .allMatch(each -> MapValues.require(members, id).topics().contains(each.topic()));
-        });
+    shares.forEach((id, share) -> {
+      given.addAll(share);
+      assertThat(share)
+          .allMatch(each -> MapValues.require(members, id).topics().contains(each.topic()));
+    });
     List<PartitionId> all = new ArrayList<>(new AssignorInput(members, partitions).all());
     all.removeIf(
         each -> members.values().stream().noneMatch(m -> m.topics().contains(each.topic())));

@@ -103,11 +103,10 @@ class ConsumerGroupTest {
     turn(first);
 
     assertThat(driver.events(GROUP))
-        .map(
-            it ->
-                "%s %s %s"
-                    .formatted(
-                        it.generation(), it.cause(), it.member().map(MemberName::id).orElse("-")))
+        .map(it ->
+            "%s %s %s"
+                .formatted(
+                    it.generation(), it.cause(), it.member().map(MemberName::id).orElse("-")))
         .containsExactly(
             "1 MEMBER_JOINED 1",
             "1 REBALANCE_COMPLETED -",

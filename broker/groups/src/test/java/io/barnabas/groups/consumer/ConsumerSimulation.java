@@ -130,14 +130,13 @@ final class ConsumerSimulation {
   private void commit(SimulatedConsumer member) {
     member
         .commit(random.nextInt(10))
-        .ifPresent(
-            error -> {
-              if (error == Errors.NONE) {
-                commits++;
-              } else {
-                refusals++;
-              }
-            });
+        .ifPresent(error -> {
+          if (error == Errors.NONE) {
+            commits++;
+          } else {
+            refusals++;
+          }
+        });
   }
 
   /** It goes on as if no time had passed. */
@@ -185,16 +184,14 @@ final class ConsumerSimulation {
     driver
         .state()
         .group(Commands.GROUP, ConsumerGroup.class)
-        .ifPresent(
-            group ->
-                group
-                    .members()
-                    .forEach(
-                        (id, member) -> {
-                          current.put(id, member.current());
-                          hold(holders, id, member.current().assigned().keySet());
-                          hold(holders, id, member.current().revoking().keySet());
-                        }));
+        .ifPresent(group ->
+            group
+                .members()
+                .forEach((id, member) -> {
+                  current.put(id, member.current());
+                  hold(holders, id, member.current().assigned().keySet());
+                  hold(holders, id, member.current().revoking().keySet());
+                }));
     for (SimulatedConsumer member : members) {
       CurrentAssignment<PartitionId> known = current.get(member.id());
       if (known != null && known.epoch() != EpochMember.AWAY) {

@@ -58,15 +58,14 @@ class RegexSearchTest {
   @Test
   void allMembersWithTheSameOneShareWhatIsFound() {
     List<CompletableFuture<Optional<RegexMatches>>> found =
-        inWorld(
-            () -> {
-              List<CompletableFuture<Optional<RegexMatches>>> all = new ArrayList<>();
-              for (int i = 0; i < 100; i++) {
-                all.add(ask(join("m" + i, "a.*"), image));
-              }
-              assertThat(all.getFirst()).isNotDone();
-              return all;
-            });
+        inWorld(() -> {
+          List<CompletableFuture<Optional<RegexMatches>>> all = new ArrayList<>();
+          for (int i = 0; i < 100; i++) {
+            all.add(ask(join("m" + i, "a.*"), image));
+          }
+          assertThat(all.getFirst()).isNotDone();
+          return all;
+        });
     assertThat(Set.copyOf(found)).hasSize(1);
     assertThat(found.getFirst().join()).contains(new RegexMatches("a.*", Set.of("ab", "ac")));
 
@@ -100,16 +99,15 @@ class RegexSearchTest {
   @Test
   void noMoreThanSoManyWait() {
     List<CompletableFuture<Optional<RegexMatches>>> found =
-        inWorld(
-            () -> {
-              List<CompletableFuture<Optional<RegexMatches>>> all = new ArrayList<>();
-              for (int i = 0; i < RegexSearch.MAX_WAITING; i++) {
-                all.add(ask(join("m", "a" + i), image));
-              }
-              assertThatThrownBy(() -> ask(join("m", "b"), image).join())
-                  .hasCauseInstanceOf(CoordinatorLoadInProgressException.class);
-              return all;
-            });
+        inWorld(() -> {
+          List<CompletableFuture<Optional<RegexMatches>>> all = new ArrayList<>();
+          for (int i = 0; i < RegexSearch.MAX_WAITING; i++) {
+            all.add(ask(join("m", "a" + i), image));
+          }
+          assertThatThrownBy(() -> ask(join("m", "b"), image).join())
+              .hasCauseInstanceOf(CoordinatorLoadInProgressException.class);
+          return all;
+        });
     assertThat(found).allMatch(CompletableFuture::isDone);
     assertThat(inWorld(() -> ask(join("m", "b"), image)).join())
         .contains(new RegexMatches("b", Set.of("b")));
@@ -128,15 +126,14 @@ class RegexSearchTest {
             .setGroupId(Commands.GROUP)
             .setMemberId("m")
             .setMemberEpoch(member.epoch());
-    inWorld(
-        () -> {
-          for (int i = 0; i < RegexSearch.MAX_WAITING; i++) {
-            assertThat(ask(join("m", "a" + i), image)).isNotDone();
-          }
-          assertThat(search.matches(request, VERSION, driver.state(), image))
-              .isCompletedWithValue(Optional.empty());
-          return true;
-        });
+    inWorld(() -> {
+      for (int i = 0; i < RegexSearch.MAX_WAITING; i++) {
+        assertThat(ask(join("m", "a" + i), image)).isNotDone();
+      }
+      assertThat(search.matches(request, VERSION, driver.state(), image))
+          .isCompletedWithValue(Optional.empty());
+      return true;
+    });
     assertThat(inWorld(() -> search.matches(request, VERSION, driver.state(), image)).join())
         .contains(new RegexMatches("a.*", Set.of("ab", "ac")));
   }

@@ -147,13 +147,11 @@ public final class SimulatedConsumer {
     Map<Uuid, List<Integer>> byTopic = new TreeMap<>();
     owned
         .keySet()
-        .forEach(
-            each ->
-                byTopic.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.number()));
+        .forEach(each ->
+            byTopic.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.number()));
     List<TopicPartitions> topics = new ArrayList<>();
-    byTopic.forEach(
-        (topic, numbers) ->
-            topics.add(new TopicPartitions().setTopicId(topic).setPartitions(numbers)));
+    byTopic.forEach((topic, numbers) ->
+        topics.add(new TopicPartitions().setTopicId(topic).setPartitions(numbers)));
     return request.setTopicPartitions(topics);
   }
 
@@ -219,9 +217,8 @@ public final class SimulatedConsumer {
   private static NavigableSet<PartitionId> partitions(
       Collection<ConsumerGroupHeartbeatResponseData.TopicPartitions> topics) {
     NavigableSet<PartitionId> partitions = new TreeSet<>();
-    topics.forEach(
-        topic ->
-            topic.partitions().forEach(n -> partitions.add(new PartitionId(topic.topicId(), n))));
+    topics.forEach(topic ->
+        topic.partitions().forEach(n -> partitions.add(new PartitionId(topic.topicId(), n))));
     return partitions;
   }
 

@@ -59,12 +59,9 @@ public final class Commands {
   public static GroupCommand.Sync sync(
       String memberId, int generation, Map<String, String> assignments) {
     List<SyncGroupRequestAssignment> given = new ArrayList<>();
-    assignments.forEach(
-        (id, text) ->
-            given.add(
-                new SyncGroupRequestAssignment()
-                    .setMemberId(id)
-                    .setAssignment(text.getBytes(UTF_8))));
+    assignments.forEach((id, text) ->
+        given.add(
+            new SyncGroupRequestAssignment().setMemberId(id).setAssignment(text.getBytes(UTF_8))));
     return new GroupCommand.Sync(
         new SyncGroupRequestData()
             .setGroupId(GROUP)

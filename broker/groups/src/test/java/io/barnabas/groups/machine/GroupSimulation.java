@@ -85,11 +85,10 @@ final class GroupSimulation {
   void run() {
     for (int i = 0; i < STEPS; i++) {
       step();
-      committed.forEach(
-          (partition, offset) ->
-              assertThat(driver.offset(Commands.GROUP, partition))
-                  .map(CommittedOffset::offset)
-                  .contains(offset));
+      committed.forEach((partition, offset) ->
+          assertThat(driver.offset(Commands.GROUP, partition))
+              .map(CommittedOffset::offset)
+              .contains(offset));
       if (i % 50 == 0) {
         driver.checkRecords();
       }
@@ -166,11 +165,10 @@ final class GroupSimulation {
         .isSorted()
         .doesNotHaveDuplicates();
     assertThat(driver.logged())
-        .anyMatch(
-            line ->
-                line.startsWith(
-                    "Stabilized group g generation %s "
-                        .formatted(driver.group(Commands.GROUP).generation())));
+        .anyMatch(line ->
+            line.startsWith(
+                "Stabilized group g generation %s "
+                    .formatted(driver.group(Commands.GROUP).generation())));
     List<TopicPartition> owned = new ArrayList<>();
     members.forEach(member -> owned.addAll(member.owned().orElseThrow().keySet()));
     assertThat(owned).containsExactlyInAnyOrderElementsOf(PARTITIONS);

@@ -99,11 +99,9 @@ public final class MachineDriver {
 
   /** Raises {@code barnabas.version} to the level at which histories have records. */
   public MachineDriver storingHistories() {
-    change(
-        before ->
-            before.apply(
-                List.of(
-                    new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.HISTORY))));
+    change(before ->
+        before.apply(
+            List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.HISTORY))));
     return this;
   }
 
@@ -178,13 +176,11 @@ public final class MachineDriver {
     Optional<Producer> producer = decision.transaction().map(OpenTransaction::producer);
     decision
         .records()
-        .forEach(
-            record ->
-                log.add(
-                    before ->
-                        producer.isPresent()
-                            ? machine.replay(before, record, producer.get())
-                            : machine.replay(before, record)));
+        .forEach(record ->
+            log.add(before ->
+                producer.isPresent()
+                    ? machine.replay(before, record, producer.get())
+                    : machine.replay(before, record)));
     state = decision.state();
     for (Effect<GroupTimer> effect : decision.effects()) {
       switch (effect) {
@@ -276,9 +272,8 @@ public final class MachineDriver {
       state
           .histories()
           .byGroup()
-          .forEach(
-              (id, history) ->
-                  assertThat(replayed.histories().of(id).events()).isEqualTo(history.events()));
+          .forEach((id, history) ->
+              assertThat(replayed.histories().of(id).events()).isEqualTo(history.events()));
     }
     assertThat(replayed.pending().byGroup().keySet()).isEqualTo(state.pending().byGroup().keySet());
     for (Group group : state.groups().values()) {

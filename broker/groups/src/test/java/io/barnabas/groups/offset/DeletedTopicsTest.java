@@ -56,12 +56,11 @@ class DeletedTopicsTest {
       String group, String member, int epoch, NamedTopic topic, int partitions, long offset) {
     List<OffsetCommitRequestPartition> committed =
         IntStream.range(0, partitions)
-            .mapToObj(
-                n ->
-                    new OffsetCommitRequestPartition()
-                        .setPartitionIndex(n)
-                        .setCommittedOffset(offset)
-                        .setCommittedMetadata(""))
+            .mapToObj(n ->
+                new OffsetCommitRequestPartition()
+                    .setPartitionIndex(n)
+                    .setCommittedOffset(offset)
+                    .setCommittedMetadata(""))
             .toList();
     return new GroupCommand.Commit(
         new OffsetCommitRequestData()

@@ -362,9 +362,8 @@ class PendingOffsetsTest {
             case Entry.Offset(long producerId, TopicPartition partition, Optional<Long> value) -> {
               CoordinatorRecord record =
                   value
-                      .map(
-                          offset ->
-                              OffsetRecords.of(GROUP, partition, offset(offset, OLD), (short) 1))
+                      .map(offset ->
+                          OffsetRecords.of(GROUP, partition, offset(offset, OLD), (short) 1))
                       .orElseGet(() -> OffsetRecords.gone(GROUP, partition));
               yield producerId < 0
                   ? machine.replay(state, record)

@@ -23,19 +23,18 @@ class EventSelectionTest {
     List<GroupEvent.Offset> offsets = List.of(new GroupEvent.Offset("secret", 0, none, none));
     return GroupHistory.NONE.with(
         LongStream.of(sequences)
-            .mapToObj(
-                n ->
-                    new GroupEvent(
-                        n,
-                        n,
-                        GroupEvent.Kind.OFFSETS_CHANGED,
-                        GroupCause.OFFSETS_EXPIRED,
-                        -1,
-                        Optional.empty(),
-                        Optional.empty(),
-                        none,
-                        1,
-                        offsets))
+            .mapToObj(n ->
+                new GroupEvent(
+                    n,
+                    n,
+                    GroupEvent.Kind.OFFSETS_CHANGED,
+                    GroupCause.OFFSETS_EXPIRED,
+                    -1,
+                    Optional.empty(),
+                    Optional.empty(),
+                    none,
+                    1,
+                    offsets))
             .toList());
   }
 

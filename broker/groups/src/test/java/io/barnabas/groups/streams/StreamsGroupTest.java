@@ -304,10 +304,9 @@ class StreamsGroupTest {
                 heartbeat("a".repeat(StreamsChecks.MAX_ID_CHARACTERS + 1), 1),
                 heartbeat("a", 1).setClientTags(tags),
                 join("a", reading("0", "in").setSourceTopics(topics))))
-        .allSatisfy(
-            request ->
-                assertThatThrownBy(() -> StreamsChecks.checkSize(request))
-                    .isInstanceOf(InvalidRequestException.class));
+        .allSatisfy(request ->
+            assertThatThrownBy(() -> StreamsChecks.checkSize(request))
+                .isInstanceOf(InvalidRequestException.class));
   }
 
   @Test

@@ -124,10 +124,9 @@ class TopicPlanTest {
             List.of(WRITER, counter(topic("moved").setPartitions(-1))),
             List.of(WRITER, joiner(topic("moved")).setSourceTopics(List.of())));
     assertThat(invalid)
-        .allSatisfy(
-            parts ->
-                assertThatThrownBy(() -> plan(Map.of("in", 1), parts.toArray(Subtopology[]::new)))
-                    .isInstanceOf(StreamsInvalidTopologyException.class));
+        .allSatisfy(parts ->
+            assertThatThrownBy(() -> plan(Map.of("in", 1), parts.toArray(Subtopology[]::new)))
+                .isInstanceOf(StreamsInvalidTopologyException.class));
     assertThatThrownBy(() -> plan(Map.of(), reading("0", "in").setSourceTopicRegex(List.of("a.*"))))
         .isInstanceOf(InvalidRequestException.class);
   }

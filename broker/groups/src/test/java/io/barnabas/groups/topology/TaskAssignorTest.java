@@ -52,10 +52,9 @@ class TaskAssignorTest {
         shares = assign(List.copyOf(ids), shares, work, standbys);
         check(shares, work, standbys, "seed " + seed);
         Map<String, SortedSet<Task>> again = assign(List.copyOf(ids), shares, work, standbys);
-        shares.forEach(
-            (id, tasks) ->
-                assertThat(in(Role.ACTIVE, again.getOrDefault(id, new TreeSet<>())))
-                    .isEqualTo(in(Role.ACTIVE, tasks)));
+        shares.forEach((id, tasks) ->
+            assertThat(in(Role.ACTIVE, again.getOrDefault(id, new TreeSet<>())))
+                .isEqualTo(in(Role.ACTIVE, tasks)));
       }
     }
   }
@@ -66,10 +65,8 @@ class TaskAssignorTest {
         shares.values().stream().mapToInt(all -> in(Role.ACTIVE, all).size()).summaryStatistics();
     assertThat(active.getMax() - active.getMin()).as(seed).isLessThanOrEqualTo(1);
     Map<Task, List<Character>> holders = new HashMap<>();
-    shares.forEach(
-        (id, tasks) ->
-            tasks.forEach(
-                it -> holders.computeIfAbsent(it, _ -> new ArrayList<>()).add(id.charAt(0))));
+    shares.forEach((id, tasks) ->
+        tasks.forEach(it -> holders.computeIfAbsent(it, _ -> new ArrayList<>()).add(id.charAt(0))));
     int processes = (int) shares.keySet().stream().map(id -> id.charAt(0)).distinct().count();
     for (Tasks each : work) {
       for (int partition = 0; partition < each.count(); partition++) {
@@ -91,11 +88,8 @@ class TaskAssignorTest {
     Map<String, SortedSet<Task>> shares =
         assign(List.of("a0", "b0"), assign(List.of("a0"), Map.of(), work, 0), work, 0);
     assertThat(shares.values())
-        .allSatisfy(
-            tasks ->
-                assertThat(tasks)
-                    .extracting(Task::subtopology)
-                    .containsExactly("0", "0", "1", "1"));
+        .allSatisfy(tasks ->
+            assertThat(tasks).extracting(Task::subtopology).containsExactly("0", "0", "1", "1"));
   }
 
   @Test
@@ -104,11 +98,10 @@ class TaskAssignorTest {
     Map<String, SortedSet<Task>> before =
         assign(List.of("a0", "b0", "c0", "d0"), Map.of(), work, 1);
     assign(List.of("b0", "c0", "d0"), before, work, 1)
-        .forEach(
-            (id, tasks) ->
-                assertThat(before.get(id))
-                    .extracting(task -> task.as(Role.ACTIVE))
-                    .containsAll(in(Role.ACTIVE, tasks)));
+        .forEach((id, tasks) ->
+            assertThat(before.get(id))
+                .extracting(task -> task.as(Role.ACTIVE))
+                .containsAll(in(Role.ACTIVE, tasks)));
   }
 
   @Test

@@ -112,29 +112,25 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     List<MetadataRecord> records = new ArrayList<>();
     records.add(define(existing(image).paused(false)));
     topics(image)
-        .forEach(
-            (id, topic) -> {
-              Map<Integer, MirrorStop> stopped = new TreeMap<>(topic.stopped());
-              if (stopped
-                  .values()
-                  .removeIf(stop -> stop.reason() == MirrorStop.Reason.INVALID_BATCH)) {
-                records.addAll(MirrorEpochs.change(image, id, topic.withStopped(stopped)));
-              }
-            });
+        .forEach((id, topic) -> {
+          Map<Integer, MirrorStop> stopped = new TreeMap<>(topic.stopped());
+          if (stopped.values().removeIf(stop -> stop.reason() == MirrorStop.Reason.INVALID_BATCH)) {
+            records.addAll(MirrorEpochs.change(image, id, topic.withStopped(stopped)));
+          }
+        });
     return records;
   }
 
   private List<MetadataRecord> delete(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     topics(image)
-        .forEach(
-            (id, topic) -> {
-              require(
-                  !topic.isReadOnly(),
-                  "The mirror still has read-only topics. Promote them, or pause the mirror and"
-                      + " delete them.");
-              records.add(new MirrorChange.TopicChanged(id, Optional.empty()).record());
-            });
+        .forEach((id, topic) -> {
+          require(
+              !topic.isReadOnly(),
+              "The mirror still has read-only topics. Promote them, or pause the mirror and"
+                  + " delete them.");
+          records.add(new MirrorChange.TopicChanged(id, Optional.empty()).record());
+        });
     records.addAll(FollowAcls.release(image, request.name()));
     records.add(new MirrorChange.Observed(request.name(), Optional.empty()).record());
     records.add(new MirrorChange.Defined(request.name(), Optional.empty()).record());
@@ -174,13 +170,11 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
   private List<MetadataRecord> cancel(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     topics(image)
-        .forEach(
-            (id, topic) -> {
-              if (topic.isReadOnly() && topic.promotion() == Promotion.PLANNED) {
-                records.addAll(
-                    MirrorEpochs.change(image, id, topic.in(Phase.COPYING, Promotion.NONE)));
-              }
-            });
+        .forEach((id, topic) -> {
+          if (topic.isReadOnly() && topic.promotion() == Promotion.PLANNED) {
+            records.addAll(MirrorEpochs.change(image, id, topic.in(Phase.COPYING, Promotion.NONE)));
+          }
+        });
     return records;
   }
 

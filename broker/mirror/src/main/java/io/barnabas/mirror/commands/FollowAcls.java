@@ -51,14 +51,13 @@ public record FollowAcls(
     List<MetadataRecord> records = new ArrayList<>(created.records());
     Set<AclBinding> kept = new HashSet<>(wanted);
     new TreeMap<>(image.security().acls())
-        .forEach(
-            (id, acl) -> {
-              if (id.getMostSignificantBits() == mark
-                  && scope.test(acl.pattern())
-                  && !kept.contains(acl)) {
-                records.add(new MetadataRecord.AclRemoved(id));
-              }
-            });
+        .forEach((id, acl) -> {
+          if (id.getMostSignificantBits() == mark
+              && scope.test(acl.pattern())
+              && !kept.contains(acl)) {
+            records.add(new MetadataRecord.AclRemoved(id));
+          }
+        });
     return new Decision<>(records, notes);
   }
 
@@ -67,15 +66,13 @@ public record FollowAcls(
     long mark = mark(image, mirror);
     List<MetadataRecord> records = new ArrayList<>();
     new TreeMap<>(image.security().acls())
-        .forEach(
-            (id, acl) -> {
-              if (id.getMostSignificantBits() == mark) {
-                records.add(new MetadataRecord.AclRemoved(id));
-                records.add(
-                    new MetadataRecord.AclAdded(
-                        new Uuid(~mark, id.getLeastSignificantBits()), acl));
-              }
-            });
+        .forEach((id, acl) -> {
+          if (id.getMostSignificantBits() == mark) {
+            records.add(new MetadataRecord.AclRemoved(id));
+            records.add(
+                new MetadataRecord.AclAdded(new Uuid(~mark, id.getLeastSignificantBits()), acl));
+          }
+        });
     return records;
   }
 

@@ -140,10 +140,9 @@ public record FollowTopics(
             .mirrors()
             .topic(here.id())
             .filter(each -> each.mirror().equals(mirror))
-            .orElseThrow(
-                () ->
-                    new TopicExistsException(
-                        "This cluster has another topic of this name. Delete it to get a copy."));
+            .orElseThrow(() ->
+                new TopicExistsException(
+                    "This cluster has another topic of this name. Delete it to get a copy."));
     if (!topic.isCopyOf(source.id())) {
       throw new TopicExistsException("The source has another topic of this name now.");
     }

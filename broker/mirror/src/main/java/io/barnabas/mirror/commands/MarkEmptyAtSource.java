@@ -19,14 +19,13 @@ public record MarkEmptyAtSource(Map<Uuid, Set<Integer>> partitions) implements C
   @Override
   public Decision<Boolean> decide(ClusterImage image, long nowMs) {
     List<MetadataRecord> records = new ArrayList<>();
-    partitions.forEach(
-        (id, numbers) ->
-            image
-                .mirrors()
-                .topic(id)
-                .filter(topic -> !numbers.stream().allMatch(topic::beginsAtZero))
-                .map(topic -> MirrorChange.of(id, topic.beginningAtZero(numbers)).record())
-                .ifPresent(records::add));
+    partitions.forEach((id, numbers) ->
+        image
+            .mirrors()
+            .topic(id)
+            .filter(topic -> !numbers.stream().allMatch(topic::beginsAtZero))
+            .map(topic -> MirrorChange.of(id, topic.beginningAtZero(numbers)).record())
+            .ifPresent(records::add));
     return new Decision<>(records, !records.isEmpty());
   }
 }

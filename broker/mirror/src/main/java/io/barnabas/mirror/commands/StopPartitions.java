@@ -33,12 +33,11 @@ public record StopPartitions(List<Found> stops) implements Command<List<StopPart
           .put(each.id().partition(), each.stop());
     }
     List<MetadataRecord> records = new ArrayList<>();
-    byTopic.forEach(
-        (id, stopped) -> {
-          MirrorTopic topic = image.mirrors().topic(id).orElseThrow();
-          stopped.putAll(topic.stopped());
-          records.add(MirrorChange.of(id, topic.withStopped(stopped)).record());
-        });
+    byTopic.forEach((id, stopped) -> {
+      MirrorTopic topic = image.mirrors().topic(id).orElseThrow();
+      stopped.putAll(topic.stopped());
+      records.add(MirrorChange.of(id, topic.withStopped(stopped)).record());
+    });
     return new Decision<>(records, fresh);
   }
 

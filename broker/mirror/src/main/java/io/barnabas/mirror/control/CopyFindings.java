@@ -31,12 +31,11 @@ final class CopyFindings {
     List<Note> stored = target.storedNotes();
     target
         .topics()
-        .forEach(
-            (id, topic) -> {
-              if (stored.contains(note(topic.name()))) {
-                mayLackTombstones.add(id);
-              }
-            });
+        .forEach((id, topic) -> {
+          if (stored.contains(note(topic.name()))) {
+            mayLackTombstones.add(id);
+          }
+        });
   }
 
   private static Note note(String topic) {

@@ -40,18 +40,17 @@ record LeaderReports(
         .image()
         .mirrors()
         .topicsOf(target.mirror().name())
-        .forEach(
-            (id, topic) -> {
-              if (topic.isReadOnly()) {
-                leaders
-                    .image()
-                    .topicById(id)
-                    .orElseThrow()
-                    .partitions()
-                    .values()
-                    .forEach(state -> brokers.add(state.leader()));
-              }
-            });
+        .forEach((id, topic) -> {
+          if (topic.isReadOnly()) {
+            leaders
+                .image()
+                .topicById(id)
+                .orElseThrow()
+                .partitions()
+                .values()
+                .forEach(state -> brokers.add(state.leader()));
+          }
+        });
     brokers.remove(PartitionImage.NO_LEADER);
     for (int broker : brokers) {
       try {

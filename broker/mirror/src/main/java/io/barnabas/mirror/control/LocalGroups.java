@@ -135,26 +135,24 @@ final class LocalGroups {
     if (isUsedHere) {
       own.markUsedHere(group);
     } else {
-      present.forEach(
-          (id, here) -> {
-            if (wanted.containsKey(id)) {
-              own.expect(group, id, here.offset());
-            } else {
-              own.postpone(group, id, here.offset());
-            }
-          });
+      present.forEach((id, here) -> {
+        if (wanted.containsKey(id)) {
+          own.expect(group, id, here.offset());
+        } else {
+          own.postpone(group, id, here.offset());
+        }
+      });
     }
     Map<TopicPartition, Position> changed = new LinkedHashMap<>();
-    wanted.forEach(
-        (id, next) -> {
-          Position here = present.get(id);
-          if (here == null
-              || (isUsedHere
-                  ? next.position().offset() > here.offset()
-                  : !next.position().equals(here))) {
-            changed.put(id, next.position());
-          }
-        });
+    wanted.forEach((id, next) -> {
+      Position here = present.get(id);
+      if (here == null
+          || (isUsedHere
+              ? next.position().offset() > here.offset()
+              : !next.position().equals(here))) {
+        changed.put(id, next.position());
+      }
+    });
     return changed;
   }
 

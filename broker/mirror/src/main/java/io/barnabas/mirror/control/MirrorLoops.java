@@ -61,12 +61,11 @@ public final class MirrorLoops implements AutoCloseable {
     OwnCommits commits =
         last.filter(each -> each.target().hasTermOf(target))
             .map(Running::commits)
-            .orElseGet(
-                () ->
-                    new OwnCommits(
-                        mirror.name(),
-                        target.storedNotes(),
-                        node.world().heap().of(HeapShare.MIRRORED_OFFSETS)));
+            .orElseGet(() ->
+                new OwnCommits(
+                    mirror.name(),
+                    target.storedNotes(),
+                    node.world().heap().of(HeapShare.MIRRORED_OFFSETS)));
     // A round for many partitions computes for a while, which would keep a carrier thread.
     WorldThread thread =
         node.world()

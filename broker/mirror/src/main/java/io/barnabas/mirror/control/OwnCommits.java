@@ -110,10 +110,8 @@ final class OwnCommits {
   void prune(Set<String> groupsAtSource, Predicate<String> isCopied) {
     known
         .keySet()
-        .removeIf(
-            key ->
-                !isCopied.test(key.id().topic())
-                    || (isFull && !groupsAtSource.contains(key.group())));
+        .removeIf(key ->
+            !isCopied.test(key.id().topic()) || (isFull && !groupsAtSource.contains(key.group())));
     long freedBytes = bytes - known.keySet().stream().mapToLong(OwnCommits::bytesOf).sum();
     bytes -= freedBytes;
     heap.add(-freedBytes);

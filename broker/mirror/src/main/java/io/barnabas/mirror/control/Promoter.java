@@ -94,13 +94,12 @@ final class Promoter {
   void advanceForced(LeaderReports leaders, Consumer<Note> waits) throws IOException {
     Map<Uuid, MirrorTopic> next = new TreeMap<>();
     promoting(leaders.image(), MirrorTopic::isForced)
-        .forEach(
-            (id, topic) ->
-                leaders
-                    .sealedEnds(id)
-                    .ifPresentOrElse(
-                        offsets -> next.put(id, topic.promotedAt(offsets)),
-                        () -> waits.accept(waiting(topic.name(), NOT_REPLICATED))));
+        .forEach((id, topic) ->
+            leaders
+                .sealedEnds(id)
+                .ifPresentOrElse(
+                    offsets -> next.put(id, topic.promotedAt(offsets)),
+                    () -> waits.accept(waiting(topic.name(), NOT_REPLICATED))));
     advance(leaders, next);
   }
 
@@ -117,15 +116,14 @@ final class Promoter {
     readEnds(topics);
     Map<Uuid, MirrorTopic> late = new TreeMap<>();
     List<Note> obstacles = new ArrayList<>();
-    topics.forEach(
-        (id, topic) -> {
-          if (topic.phase() == Phase.SEALED && !isWhole(leaders, id)) {
-            late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
-          }
-          obstacle(leaders, id, topic)
-              .or(() -> round.obstacle(topic))
-              .ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
-        });
+    topics.forEach((id, topic) -> {
+      if (topic.phase() == Phase.SEALED && !isWhole(leaders, id)) {
+        late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
+      }
+      obstacle(leaders, id, topic)
+          .or(() -> round.obstacle(topic))
+          .ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
+    });
     obstacles.forEach(waits);
     if (!obstacles.isEmpty()) {
       advance(leaders, late);
@@ -143,17 +141,16 @@ final class Promoter {
   private void readEnds(Map<Uuid, MirrorTopic> topics) throws IOException {
     SourceMetadata metadata = source.metadata();
     Map<TopicPartition, Long> all = source.ends(metadata, topics.values());
-    topics.forEach(
-        (id, topic) -> {
-          int count = partitionsAtSource(metadata, topic);
-          List<TopicPartition> ids = LeaderReports.ids(topic.name(), count);
-          if (count == 0 || !all.keySet().containsAll(ids)) {
-            ends.remove(id);
-          } else {
-            Ends now = new Ends(ids.stream().map(all::get).toList(), target.nowNanos());
-            ends.merge(id, now, (old, _) -> old.offsets().equals(now.offsets()) ? old : now);
-          }
-        });
+    topics.forEach((id, topic) -> {
+      int count = partitionsAtSource(metadata, topic);
+      List<TopicPartition> ids = LeaderReports.ids(topic.name(), count);
+      if (count == 0 || !all.keySet().containsAll(ids)) {
+        ends.remove(id);
+      } else {
+        Ends now = new Ends(ids.stream().map(all::get).toList(), target.nowNanos());
+        ends.merge(id, now, (old, _) -> old.offsets().equals(now.offsets()) ? old : now);
+      }
+    });
   }
 
   private static int partitionsAtSource(SourceMetadata metadata, MirrorTopic topic) {
@@ -168,10 +165,9 @@ final class Promoter {
     return there == null
         || (there.offsets().size() == leaders.ids(id).size()
             && reports(leaders, id)
-                .allMatch(
-                    here ->
-                        !here.hasOpenTransaction()
-                            && here.logEndOffset() == there.offsets().get(here.partition())));
+                .allMatch(here ->
+                    !here.hasOpenTransaction()
+                        && here.logEndOffset() == there.offsets().get(here.partition())));
   }
 
   private static Stream<MirrorPartition> reports(LeaderReports leaders, Uuid id) {

@@ -44,13 +44,12 @@ final class RetentionCheck {
         topic,
         source.configs().stream()
             .filter(it -> MirrorRules.OF_RETENTION.contains(it.name()))
-            .flatMap(
-                it ->
-                    difference(
-                        it.name(),
-                        Objects.requireNonNullElse(it.value(), ""),
-                        TopicSettings.valueOf(it.name(), own, inherited))
-                        .stream())
+            .flatMap(it ->
+                difference(
+                    it.name(),
+                    Objects.requireNonNullElse(it.value(), ""),
+                    TopicSettings.valueOf(it.name(), own, inherited))
+                    .stream())
             .min(Comparator.naturalOrder()));
   }
 
@@ -70,11 +69,10 @@ final class RetentionCheck {
   /** The differences that are known. */
   List<Note> notes() {
     return obstacles.entrySet().stream()
-        .flatMap(
-            each ->
-                each.getValue().stream()
-                    .filter(why -> why.startsWith(MirrorStatus.KEEPS_OTHER_RECORDS))
-                    .map(why -> new Note(Kind.TOPIC, each.getKey(), why)))
+        .flatMap(each ->
+            each.getValue().stream()
+                .filter(why -> why.startsWith(MirrorStatus.KEEPS_OTHER_RECORDS))
+                .map(why -> new Note(Kind.TOPIC, each.getKey(), why)))
         .toList();
   }
 }

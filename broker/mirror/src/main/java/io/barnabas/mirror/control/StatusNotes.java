@@ -61,14 +61,13 @@ final class StatusNotes {
     Set<Note> notes = new LinkedHashSet<>();
     boolean hasSucceeded = true;
     try {
-      step.run(
-          note -> {
-            if (notes.size() < MAX_OF_KIND) {
-              notes.add(printable(note));
-            } else if (!notes.contains(printable(note))) {
-              notes.add(new Note(kind, "", MORE));
-            }
-          });
+      step.run(note -> {
+        if (notes.size() < MAX_OF_KIND) {
+          notes.add(printable(note));
+        } else if (!notes.contains(printable(note))) {
+          notes.add(new Note(kind, "", MORE));
+        }
+      });
     } catch (IOException | ApiException e) {
       notes.add(failed(kind, String.valueOf(e.getMessage())));
       hasSucceeded = false;

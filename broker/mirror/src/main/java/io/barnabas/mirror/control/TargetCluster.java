@@ -116,13 +116,12 @@ final class TargetCluster implements AutoCloseable {
     }
     return await(
         node.controller()
-            .submit(
-                (image, nowMs) -> {
-                  if (!isCurrentIn(image)) {
-                    throw new NotControllerException("Another loop follows the mirror now.");
-                  }
-                  return command.decide(image, nowMs);
-                }));
+            .submit((image, nowMs) -> {
+              if (!isCurrentIn(image)) {
+                throw new NotControllerException("Another loop follows the mirror now.");
+              }
+              return command.decide(image, nowMs);
+            }));
   }
 
   <R extends ApiMessage> R call(int broker, Class<R> response, int version, ApiMessage request)

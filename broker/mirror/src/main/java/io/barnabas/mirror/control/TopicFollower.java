@@ -163,12 +163,11 @@ final class TopicFollower {
     Set<String> names = new TreeSet<>();
     metadata
         .topics()
-        .forEach(
-            (name, topic) -> {
-              if (!topic.internal() && topic.error() == Errors.NONE && source.selects(name)) {
-                names.add(name);
-              }
-            });
+        .forEach((name, topic) -> {
+          if (!topic.internal() && topic.error() == Errors.NONE && source.selects(name)) {
+            names.add(name);
+          }
+        });
     for (MirrorTopic topic : target.topics().values()) {
       if (!topic.isReadOnly()) {
         names.remove(topic.name());
@@ -302,16 +301,15 @@ final class TopicFollower {
     Set<Uuid> ids = new HashSet<>();
     target
         .topics()
-        .forEach(
-            (id, topic) -> {
-              SourceMetadata.Topic there = metadata.topics().get(topic.name());
-              if (there != null
-                  && topic.isReadOnly()
-                  && !topic.isCopyOf(there.id())
-                  && !used.contains(there.id())) {
-                ids.add(id);
-              }
-            });
+        .forEach((id, topic) -> {
+          SourceMetadata.Topic there = metadata.topics().get(topic.name());
+          if (there != null
+              && topic.isReadOnly()
+              && !topic.isCopyOf(there.id())
+              && !used.contains(there.id())) {
+            ids.add(id);
+          }
+        });
     return ids;
   }
 }

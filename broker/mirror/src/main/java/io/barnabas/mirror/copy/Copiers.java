@@ -110,31 +110,24 @@ public final class Copiers implements AutoCloseable {
       image
           .mirrors()
           .topicsOf(mirror.name())
-          .forEach(
-              (id, topic) ->
-                  image
-                      .topicById(id)
-                      .filter(_ -> topic.isReadOnly())
-                      .ifPresent(
-                          here ->
-                              led.addAll(
-                                  follow(
-                                      here,
-                                      topic,
-                                      mirror.isPaused(),
-                                      deleteRetentionMs(image, here)))));
+          .forEach((id, topic) ->
+              image
+                  .topicById(id)
+                  .filter(_ -> topic.isReadOnly())
+                  .ifPresent(here ->
+                      led.addAll(
+                          follow(here, topic, mirror.isPaused(), deleteRetentionMs(image, here)))));
       led.forEach(each -> all.put(idOf(each.replica()), each));
       if (!led.isEmpty()) {
         route(image.mirrors(), mirror, led).ifPresent(used::add);
       }
     }
     copied = all;
-    routers.forEach(
-        (link, router) -> {
-          if (!used.contains(link)) {
-            router.stop();
-          }
-        });
+    routers.forEach((link, router) -> {
+      if (!used.contains(link)) {
+        router.stop();
+      }
+    });
     routers.keySet().retainAll(used);
     routerThreads.removeIf(each -> !each.isAlive());
   }
@@ -144,27 +137,26 @@ public final class Copiers implements AutoCloseable {
       TopicImage here, MirrorTopic topic, boolean isPaused, long deleteRetentionMs) {
     List<CopiedPartition> led = new ArrayList<>();
     here.partitions()
-        .forEach(
-            (index, state) -> {
-              if (state.leader() != nodeId) {
-                return;
-              }
-              int epoch = state.leaderEpoch();
-              Optional<Replica> replica =
-                  replicas
-                      .get(new TopicIdPartition(here.id(), index, here.name()))
-                      .filter(found -> found.leadsIn(epoch));
-              if (replica.isEmpty()) {
-                mustRetry = true;
-              } else if (topic.phase() == MirrorTopic.Phase.COPYING) {
-                CopiedPartition partition = copyOf(replica.get(), epoch, topic);
-                partition.configure(
-                    !isPaused && !topic.stopped().containsKey(index), deleteRetentionMs);
-                led.add(partition);
-              } else if (topic.isForced()) {
-                abortOpenTransactions(replica.get(), epoch);
-              }
-            });
+        .forEach((index, state) -> {
+          if (state.leader() != nodeId) {
+            return;
+          }
+          int epoch = state.leaderEpoch();
+          Optional<Replica> replica =
+              replicas
+                  .get(new TopicIdPartition(here.id(), index, here.name()))
+                  .filter(found -> found.leadsIn(epoch));
+          if (replica.isEmpty()) {
+            mustRetry = true;
+          } else if (topic.phase() == MirrorTopic.Phase.COPYING) {
+            CopiedPartition partition = copyOf(replica.get(), epoch, topic);
+            partition.configure(
+                !isPaused && !topic.stopped().containsKey(index), deleteRetentionMs);
+            led.add(partition);
+          } else if (topic.isForced()) {
+            abortOpenTransactions(replica.get(), epoch);
+          }
+        });
     return led;
   }
 

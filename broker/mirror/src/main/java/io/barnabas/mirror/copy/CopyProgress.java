@@ -132,9 +132,7 @@ final class CopyProgress {
         copiedBytes.get(),
         error,
         mayLackTombstones,
-        stop.map(
-            each ->
-                new MirrorPartition.Stop(
-                    each.reason().name(), each.offset(), each.sourceOffset())));
+        stop.map(each ->
+            new MirrorPartition.Stop(each.reason().name(), each.offset(), each.sourceOffset())));
   }
 }

@@ -55,14 +55,11 @@ final class MarkerCheck {
     log.idleTransactions(deleteRetentionMs).forEach(each -> idle.add(each.producerId()));
     long oldMs = clock.wallTimeMillis() - deleteRetentionMs;
     return log.producers().stream()
-        .filter(
-            each ->
-                each.currentTxnStartOffset() > foundUpTo && !continued.contains(each.producerId()))
-        .filter(
-            each ->
-                idle.contains(each.producerId())
-                    || (each.currentTxnStartOffset() < inheritedEnd
-                        && each.lastTimestampMs() < oldMs))
+        .filter(each ->
+            each.currentTxnStartOffset() > foundUpTo && !continued.contains(each.producerId()))
+        .filter(each ->
+            idle.contains(each.producerId())
+                || (each.currentTxnStartOffset() < inheritedEnd && each.lastTimestampMs() < oldMs))
         .mapToLong(ActiveProducer::currentTxnStartOffset)
         .min();
   }

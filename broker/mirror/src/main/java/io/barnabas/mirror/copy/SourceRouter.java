@@ -123,12 +123,11 @@ final class SourceRouter {
           .ifPresent(
               route -> byLeader.computeIfAbsent(route.address(), _ -> new ArrayList<>()).add(each));
     }
-    fetchers.forEach(
-        (address, fetcher) -> {
-          if (!byLeader.containsKey(address)) {
-            fetcher.stop();
-          }
-        });
+    fetchers.forEach((address, fetcher) -> {
+      if (!byLeader.containsKey(address)) {
+        fetcher.stop();
+      }
+    });
     fetchers.keySet().retainAll(byLeader.keySet());
     fetcherThreads.removeIf(each -> !each.isAlive());
     limits.shareAmong(byLeader.size());

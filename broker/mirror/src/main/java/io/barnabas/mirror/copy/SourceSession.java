@@ -145,12 +145,11 @@ final class SourceSession {
     wanted.forEach(each -> others.remove(key(each.partition())));
     others.forEach(sent::remove);
     return others.stream()
-        .map(
-            key ->
-                new ForgottenTopic()
-                    .setTopic(key.topic())
-                    .setTopicId(key.topicId())
-                    .setPartitions(List.of(key.partition())))
+        .map(key ->
+            new ForgottenTopic()
+                .setTopic(key.topic())
+                .setTopicId(key.topicId())
+                .setPartitions(List.of(key.partition())))
         .toList();
   }
 

@@ -66,16 +66,15 @@ public final class SourceBroker implements AutoCloseable {
       Map<TopicPartition, Integer> leaderEpochs, long timestamp, IsolationLevel isolation)
       throws IOException {
     Map<String, ListOffsetsTopic> topics = new LinkedHashMap<>();
-    leaderEpochs.forEach(
-        (id, epoch) ->
-            topics
-                .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
-                .partitions()
-                .add(
-                    new ListOffsetsPartition()
-                        .setPartitionIndex(id.partition())
-                        .setCurrentLeaderEpoch(epoch)
-                        .setTimestamp(timestamp)));
+    leaderEpochs.forEach((id, epoch) ->
+        topics
+            .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
+            .partitions()
+            .add(
+                new ListOffsetsPartition()
+                    .setPartitionIndex(id.partition())
+                    .setCurrentLeaderEpoch(epoch)
+                    .setTimestamp(timestamp)));
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)

@@ -113,11 +113,10 @@ public final class SourceClient implements AutoCloseable {
     for (TopicPartition id : partitions) {
       metadata
           .leader(id)
-          .ifPresent(
-              leader ->
-                  byLeader
-                      .computeIfAbsent(leader.broker(), _ -> new LinkedHashMap<>())
-                      .put(id, leader.epoch()));
+          .ifPresent(leader ->
+              byLeader
+                  .computeIfAbsent(leader.broker(), _ -> new LinkedHashMap<>())
+                  .put(id, leader.epoch()));
     }
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
     for (var each : byLeader.entrySet()) {

@@ -70,119 +70,110 @@ class CopiersTest {
 
   @Test
   void aTruncationAtTheSourceStopsTheCopyEvenIfTheLogHasGrownAgain() {
-    CopyingNode.run(
-        (node, source) -> {
-          source.add(batch(0, 0), batch(3, 0));
-          node.passSeconds(1);
-          MemoryRecords before = source.read(0, ALL);
-          node.restartAround(
-              () -> {
-                source.leadIn(1);
-                source.add(batch(3, 1), batch(6, 1));
-              });
-          node.passSeconds(2);
-          assertThat(node.progress().stop()).contains(new Stop("TRUNCATED", 6, 3));
-          assertThat(node.log()).isEqualTo(before);
-        });
+    CopyingNode.run((node, source) -> {
+      source.add(batch(0, 0), batch(3, 0));
+      node.passSeconds(1);
+      MemoryRecords before = source.read(0, ALL);
+      node.restartAround(() -> {
+        source.leadIn(1);
+        source.add(batch(3, 1), batch(6, 1));
+      });
+      node.passSeconds(2);
+      assertThat(node.progress().stop()).contains(new Stop("TRUNCATED", 6, 3));
+      assertThat(node.log()).isEqualTo(before);
+    });
   }
 
   @Test
   void aDeposedLeaderWithAShorterLogStopsNothing() {
-    CopyingNode.run(
-        (node, source) -> {
-          source.leadIn(1);
-          source.add(batch(0, 0), batch(3, 1));
-          node.passSeconds(1);
-          node.restartAround(
-              () -> {
-                source.leadIn(0);
-                source.remove(3, 6);
-              });
-          node.passSeconds(2);
-          assertThat(node.progress().error().orElseThrow()).contains("outdated");
-          source.leadIn(1);
-          source.add(batch(3, 1), batch(6, 1));
-          node.passSeconds(2);
-          assertThat(node.log()).isEqualTo(source.read(0, ALL));
-          assertThat(node.progress().error()).isEmpty();
-        });
+    CopyingNode.run((node, source) -> {
+      source.leadIn(1);
+      source.add(batch(0, 0), batch(3, 1));
+      node.passSeconds(1);
+      node.restartAround(() -> {
+        source.leadIn(0);
+        source.remove(3, 6);
+      });
+      node.passSeconds(2);
+      assertThat(node.progress().error().orElseThrow()).contains("outdated");
+      source.leadIn(1);
+      source.add(batch(3, 1), batch(6, 1));
+      node.passSeconds(2);
+      assertThat(node.log()).isEqualTo(source.read(0, ALL));
+      assertThat(node.progress().error()).isEmpty();
+    });
   }
 
   @Test
   void theLogStartFollowsTheSourcesAndStopsTheCopyWhenItPassesTheEnd() {
-    CopyingNode.run(
-        (node, source) -> {
-          source.add(batch(99, 0), batch(102, 0));
-          source.startAt(100);
-          node.passSeconds(2);
-          assertThat(node.replica(0).view()).isEqualTo(new LogView(100, 105, 105));
-          node.restartAround(() -> source.startAt(103));
-          node.passSeconds(2);
-          assertThat(node.replica(0).view()).isEqualTo(new LogView(103, 105, 105));
-          source.add(batch(105, 0), batch(108, 0));
-          source.startAt(108);
-          node.passSeconds(2);
-          assertThat(node.progress().stop()).contains(new Stop("DELETED_BEFORE_COPIED", 105, 108));
-          assertThat(node.replica(0).view()).isEqualTo(new LogView(103, 105, 105));
-        });
+    CopyingNode.run((node, source) -> {
+      source.add(batch(99, 0), batch(102, 0));
+      source.startAt(100);
+      node.passSeconds(2);
+      assertThat(node.replica(0).view()).isEqualTo(new LogView(100, 105, 105));
+      node.restartAround(() -> source.startAt(103));
+      node.passSeconds(2);
+      assertThat(node.replica(0).view()).isEqualTo(new LogView(103, 105, 105));
+      source.add(batch(105, 0), batch(108, 0));
+      source.startAt(108);
+      node.passSeconds(2);
+      assertThat(node.progress().stop()).contains(new Stop("DELETED_BEFORE_COPIED", 105, 108));
+      assertThat(node.replica(0).view()).isEqualTo(new LogView(103, 105, 105));
+    });
   }
 
   @Test
   void anEmptyLogKeepsItsOffset() {
-    CopyingNode.run(
-        (node, source) -> {
-          source.startAt(40);
-          node.passSeconds(2);
-          assertThat(node.replica(0).highWatermark()).isEqualTo(40);
-          assertThat(node.progress().lagMs()).isZero();
-        });
+    CopyingNode.run((node, source) -> {
+      source.startAt(40);
+      node.passSeconds(2);
+      assertThat(node.replica(0).highWatermark()).isEqualTo(40);
+      assertThat(node.progress().lagMs()).isZero();
+    });
   }
 
   @Test
   void gapsAndEmptyBatchesOfCompactionSurvive() {
-    CopyingNode.run(
-        (node, source) -> {
-          long far = 1_000_000;
-          ByteBuffer empty = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-          DefaultRecordBatch.writeEmptyHeader(
-              empty,
-              RecordBatch.MAGIC_VALUE_V2,
-              PRODUCER,
-              (short) 0,
-              0,
-              far,
-              far + 9,
-              0,
-              TimestampType.CREATE_TIME,
-              1_000,
-              false,
-              false);
-          source.add(batch(4, 0), batch(20, 0), MemoryRecords.readableRecords(empty.flip()));
-          node.passSeconds(2);
-          assertThat(node.end()).isEqualTo(far + 10);
-          node.restartAround(() -> source.add(batch(far + 10, 0)));
-          node.passSeconds(2);
-          assertThat(node.log()).isEqualTo(source.read(0, ALL));
-        });
+    CopyingNode.run((node, source) -> {
+      long far = 1_000_000;
+      ByteBuffer empty = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
+      DefaultRecordBatch.writeEmptyHeader(
+          empty,
+          RecordBatch.MAGIC_VALUE_V2,
+          PRODUCER,
+          (short) 0,
+          0,
+          far,
+          far + 9,
+          0,
+          TimestampType.CREATE_TIME,
+          1_000,
+          false,
+          false);
+      source.add(batch(4, 0), batch(20, 0), MemoryRecords.readableRecords(empty.flip()));
+      node.passSeconds(2);
+      assertThat(node.end()).isEqualTo(far + 10);
+      node.restartAround(() -> source.add(batch(far + 10, 0)));
+      node.passSeconds(2);
+      assertThat(node.log()).isEqualTo(source.read(0, ALL));
+    });
   }
 
   @ParameterizedTest
   @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
   void aGapStopsTheCopyOnlyIfItMayHideAMarker(boolean isOld, boolean isCompacted, boolean stops) {
-    CopyingNode.run(
-        (node, source) -> {
-          source.add(transactional(0, isOld ? 1_000 : node.nowMs()));
-          node.passSeconds(1);
-          node.restartAround(
-              () -> {
-                source.remove(0, isCompacted ? 1 : 0);
-                source.add(transactional(5, 1_000), commit(6));
-              });
-          node.passSeconds(2);
-          assertThat(node.progress().stop())
-              .isEqualTo(Optional.of(new Stop("MARKER_MISSED", 1, 0)).filter(_ -> stops));
-          assertThat(node.replica(0).lastStableOffset()).isEqualTo(stops ? 0 : 7);
-        });
+    CopyingNode.run((node, source) -> {
+      source.add(transactional(0, isOld ? 1_000 : node.nowMs()));
+      node.passSeconds(1);
+      node.restartAround(() -> {
+        source.remove(0, isCompacted ? 1 : 0);
+        source.add(transactional(5, 1_000), commit(6));
+      });
+      node.passSeconds(2);
+      assertThat(node.progress().stop())
+          .isEqualTo(Optional.of(new Stop("MARKER_MISSED", 1, 0)).filter(_ -> stops));
+      assertThat(node.replica(0).lastStableOffset()).isEqualTo(stops ? 0 : 7);
+    });
   }
 
   @Test
@@ -195,18 +186,17 @@ class CopiersTest {
 
   @Test
   void oldFormatsAreConvertedAtTheSameOffsets() {
-    CopyingNode.run(
-        (node, source) -> {
-          for (String codec : List.of("none", "gzip", "snappy", "lz4")) {
-            source.add(legacy(0, codec, TimestampType.NO_TIMESTAMP_TYPE, source.end()));
-            source.add(legacy(1, codec, TimestampType.CREATE_TIME, source.end()));
-            source.add(legacy(1, codec, TimestampType.LOG_APPEND_TIME, source.end()));
-          }
-          source.add(batch(source.end(), 0));
-          node.passSeconds(2);
-          assertThat(described(node.log())).hasSize(27).isEqualTo(described(source.read(0, ALL)));
-          assertThat(node.log().hasMatchingMagic(RecordBatch.MAGIC_VALUE_V2)).isTrue();
-        });
+    CopyingNode.run((node, source) -> {
+      for (String codec : List.of("none", "gzip", "snappy", "lz4")) {
+        source.add(legacy(0, codec, TimestampType.NO_TIMESTAMP_TYPE, source.end()));
+        source.add(legacy(1, codec, TimestampType.CREATE_TIME, source.end()));
+        source.add(legacy(1, codec, TimestampType.LOG_APPEND_TIME, source.end()));
+      }
+      source.add(batch(source.end(), 0));
+      node.passSeconds(2);
+      assertThat(described(node.log())).hasSize(27).isEqualTo(described(source.read(0, ALL)));
+      assertThat(node.log().hasMatchingMagic(RecordBatch.MAGIC_VALUE_V2)).isTrue();
+    });
   }
 
   /** A record, a gap and a tombstone. */
@@ -228,14 +218,13 @@ class CopiersTest {
   private static List<List<Object>> described(MemoryRecords records) {
     List<List<Object>> all = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
-      batch.forEach(
-          each ->
-              all.add(
-                  List.of(
-                      each.offset(),
-                      new SimpleRecord(each),
-                      batch.compressionType(),
-                      batch.timestampType() == TimestampType.LOG_APPEND_TIME)));
+      batch.forEach(each ->
+          all.add(
+              List.of(
+                  each.offset(),
+                  new SimpleRecord(each),
+                  batch.compressionType(),
+                  batch.timestampType() == TimestampType.LOG_APPEND_TIME)));
     }
     return all;
   }
@@ -255,103 +244,93 @@ class CopiersTest {
                 CompressionType.GZIP,
                 TimestampType.CREATE_TIME)
             .buffer();
-    CopyingNode.run(
-        (node, source) -> {
-          source.add(
-              MemoryRecords.readableRecords(
-                  ByteBuffer.allocate(200)
-                      .putLong(0)
-                      .putInt(wrapper.remaining())
-                      .put(wrapper)
-                      .flip()));
-          node.passSeconds(2);
-          assertThat(node.progress().stop()).contains(new Stop("INVALID_BATCH", 0, -1));
-          assertThat(node.progress().error().orElseThrow()).contains("offset 0", "larger heap");
-        });
+    CopyingNode.run((node, source) -> {
+      source.add(
+          MemoryRecords.readableRecords(
+              ByteBuffer.allocate(200).putLong(0).putInt(wrapper.remaining()).put(wrapper).flip()));
+      node.passSeconds(2);
+      assertThat(node.progress().stop()).contains(new Stop("INVALID_BATCH", 0, -1));
+      assertThat(node.progress().error().orElseThrow()).contains("offset 0", "larger heap");
+    });
   }
 
   @Test
   void aCorruptBatchStopsTheCopy() {
-    CopyingNode.run(
-        (node, source) -> {
-          source.add(MemoryRecords.readableRecords(batch(0, 0).buffer().put(70, (byte) -1)));
-          node.passSeconds(2);
-          assertThat(node.progress().stop()).contains(new Stop("INVALID_BATCH", 0, -1));
-        });
+    CopyingNode.run((node, source) -> {
+      source.add(MemoryRecords.readableRecords(batch(0, 0).buffer().put(70, (byte) -1)));
+      node.passSeconds(2);
+      assertThat(node.progress().stop()).contains(new Stop("INVALID_BATCH", 0, -1));
+    });
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"topic", "cluster"})
   void nothingIsCopiedFromAnother(String what) {
-    CopyingNode.run(
-        (node, source) -> {
-          node.passSeconds(1);
-          if (what.equals("topic")) {
-            source.recreate();
-          } else {
-            node.change(MirrorChange.of("m", MirrorStatus.NEW.ofCluster("other")));
-          }
-          node.passSeconds(1);
-          source.add(batch(0, 0));
-          node.passSeconds(2);
-          assertThat(node.end()).isZero();
-          assertThat(node.progress().error().orElseThrow()).containsIgnoringCase("another " + what);
-        });
+    CopyingNode.run((node, source) -> {
+      node.passSeconds(1);
+      if (what.equals("topic")) {
+        source.recreate();
+      } else {
+        node.change(MirrorChange.of("m", MirrorStatus.NEW.ofCluster("other")));
+      }
+      node.passSeconds(1);
+      source.add(batch(0, 0));
+      node.passSeconds(2);
+      assertThat(node.end()).isZero();
+      assertThat(node.progress().error().orElseThrow()).containsIgnoringCase("another " + what);
+    });
   }
 
   @Test
   void itFetchesAsAConsumerWithinTheRateLimitAndShowsItsLag() {
-    CopyingNode.run(
-        (node, source) -> {
-          node.define(10_000, false);
-          for (int i = 0; i < 300; i++) {
-            source.add(sized(i, 930, node.nowMs() - 3_600_000));
-          }
-          node.passSeconds(10);
-          assertThat(node.progress().copiedBytes()).isBetween(80_000L, 120_000L);
-          assertThat(node.progress().sourceEndOffset()).isEqualTo(300);
-          assertThat(node.progress().lagMs() / 1_000).isEqualTo(3_610);
-          node.define(0, false);
-          node.passSeconds(2);
-          assertThat(node.log()).isEqualTo(source.read(0, ALL));
-          assertThat(node.progress().lagMs()).isZero();
-          assertThat(source.fetches())
-              .allMatch(each -> each.replicaId() == -1 && each.isolationLevel() == 0);
-          node.cutOff();
-          node.passSeconds(60);
-          assertThat(node.progress().lagMs() / 1_000).isEqualTo(60);
-          assertThat(node.progress().error()).isPresent();
-        });
+    CopyingNode.run((node, source) -> {
+      node.define(10_000, false);
+      for (int i = 0; i < 300; i++) {
+        source.add(sized(i, 930, node.nowMs() - 3_600_000));
+      }
+      node.passSeconds(10);
+      assertThat(node.progress().copiedBytes()).isBetween(80_000L, 120_000L);
+      assertThat(node.progress().sourceEndOffset()).isEqualTo(300);
+      assertThat(node.progress().lagMs() / 1_000).isEqualTo(3_610);
+      node.define(0, false);
+      node.passSeconds(2);
+      assertThat(node.log()).isEqualTo(source.read(0, ALL));
+      assertThat(node.progress().lagMs()).isZero();
+      assertThat(source.fetches())
+          .allMatch(each -> each.replicaId() == -1 && each.isolationLevel() == 0);
+      node.cutOff();
+      node.passSeconds(60);
+      assertThat(node.progress().lagMs() / 1_000).isEqualTo(60);
+      assertThat(node.progress().error()).isPresent();
+    });
   }
 
   @Test
   void itSendsNothingWhileTheSourceThrottlesIt() {
-    CopyingNode.run(
-        (node, source) -> {
-          source.add(batch(0, 0));
-          source.throttleNextFetch(5_000);
-          node.passSeconds(5);
-          assertThat(source.fetches()).hasSize(1);
-          node.passSeconds(1);
-          assertThat(node.end()).isEqualTo(3);
-        });
+    CopyingNode.run((node, source) -> {
+      source.add(batch(0, 0));
+      source.throttleNextFetch(5_000);
+      node.passSeconds(5);
+      assertThat(source.fetches()).hasSize(1);
+      node.passSeconds(1);
+      assertThat(node.end()).isEqualTo(3);
+    });
   }
 
   @Test
   void aPausedMirrorStillKnowsItsLag() {
-    CopyingNode.run(
-        (node, source) -> {
-          node.passSeconds(1);
-          node.define(0, true);
-          node.passSeconds(1);
-          source.add(batch(0, 0));
-          node.passSeconds(6);
-          assertThat(node.end()).isZero();
-          assertThat(node.progress().sourceEndOffset()).isEqualTo(3);
-          node.define(0, false);
-          node.passSeconds(2);
-          assertThat(node.end()).isEqualTo(3);
-        });
+    CopyingNode.run((node, source) -> {
+      node.passSeconds(1);
+      node.define(0, true);
+      node.passSeconds(1);
+      source.add(batch(0, 0));
+      node.passSeconds(6);
+      assertThat(node.end()).isZero();
+      assertThat(node.progress().sourceEndOffset()).isEqualTo(3);
+      node.define(0, false);
+      node.passSeconds(2);
+      assertThat(node.end()).isEqualTo(3);
+    });
   }
 
   @Test

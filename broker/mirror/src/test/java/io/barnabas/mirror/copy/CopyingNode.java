@@ -60,17 +60,16 @@ final class CopyingNode {
   static void run(List<List<Integer>> isrs, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () ->
-                DataNode.with(
-                    world.machine("node"),
-                    data -> {
-                      FakeSource source = new FakeSource(world.machine("source"), isrs.size());
-                      CopyingNode node = new CopyingNode(world, data);
-                      node.create(source.topicId(), isrs);
-                      body.run(node, source);
-                      node.copiers.close();
-                    }));
+        world.run(() ->
+            DataNode.with(
+                world.machine("node"),
+                data -> {
+                  FakeSource source = new FakeSource(world.machine("source"), isrs.size());
+                  CopyingNode node = new CopyingNode(world, data);
+                  node.create(source.topicId(), isrs);
+                  body.run(node, source);
+                  node.copiers.close();
+                }));
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

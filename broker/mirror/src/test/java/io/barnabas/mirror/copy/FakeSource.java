@@ -181,11 +181,10 @@ final class FakeSource {
   private static ApiMessage versions() {
     var response = new ApiVersionsResponseData();
     new TreeMap<>(Map.of(ApiKeys.FETCH, 12, ApiKeys.METADATA, 11, ApiKeys.LIST_OFFSETS, 6))
-        .forEach(
-            (api, newest) ->
-                response
-                    .apiKeys()
-                    .add(new ApiVersion().setApiKey(api.id).setMaxVersion(newest.shortValue())));
+        .forEach((api, newest) ->
+            response
+                .apiKeys()
+                .add(new ApiVersion().setApiKey(api.id).setMaxVersion(newest.shortValue())));
     return response;
   }
 
@@ -224,9 +223,8 @@ final class FakeSource {
     }
     request
         .topics()
-        .forEach(
-            topic ->
-                topic.partitions().forEach(each -> session.wanted().put(each.partition(), each)));
+        .forEach(topic ->
+            topic.partitions().forEach(each -> session.wanted().put(each.partition(), each)));
     for (ForgottenTopic topic : request.forgottenTopicsData()) {
       topic.partitions().forEach(session.wanted()::remove);
       topic.partitions().forEach(session.told()::remove);

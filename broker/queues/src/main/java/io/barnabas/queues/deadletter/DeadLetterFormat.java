@@ -48,11 +48,10 @@ record DeadLetterFormat(String group, TopicIdPartition source, int maxBatchBytes
     headers.add(header("group", group));
     headers.add(header("delivery.count", Integer.toString(range.deliveryCount())));
     message(range.cause())
-        .ifPresent(
-            message -> {
-              headers.add(header("message", message));
-              headers.add(header("cause", text(range.cause())));
-            });
+        .ifPresent(message -> {
+          headers.add(header("message", message));
+          headers.add(header("cause", text(range.cause())));
+        });
     headers.add(header("topic.id", source.topicId().toString()));
     headers.add(header("transaction", text(transaction)));
     record.omission().ifPresent(reason -> headers.add(header("omitted", text(reason))));

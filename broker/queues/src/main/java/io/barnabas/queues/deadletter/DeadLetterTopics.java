@@ -74,10 +74,9 @@ final class DeadLetterTopics {
     TopicImage topic =
         image
             .topicByName(name)
-            .orElseThrow(
-                () ->
-                    new LeaderNotAvailableException(
-                        "The dead letter topic %s is being created.".formatted(name)));
+            .orElseThrow(() ->
+                new LeaderNotAvailableException(
+                    "The dead letter topic %s is being created.".formatted(name)));
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, name));
     if (!ShareGroupSettings.takesDeadLetters(own)) {
       throw new InvalidConfigurationException(

@@ -62,23 +62,22 @@ final class ProducerPool implements AutoCloseable {
 
   /** Waits for a producer and the heap for buffers of this size, or throws an ApiException. */
   Lease lease(String topic, BufferLimit limit) {
-    return monitor.locked(
-        () -> {
-          awaitTurn(new Ticket(nextTicket++, topic), limit.bytes());
-          if (!heap.tryTake(heapBytes(limit.bytes()))) {
-            heap.refused();
-            throw new TimeoutException(
-                "The broker's heap has no room for these dead letters now. Give it a larger heap.");
-          }
-          leasedTopics.add(topic);
-          if (idle.isEmpty()) {
-            all.add(new DeadLetterProducer(world, client));
-            idle.push(all.getLast());
-          }
-          DeadLetterProducer producer = idle.pop();
-          freeBytes -= limit.bytes();
-          return new Lease(producer, () -> release(producer, topic, limit.bytes()));
-        });
+    return monitor.locked(() -> {
+      awaitTurn(new Ticket(nextTicket++, topic), limit.bytes());
+      if (!heap.tryTake(heapBytes(limit.bytes()))) {
+        heap.refused();
+        throw new TimeoutException(
+            "The broker's heap has no room for these dead letters now. Give it a larger heap.");
+      }
+      leasedTopics.add(topic);
+      if (idle.isEmpty()) {
+        all.add(new DeadLetterProducer(world, client));
+        idle.push(all.getLast());
+      }
+      DeadLetterProducer producer = idle.pop();
+      freeBytes -= limit.bytes();
+      return new Lease(producer, () -> release(producer, topic, limit.bytes()));
+    });
   }
 
   private void awaitTurn(Ticket ticket, int bytes) {
@@ -120,13 +119,12 @@ final class ProducerPool implements AutoCloseable {
   }
 
   private void release(DeadLetterProducer producer, String topic, int bytes) {
-    monitor.update(
-        () -> {
-          idle.push(producer);
-          leasedTopics.remove(topic);
-          freeBytes += bytes;
-          heap.add(-heapBytes(bytes));
-        });
+    monitor.update(() -> {
+      idle.push(producer);
+      leasedTopics.remove(topic);
+      freeBytes += bytes;
+      heap.add(-heapBytes(bytes));
+    });
   }
 
   @Override

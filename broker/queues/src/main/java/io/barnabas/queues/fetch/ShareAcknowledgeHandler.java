@@ -51,10 +51,9 @@ public final class ShareAcknowledgeHandler extends Handler<ShareAcknowledgeReque
         acknowledgements.apply(
             session.keyOf(topic.topicId(), partition.partitionIndex()),
             partition.acknowledgementBatches().stream()
-                .map(
-                    each ->
-                        new Acknowledgements.Batch(
-                            each.firstOffset(), each.lastOffset(), each.acknowledgeTypes()))
+                .map(each ->
+                    new Acknowledgements.Batch(
+                        each.firstOffset(), each.lastOffset(), each.acknowledgeTypes()))
                 .toList());
       }
     }
@@ -69,13 +68,12 @@ public final class ShareAcknowledgeHandler extends Handler<ShareAcknowledgeReque
                   .setAcquisitionLockTimeoutMs(session.lockDurationMs());
           acknowledgements
               .await()
-              .forEach(
-                  (key, outcome) -> {
-                    PartitionData partition = add(response, key, outcome);
-                    parts
-                        .redirect(key, outcome.error(), call)
-                        .ifPresent(leader -> redirect(response, partition, leader));
-                  });
+              .forEach((key, outcome) -> {
+                PartitionData partition = add(response, key, outcome);
+                parts
+                    .redirect(key, outcome.error(), call)
+                    .ifPresent(leader -> redirect(response, partition, leader));
+              });
           return response;
         });
   }

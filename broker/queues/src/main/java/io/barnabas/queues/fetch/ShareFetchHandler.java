@@ -118,11 +118,10 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     List<SharePartitionKey> forgotten = new ArrayList<>();
     request
         .forgottenTopicsData()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(each -> forgotten.add(session.keyOf(topic.topicId(), each))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(each -> forgotten.add(session.keyOf(topic.topicId(), each))));
     if (epoch != ShareSessions.CLOSING_EPOCH
         && !session.update(
             named(request, session), forgotten, each -> parts.isReadable(each, call))) {
@@ -174,12 +173,10 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     List<SharePartitionKey> keys = new ArrayList<>();
     request
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        each -> keys.add(session.keyOf(topic.topicId(), each.partitionIndex()))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(each -> keys.add(session.keyOf(topic.topicId(), each.partitionIndex()))));
     return keys;
   }
 
@@ -205,10 +202,9 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
           acknowledgements.apply(
               session.keyOf(topic.topicId(), partition.partitionIndex()),
               partition.acknowledgementBatches().stream()
-                  .map(
-                      each ->
-                          new Acknowledgements.Batch(
-                              each.firstOffset(), each.lastOffset(), each.acknowledgeTypes()))
+                  .map(each ->
+                      new Acknowledgements.Batch(
+                          each.firstOffset(), each.lastOffset(), each.acknowledgeTypes()))
                   .toList());
         }
       }

@@ -105,24 +105,19 @@ final class ShareFetchResponseBuilder {
   private void redirect(SharePartitionKey key, Errors error) {
     parts
         .redirect(key, error, call)
-        .ifPresent(
-            leader -> {
-              partition(key)
-                  .currentLeader()
-                  .setLeaderId(leader.id())
-                  .setLeaderEpoch(leader.epoch());
-              if (leader.endpoint().isPresent()
-                  && response.nodeEndpoints().find(leader.id()) == null) {
-                var endpoint = leader.endpoint().get();
-                response
-                    .nodeEndpoints()
-                    .add(
-                        new NodeEndpoint()
-                            .setNodeId(leader.id())
-                            .setHost(endpoint.host())
-                            .setPort(endpoint.port())
-                            .setRack(leader.rack().orElse(null)));
-              }
-            });
+        .ifPresent(leader -> {
+          partition(key).currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+          if (leader.endpoint().isPresent() && response.nodeEndpoints().find(leader.id()) == null) {
+            var endpoint = leader.endpoint().get();
+            response
+                .nodeEndpoints()
+                .add(
+                    new NodeEndpoint()
+                        .setNodeId(leader.id())
+                        .setHost(endpoint.host())
+                        .setPort(endpoint.port())
+                        .setRack(leader.rack().orElse(null)));
+          }
+        });
   }
 }

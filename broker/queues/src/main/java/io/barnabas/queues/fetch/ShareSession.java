@@ -77,14 +77,13 @@ final class ShareSession {
 
   /** Counts a request; false unless it has the next epoch. */
   boolean advance(int epoch) {
-    return lock.locked(
-        () -> {
-          if (epoch != nextEpoch) {
-            return false;
-          }
-          nextEpoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
-          return true;
-        });
+    return lock.locked(() -> {
+      if (epoch != nextEpoch) {
+        return false;
+      }
+      nextEpoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+      return true;
+    });
   }
 
   /**
@@ -98,39 +97,38 @@ final class ShareSession {
       List<SharePartitionKey> added,
       List<SharePartitionKey> forgotten,
       Predicate<SharePartitionKey> isReadable) {
-    return lock.locked(
-        () -> {
-          if (closed) {
-            return true;
-          }
-          for (SharePartitionKey each : added) {
-            if (fetched.putIfAbsent(each, Optional.empty()) == null && !isReadable.test(each)) {
-              if (!memory.tryCountUnreadable(PARTITION_BYTES)) {
-                return false;
-              }
-              unreadable.add(each);
-            }
-          }
-          for (SharePartitionKey each : forgotten) {
-            fetched
-                .getOrDefault(each, Optional.empty())
-                .ifPresent(joined -> joined.leave(key.member(), false));
-            fetched.remove(each);
-            uncount(each);
-          }
-          long moreBytes =
-              SESSION_BYTES
-                  + HeapShare.bytesOf(key.group())
-                  + (long) PARTITION_BYTES * fetched.size()
-                  - chargedBytes;
-          if (moreBytes < 0) {
-            memory.add(key.group(), moreBytes);
-          } else if (moreBytes > 0 && !partitions.reserve(key.group(), moreBytes)) {
+    return lock.locked(() -> {
+      if (closed) {
+        return true;
+      }
+      for (SharePartitionKey each : added) {
+        if (fetched.putIfAbsent(each, Optional.empty()) == null && !isReadable.test(each)) {
+          if (!memory.tryCountUnreadable(PARTITION_BYTES)) {
             return false;
           }
-          chargedBytes += moreBytes;
-          return true;
-        });
+          unreadable.add(each);
+        }
+      }
+      for (SharePartitionKey each : forgotten) {
+        fetched
+            .getOrDefault(each, Optional.empty())
+            .ifPresent(joined -> joined.leave(key.member(), false));
+        fetched.remove(each);
+        uncount(each);
+      }
+      long moreBytes =
+          SESSION_BYTES
+              + HeapShare.bytesOf(key.group())
+              + (long) PARTITION_BYTES * fetched.size()
+              - chargedBytes;
+      if (moreBytes < 0) {
+        memory.add(key.group(), moreBytes);
+      } else if (moreBytes > 0 && !partitions.reserve(key.group(), moreBytes)) {
+        return false;
+      }
+      chargedBytes += moreBytes;
+      return true;
+    });
   }
 
   /**
@@ -138,32 +136,29 @@ final class ShareSession {
    * first.
    */
   List<SharePartitionKey> beginFetch(Signal fetch) {
-    return lock.locked(
-        () -> {
-          waitingFetch.ifPresent(Signal::close);
-          waitingFetch = Optional.of(fetch);
-          List<SharePartitionKey> order = List.copyOf(fetched.keySet());
-          if (order.size() > 1) {
-            fetched.putLast(
-                order.getFirst(), fetched.getOrDefault(order.getFirst(), Optional.empty()));
-          }
-          return order;
-        });
+    return lock.locked(() -> {
+      waitingFetch.ifPresent(Signal::close);
+      waitingFetch = Optional.of(fetch);
+      List<SharePartitionKey> order = List.copyOf(fetched.keySet());
+      if (order.size() > 1) {
+        fetched.putLast(order.getFirst(), fetched.getOrDefault(order.getFirst(), Optional.empty()));
+      }
+      return order;
+    });
   }
 
   /** Makes the member known to a share partition, and tells whether it is new there. */
   boolean join(SharePartition partition) {
-    return lock.locked(
-        () -> {
-          Optional<SharePartition> joined = Optional.of(partition);
-          boolean isNew = !fetched.getOrDefault(partition.key(), joined).equals(joined);
-          if (isNew) {
-            fetched.put(partition.key(), joined);
-            partition.join(key.member());
-            uncount(partition.key());
-          }
-          return isNew;
-        });
+    return lock.locked(() -> {
+      Optional<SharePartition> joined = Optional.of(partition);
+      boolean isNew = !fetched.getOrDefault(partition.key(), joined).equals(joined);
+      if (isNew) {
+        fetched.put(partition.key(), joined);
+        partition.join(key.member());
+        uncount(partition.key());
+      }
+      return isNew;
+    });
   }
 
   private void uncount(SharePartitionKey partition) {
@@ -174,17 +169,16 @@ final class ShareSession {
 
   /** Ends the session, and perhaps releases the member's records. */
   void close(boolean release) {
-    lock.runLocked(
-        () -> {
-          closed = true;
-          waitingFetch.ifPresent(Signal::close);
-          fetched
-              .values()
-              .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
-          fetched.keySet().forEach(this::uncount);
-          fetched.clear();
-          memory.add(key.group(), -chargedBytes);
-          chargedBytes = 0;
-        });
+    lock.runLocked(() -> {
+      closed = true;
+      waitingFetch.ifPresent(Signal::close);
+      fetched
+          .values()
+          .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
+      fetched.keySet().forEach(this::uncount);
+      fetched.clear();
+      memory.add(key.group(), -chargedBytes);
+      chargedBytes = 0;
+    });
   }
 }

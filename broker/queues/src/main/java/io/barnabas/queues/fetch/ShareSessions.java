@@ -73,22 +73,21 @@ public final class ShareSessions {
    * @throws ApiException SHARE_SESSION_LIMIT_REACHED
    */
   ShareSession open(ShareSession.Key key, long connectionId) {
-    return lock.locked(
-        () -> {
-          ShareSession before = sessions.get(key);
-          if (before != null) {
-            remove(before, false);
-          }
-          if (sessions.size() >= maxSessions) {
-            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
-                "The broker has %s share sessions, which is group.share.max.share.sessions."
-                    .formatted(maxSessions));
-          }
-          ShareSession session = new ShareSession(key, connectionId, context, partitions);
-          sessions.put(key, session);
-          byConnection.computeIfAbsent(connectionId, _ -> new LinkedHashSet<>()).add(session);
-          return session;
-        });
+    return lock.locked(() -> {
+      ShareSession before = sessions.get(key);
+      if (before != null) {
+        remove(before, false);
+      }
+      if (sessions.size() >= maxSessions) {
+        throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+            "The broker has %s share sessions, which is group.share.max.share.sessions."
+                .formatted(maxSessions));
+      }
+      ShareSession session = new ShareSession(key, connectionId, context, partitions);
+      sessions.put(key, session);
+      byConnection.computeIfAbsent(connectionId, _ -> new LinkedHashSet<>()).add(session);
+      return session;
+    });
   }
 
   /**
@@ -115,10 +114,9 @@ public final class ShareSessions {
   /** Closes the sessions of a connection that has ended. */
   public void connectionGone(long connectionId) {
     if (byConnection.containsKey(connectionId)) {
-      lock.runLocked(
-          () ->
-              List.copyOf(byConnection.getOrDefault(connectionId, Set.of()))
-                  .forEach(each -> remove(each, true)));
+      lock.runLocked(() ->
+          List.copyOf(byConnection.getOrDefault(connectionId, Set.of()))
+              .forEach(each -> remove(each, true)));
     }
   }
 

@@ -174,15 +174,13 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
     }
     elsewhere.remove(PartitionImage.NO_LEADER);
     List<CompletableFuture<Map<TopicIdPartition, Long>>> asked = new ArrayList<>();
-    elsewhere.forEach(
-        (leader, ids) ->
-            asked.add(replicas.highWatermarks(leader, ids).exceptionally(_ -> Map.of())));
+    elsewhere.forEach((leader, ids) ->
+        asked.add(replicas.highWatermarks(leader, ids).exceptionally(_ -> Map.of())));
     return all(asked)
-        .thenApply(
-            responses -> {
-              responses.forEach(ends::putAll);
-              return ends;
-            });
+        .thenApply(responses -> {
+          responses.forEach(ends::putAll);
+          return ends;
+        });
   }
 
   private static ApiMessage response(List<Draft> drafts, Map<TopicIdPartition, Long> ends) {

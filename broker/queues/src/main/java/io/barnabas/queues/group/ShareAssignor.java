@@ -91,17 +91,13 @@ final class ShareAssignor {
             Comparator.<String>comparingInt(id -> shareOf(id).size())
                 .thenComparing(Comparator.naturalOrder()));
     byLoad.addAll(members.keySet());
-    needed.forEach(
-        (partition, count) -> {
-          for (String id :
-              byLoad.stream()
-                  .filter(it -> !shareOf(it).contains(partition))
-                  .limit(count)
-                  .toList()) {
-            byLoad.remove(id);
-            shareOf(id).add(partition);
-            byLoad.add(id);
-          }
-        });
+    needed.forEach((partition, count) -> {
+      for (String id :
+          byLoad.stream().filter(it -> !shareOf(it).contains(partition)).limit(count).toList()) {
+        byLoad.remove(id);
+        shareOf(id).add(partition);
+        byLoad.add(id);
+      }
+    });
   }
 }

@@ -116,11 +116,8 @@ record ShareGroup(
 
   ShareTask task() {
     SortedMap<PartitionId, ShareTask.Change> changes = new TreeMap<>();
-    topics.forEach(
-        (topicId, topic) ->
-            topic
-                .pending()
-                .forEach((n, change) -> changes.put(new PartitionId(topicId, n), change)));
+    topics.forEach((topicId, topic) ->
+        topic.pending().forEach((n, change) -> changes.put(new PartitionId(topicId, n), change)));
     return new ShareTask(id, changes);
   }
 

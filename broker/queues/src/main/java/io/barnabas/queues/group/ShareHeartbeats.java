@@ -145,9 +145,8 @@ final class ShareHeartbeats {
     return new Assignment()
         .setTopicPartitions(
             PartitionId.byTopic(assigned).entrySet().stream()
-                .map(
-                    it ->
-                        new TopicPartitions().setTopicId(it.getKey()).setPartitions(it.getValue()))
+                .map(it ->
+                    new TopicPartitions().setTopicId(it.getKey()).setPartitions(it.getValue()))
                 .toList());
   }
 }

@@ -46,16 +46,15 @@ final class ShareOffsetChanges implements Auditor {
       AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic topic,
       AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic result) {
     return IntStream.range(0, result.partitions().size())
-        .mapToObj(
-            i -> {
-              var asked = topic.partitions().get(i);
-              String partition = Change.partition(topic.topicName(), asked.partitionIndex());
-              return new Change(
-                  Deed.RESET_OFFSET,
-                  group,
-                  " for the " + partition + " to " + asked.startOffset(),
-                  Errors.forCode(result.partitions().get(i).errorCode()));
-            });
+        .mapToObj(i -> {
+          var asked = topic.partitions().get(i);
+          String partition = Change.partition(topic.topicName(), asked.partitionIndex());
+          return new Change(
+              Deed.RESET_OFFSET,
+              group,
+              " for the " + partition + " to " + asked.startOffset(),
+              Errors.forCode(result.partitions().get(i).errorCode()));
+        });
   }
 
   private static Stream<Change> deletions(
@@ -65,12 +64,11 @@ final class ShareOffsetChanges implements Auditor {
       return Stream.of(new Change(Deed.DELETE_OFFSET, group, response.errorCode()));
     }
     return response.responses().stream()
-        .map(
-            it ->
-                new Change(
-                    Deed.DELETE_OFFSET,
-                    group,
-                    " for the topic " + Change.shortened(it.topicName()),
-                    Errors.forCode(it.errorCode())));
+        .map(it ->
+            new Change(
+                Deed.DELETE_OFFSET,
+                group,
+                " for the topic " + Change.shortened(it.topicName()),
+                Errors.forCode(it.errorCode())));
   }
 }

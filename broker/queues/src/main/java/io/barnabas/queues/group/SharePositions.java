@@ -21,12 +21,11 @@ record SharePositions(Map<TopicIdPartition, StateSummary> summaries) {
           id, _ -> store.summary(new SharePartitionKey(group, id.topicId(), id.partition())));
     }
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ -> {
-              Map<TopicIdPartition, StateSummary> summaries = new LinkedHashMap<>();
-              asked.forEach((id, summary) -> summaries.put(id, summary.join()));
-              return new SharePositions(summaries);
-            });
+        .thenApply(_ -> {
+          Map<TopicIdPartition, StateSummary> summaries = new LinkedHashMap<>();
+          asked.forEach((id, summary) -> summaries.put(id, summary.join()));
+          return new SharePositions(summaries);
+        });
   }
 
   StateSummary summary(TopicIdPartition id) {

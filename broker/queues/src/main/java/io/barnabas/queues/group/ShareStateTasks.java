@@ -46,11 +46,9 @@ final class ShareStateTasks implements RemoteTasks<GroupsState, GroupCommand, Sh
   public GroupCommand carryOut(ShareTask task, int leaderEpoch) {
     Map<PartitionId, CompletableFuture<Integer>> sent = new TreeMap<>();
     task.changes()
-        .forEach(
-            (id, change) ->
-                sent.put(
-                    id,
-                    send(new SharePartitionKey(task.group(), id.topic(), id.number()), change)));
+        .forEach((id, change) ->
+            sent.put(
+                id, send(new SharePartitionKey(task.group(), id.topic(), id.number()), change)));
     Map<PartitionId, Integer> storedEpochs = new TreeMap<>();
     for (Map.Entry<PartitionId, CompletableFuture<Integer>> each : sent.entrySet()) {
       try {

@@ -23,23 +23,21 @@ record Acquirer(
     implements BatchReader.Taker {
   @Override
   public long nextOffset(long from) {
-    return lock.locked(
-        () ->
-            acquisition.isComplete() || !isWanted.getAsBoolean()
-                ? Long.MAX_VALUE
-                : window.nextOffset(from, began.config()));
+    return lock.locked(() ->
+        acquisition.isComplete() || !isWanted.getAsBoolean()
+            ? Long.MAX_VALUE
+            : window.nextOffset(from, began.config()));
   }
 
   @Override
   public boolean take(long from, LogBatch batch) {
     int before = acquisition.records();
-    lock.runLocked(
-        () -> {
-          if (isWanted.getAsBoolean()) {
-            window.skip(from, batch.firstOffset() - 1);
-            window.acquire(acquisition, batch, began);
-          }
-        });
+    lock.runLocked(() -> {
+      if (isWanted.getAsBoolean()) {
+        window.skip(from, batch.firstOffset() - 1);
+        window.acquire(acquisition, batch, began);
+      }
+    });
     return acquisition.records() > before;
   }
 }

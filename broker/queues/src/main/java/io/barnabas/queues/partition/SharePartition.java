@@ -94,16 +94,15 @@ public final class SharePartition {
   }
 
   void start() {
-    lock.runLocked(
-        () -> {
-          if (ended != null) {
-            return;
-          }
-          listener = replica.onHighWatermark(this::replicaChanged);
-          lastUsedMs = now().monotonicMs();
-          nextCheckMs = lastUsedMs + CHECK_INTERVAL_MS;
-          setTimer(nextCheckMs, lastUsedMs);
-        });
+    lock.runLocked(() -> {
+      if (ended != null) {
+        return;
+      }
+      listener = replica.onHighWatermark(this::replicaChanged);
+      lastUsedMs = now().monotonicMs();
+      nextCheckMs = lastUsedMs + CHECK_INTERVAL_MS;
+      setTimer(nextCheckMs, lastUsedMs);
+    });
     replicaChanged();
   }
 
@@ -136,14 +135,13 @@ public final class SharePartition {
 
   /** Counts a member no more. Unless its records are released, it may still acknowledge them. */
   public void leave(String member, boolean release) {
-    lock.runLocked(
-        () -> {
-          pacing.leave(member);
-          lastUsedMs = now().monotonicMs();
-          if (release) {
-            change((state, now) -> state.releaseAll(member, now));
-          }
-        });
+    lock.runLocked(() -> {
+      pacing.leave(member);
+      lastUsedMs = now().monotonicMs();
+      if (release) {
+        change((state, now) -> state.releaseAll(member, now));
+      }
+    });
   }
 
   /** For a fetch that has just arrived. */
@@ -158,28 +156,26 @@ public final class SharePartition {
    * @throws ApiException if they are refused
    */
   public long acknowledge(String member, List<Acknowledgement> acknowledgements) {
-    return lock.locked(
-        () -> {
-          DeliveryWindow state = window;
-          if (state == null || ended != null) {
-            throw ended().orElseGet(SharePartition::noLocks);
-          }
-          if (acknowledgements.getLast().lastOffset() >= replica.view().logEndOffset()) {
-            throw new InvalidRequestException(
-                "An acknowledged offset is beyond the end of the log.");
-          }
-          StepInputs now = now();
-          state.acknowledge(member, acknowledgements, now);
-          long done = 0;
-          for (Acknowledgement each : acknowledgements) {
-            context.counters().acknowledged(each.type()).add(each.size());
-            done += each.type() == Acknowledgement.Type.RENEW ? 0 : each.size();
-          }
-          pacing.acknowledged(member, done, now.monotonicMs());
-          long ticket = writer.flush();
-          followUp(state, now);
-          return ticket;
-        });
+    return lock.locked(() -> {
+      DeliveryWindow state = window;
+      if (state == null || ended != null) {
+        throw ended().orElseGet(SharePartition::noLocks);
+      }
+      if (acknowledgements.getLast().lastOffset() >= replica.view().logEndOffset()) {
+        throw new InvalidRequestException("An acknowledged offset is beyond the end of the log.");
+      }
+      StepInputs now = now();
+      state.acknowledge(member, acknowledgements, now);
+      long done = 0;
+      for (Acknowledgement each : acknowledgements) {
+        context.counters().acknowledged(each.type()).add(each.size());
+        done += each.type() == Acknowledgement.Type.RENEW ? 0 : each.size();
+      }
+      pacing.acknowledged(member, done, now.monotonicMs());
+      long ticket = writer.flush();
+      followUp(state, now);
+      return ticket;
+    });
   }
 
   /** The refusal of acknowledgements for records that an earlier leader has delivered. */
@@ -199,24 +195,22 @@ public final class SharePartition {
     return writer.await(ticket, deadlineNanos)
         ? Optional.empty()
         : ended()
-            .or(
-                () ->
-                    Optional.of(
-                        new TimeoutException(
-                            "The share coordinator has not stored the acknowledgements yet.")));
+            .or(() ->
+                Optional.of(
+                    new TimeoutException(
+                        "The share coordinator has not stored the acknowledgements yet.")));
   }
 
   /** How many records fetches may acquire now. */
   public long acquirable() {
     ShareGroupConfig settings = config.get();
-    return lock.locked(
-        () -> {
-          if (window == null || ended != null) {
-            return 0L;
-          }
-          memory.account(window);
-          return window.acquirable(replica.readableEnd(readLimit(settings)), settings);
-        });
+    return lock.locked(() -> {
+      if (window == null || ended != null) {
+        return 0L;
+      }
+      memory.account(window);
+      return window.acquirable(replica.readableEnd(readLimit(settings)), settings);
+    });
   }
 
   /** An estimate of their size, from the average record in the log. */
@@ -269,37 +263,36 @@ public final class SharePartition {
   /** Empty unless it is loaded. */
   public Optional<QueuePartition> report() {
     ShareGroupConfig settings = config.get();
-    return lock.locked(
-        () -> {
-          if (window == null || ended != null) {
-            return Optional.empty();
-          }
-          memory.account(window);
-          DeliveryWindow.Counts counts = window.counts();
-          long from = Math.max(window.endOffset(), replica.view().logStartOffset());
-          long fresh = Math.max(0, replica.readableEnd(readLimit(settings)) - from);
-          return Optional.of(
-              new QueuePartition(
-                  key.group(),
-                  replica.id().topic(),
-                  key.partition(),
-                  window.startOffset(),
-                  fresh + counts.returned() + counts.backingOff(),
-                  counts.acquired(),
-                  counts.backingOff(),
-                  counts.archiving(),
-                  counts.redelivered(),
-                  counts.deadLetters(),
-                  counts.discarded(),
-                  pacing.members(),
-                  settings.maxRecordLocks(),
-                  window.isFull(settings),
-                  window.oldestHolder(),
-                  window.oldestDeliveryCount(),
-                  memory.limitBelow(window.wantedRecords(fresh, settings)),
-                  writer.problem().or(sender::problem),
-                  window.delay(settings)));
-        });
+    return lock.locked(() -> {
+      if (window == null || ended != null) {
+        return Optional.empty();
+      }
+      memory.account(window);
+      DeliveryWindow.Counts counts = window.counts();
+      long from = Math.max(window.endOffset(), replica.view().logStartOffset());
+      long fresh = Math.max(0, replica.readableEnd(readLimit(settings)) - from);
+      return Optional.of(
+          new QueuePartition(
+              key.group(),
+              replica.id().topic(),
+              key.partition(),
+              window.startOffset(),
+              fresh + counts.returned() + counts.backingOff(),
+              counts.acquired(),
+              counts.backingOff(),
+              counts.archiving(),
+              counts.redelivered(),
+              counts.deadLetters(),
+              counts.discarded(),
+              pacing.members(),
+              settings.maxRecordLocks(),
+              window.isFull(settings),
+              window.oldestHolder(),
+              window.oldestDeliveryCount(),
+              memory.limitBelow(window.wantedRecords(fresh, settings)),
+              writer.problem().or(sender::problem),
+              window.delay(settings)));
+    });
   }
 
   public boolean hasMembers() {
@@ -308,30 +301,28 @@ public final class SharePartition {
 
   /** Ends it if nothing would be lost but its counters. */
   void endIfIdle() {
-    lock.runLocked(
-        () -> {
-          if (pacing.members() == 0
-              && !sending
-              && (window == null || (window.counts().acquired() == 0 && writer.isIdle()))) {
-            end(notLeader());
-          }
-        });
+    lock.runLocked(() -> {
+      if (pacing.members() == 0
+          && !sending
+          && (window == null || (window.counts().acquired() == 0 && writer.isIdle()))) {
+        end(notLeader());
+      }
+    });
   }
 
   /** Refuses all requests from now on, also those that wait. Safe to repeat. */
   void end(ApiException reason) {
-    lock.runLocked(
-        () -> {
-          if (ended == null) {
-            onEnd.accept(this);
-            ended = reason;
-            listener.cancel();
-            timer.cancel();
-            writer.close();
-            memory.release();
-            line.wakeAll();
-          }
-        });
+    lock.runLocked(() -> {
+      if (ended == null) {
+        onEnd.accept(this);
+        ended = reason;
+        listener.cancel();
+        timer.cancel();
+        writer.close();
+        memory.release();
+        line.wakeAll();
+      }
+    });
   }
 
   ApiException notLeader() {
@@ -349,18 +340,17 @@ public final class SharePartition {
   }
 
   private void change(BiConsumer<DeliveryWindow, StepInputs> step) {
-    lock.runLocked(
-        () -> {
-          DeliveryWindow state = window;
-          if (state != null && ended == null) {
-            StepInputs now = now();
-            step.accept(state, now);
-            if (state.hasChanges()) {
-              long _ = writer.flush();
-            }
-            followUp(state, now);
-          }
-        });
+    lock.runLocked(() -> {
+      DeliveryWindow state = window;
+      if (state != null && ended == null) {
+        StepInputs now = now();
+        step.accept(state, now);
+        if (state.hasChanges()) {
+          long _ = writer.flush();
+        }
+        followUp(state, now);
+      }
+    });
   }
 
   private void followUp(DeliveryWindow state, StepInputs now) {
@@ -476,13 +466,12 @@ public final class SharePartition {
 
     @Override
     public List<StateRange> archiving() {
-      return lock.locked(
-          () -> {
-            List<StateRange> ranges =
-                window == null || ended != null ? List.of() : window.archiving(DEAD_LETTER_RANGES);
-            sending = !ranges.isEmpty();
-            return ranges;
-          });
+      return lock.locked(() -> {
+        List<StateRange> ranges =
+            window == null || ended != null ? List.of() : window.archiving(DEAD_LETTER_RANGES);
+        sending = !ranges.isEmpty();
+        return ranges;
+      });
     }
 
     @Override

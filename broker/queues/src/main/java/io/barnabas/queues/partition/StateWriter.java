@@ -88,15 +88,14 @@ final class StateWriter {
 
   /** Has a ticket's write made, even if there are no changes. */
   void request(long ticket) {
-    monitor.runLocked(
-        () -> {
-          wanted = Math.max(wanted, ticket);
-          if (!running && !closed && wanted > begun) {
-            running = true;
-            busySinceNanos = world.clock().nanoTime();
-            world.threads().startVirtual("barnabas-share-state", this::run);
-          }
-        });
+    monitor.runLocked(() -> {
+      wanted = Math.max(wanted, ticket);
+      if (!running && !closed && wanted > begun) {
+        running = true;
+        busySinceNanos = world.clock().nanoTime();
+        world.threads().startVirtual("barnabas-share-state", this::run);
+      }
+    });
   }
 
   boolean isConfirmed(long ticket) {
@@ -105,14 +104,13 @@ final class StateWriter {
 
   /** Waits for a requested ticket; false after the deadline or {@link #close}. */
   boolean await(long ticket, long deadlineNanos) {
-    return monitor.locked(
-        () -> {
-          boolean waiting = true;
-          while (!isConfirmed(ticket) && !closed && waiting) {
-            waiting = monitor.awaitUntil(deadlineNanos);
-          }
-          return isConfirmed(ticket);
-        });
+    return monitor.locked(() -> {
+      boolean waiting = true;
+      while (!isConfirmed(ticket) && !closed && waiting) {
+        waiting = monitor.awaitUntil(deadlineNanos);
+      }
+      return isConfirmed(ticket);
+    });
   }
 
   /** Since when it has tried to write without success. */
@@ -158,14 +156,13 @@ final class StateWriter {
   }
 
   private boolean beginWrite() {
-    return monitor.locked(
-        () -> {
-          running = !closed && wanted > begun;
-          if (running) {
-            begun = ticket();
-          }
-          return running;
-        });
+    return monitor.locked(() -> {
+      running = !closed && wanted > begun;
+      if (running) {
+        begun = ticket();
+      }
+      return running;
+    });
   }
 
   private boolean attempt(Runnable request) {

@@ -151,10 +151,8 @@ public final class ShareStateMachine
         ApiError.NONE,
         states
             .find(key)
-            .map(
-                state ->
-                    new StoredState(
-                        state.stateEpoch(), state.startOffset(), state.ranges().list())));
+            .map(state ->
+                new StoredState(state.stateEpoch(), state.startOffset(), state.ranges().list())));
   }
 
   private Change change(

@@ -38,13 +38,12 @@ public final class ShareStates {
   /** The summary of a share partition, or {@link StateSummary#UNINITIALIZED}. */
   public StateSummary summary(SharePartitionKey key) {
     return find(key)
-        .map(
-            found ->
-                new StateSummary(
-                    found.stateEpoch(),
-                    found.leaderEpoch(),
-                    found.startOffset(),
-                    found.deliveryCompleteCount()))
+        .map(found ->
+            new StateSummary(
+                found.stateEpoch(),
+                found.leaderEpoch(),
+                found.startOffset(),
+                found.deliveryCompleteCount()))
         .orElse(StateSummary.UNINITIALIZED);
   }
 

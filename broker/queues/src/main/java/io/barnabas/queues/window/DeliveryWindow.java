@@ -334,14 +334,13 @@ public final class DeliveryWindow {
   public Optional<QueuePartition.Delay> delay(ShareGroupConfig config) {
     return delayed
         .filter(batch -> config.deliveryDelayMs() > 0 && endOffset <= batch.lastOffset())
-        .map(
-            batch ->
-                new QueuePartition.Delay(
-                    endOffset,
-                    batch.lastOffset() - endOffset + 1,
-                    batch.maxTimestampMs(),
-                    Math.min(batch.maxTimestampMs(), NEVER - config.deliveryDelayMs())
-                        + config.deliveryDelayMs()));
+        .map(batch ->
+            new QueuePartition.Delay(
+                endOffset,
+                batch.lastOffset() - endOffset + 1,
+                batch.maxTimestampMs(),
+                Math.min(batch.maxTimestampMs(), NEVER - config.deliveryDelayMs())
+                    + config.deliveryDelayMs()));
   }
 
   /** The member that holds the record at the start offset. */

@@ -143,13 +143,12 @@ final class WriterFixture {
   /** The value of a header in each dead letter; "-" where it is missing. */
   List<String> header(String name) {
     return letters.stream()
-        .map(
-            letter ->
-                Arrays.stream(letter.headers())
-                    .filter(header -> header.key().equals(name))
-                    .map(header -> Utils.utf8(header.value()))
-                    .findFirst()
-                    .orElse("-"))
+        .map(letter ->
+            Arrays.stream(letter.headers())
+                .filter(header -> header.key().equals(name))
+                .map(header -> Utils.utf8(header.value()))
+                .findFirst()
+                .orElse("-"))
         .toList();
   }
 

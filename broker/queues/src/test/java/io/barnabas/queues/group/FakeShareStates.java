@@ -20,25 +20,23 @@ final class FakeShareStates implements ShareStateStore {
   public CompletableFuture<Void> initialize(
       SharePartitionKey key, int stateEpoch, long startOffset) {
     return summary(key)
-        .thenAccept(
-            stored -> {
-              if (stored.stateEpoch() > stateEpoch) {
-                throw Errors.FENCED_STATE_EPOCH.exception();
-              } else if (stored.stateEpoch() < stateEpoch) {
-                states.put(key, new StateSummary(stateEpoch, 0, startOffset, 0));
-              }
-            });
+        .thenAccept(stored -> {
+          if (stored.stateEpoch() > stateEpoch) {
+            throw Errors.FENCED_STATE_EPOCH.exception();
+          } else if (stored.stateEpoch() < stateEpoch) {
+            states.put(key, new StateSummary(stateEpoch, 0, startOffset, 0));
+          }
+        });
   }
 
   @Override
   public CompletableFuture<Void> delete(SharePartitionKey key, int stateEpoch) {
     return summary(key)
-        .thenAccept(
-            stored -> {
-              if (stored.stateEpoch() <= stateEpoch) {
-                states.remove(key);
-              }
-            });
+        .thenAccept(stored -> {
+          if (stored.stateEpoch() <= stateEpoch) {
+            states.remove(key);
+          }
+        });
   }
 
   @Override

@@ -238,104 +238,95 @@ class ShareGroupHandlersTest {
 
   @Test
   void offsetsAreSetBeforeTheGroupExistsAndThenDeleted() {
-    run(
-        it -> {
-          assertThat(it.offset().startOffset()).isEqualTo(-1);
-          it.reset(0, 4);
-          it.reset(1, 4);
-          it.reset(0, -2);
-          assertThat(it.offset().startOffset()).isEqualTo(4);
-          assertThat(it.offsets(true)).isEqualTo(it.offsets(false));
-          it.delete();
-          it.delete();
-          assertThat(it.store.states).isEmpty();
-          assertThat(it.offsets(true).topics()).isEmpty();
-          assertThat(it.audited)
-              .map(line -> line.replace("the offset of the group team:workers for the ", ""))
-              .containsExactly(
-                  "reset partition jobs-0 to 4",
-                  "could not reset partition jobs-1 to 4 (UNKNOWN_TOPIC_OR_PARTITION)",
-                  "could not reset partition jobs-0 to -2 (INVALID_REQUEST)",
-                  "deleted topic jobs",
-                  "could not delete topic jobs (UNKNOWN_TOPIC_OR_PARTITION)");
-        });
+    run(it -> {
+      assertThat(it.offset().startOffset()).isEqualTo(-1);
+      it.reset(0, 4);
+      it.reset(1, 4);
+      it.reset(0, -2);
+      assertThat(it.offset().startOffset()).isEqualTo(4);
+      assertThat(it.offsets(true)).isEqualTo(it.offsets(false));
+      it.delete();
+      it.delete();
+      assertThat(it.store.states).isEmpty();
+      assertThat(it.offsets(true).topics()).isEmpty();
+      assertThat(it.audited)
+          .map(line -> line.replace("the offset of the group team:workers for the ", ""))
+          .containsExactly(
+              "reset partition jobs-0 to 4",
+              "could not reset partition jobs-1 to 4 (UNKNOWN_TOPIC_OR_PARTITION)",
+              "could not reset partition jobs-0 to -2 (INVALID_REQUEST)",
+              "deleted topic jobs",
+              "could not delete topic jobs (UNKNOWN_TOPIC_OR_PARTITION)");
+    });
   }
 
   @Test
   void theLagAndItsSamplesLeaveOutFinishedRecords() {
-    run(
-        it -> {
-          it.reset(0, 0);
-          it.store.states.put(it.key, new StateSummary(3, 0, 4, 1));
-          assertThat(it.offset().lag()).isEqualTo(5);
-          var lags =
-              new LagSampler(
-                  it.node.world,
-                  it.coordinator,
-                  it.node.replicas,
-                  it.extension,
-                  Heaps.of(HeapShare.LAG_TRENDS, 10_000));
-          try (var _ = lags.start()) {
-            it.pass(15);
-            it.store.isDown = true;
-            it.pass(15);
-          }
+    run(it -> {
+      it.reset(0, 0);
+      it.store.states.put(it.key, new StateSummary(3, 0, 4, 1));
+      assertThat(it.offset().lag()).isEqualTo(5);
+      var lags =
+          new LagSampler(
+              it.node.world,
+              it.coordinator,
+              it.node.replicas,
+              it.extension,
+              Heaps.of(HeapShare.LAG_TRENDS, 10_000));
+      try (var _ = lags.start()) {
+        it.pass(15);
+        it.store.isDown = true;
+        it.pass(15);
+      }
 
-          assertThat(it.samples(lags, it.access)).map(LagSample::lag).containsExactly(5L);
-          assertThat(it.samples(lags, (_, _, name) -> name.equals(GROUP))).isEmpty();
-        });
+      assertThat(it.samples(lags, it.access)).map(LagSample::lag).containsExactly(5L);
+      assertThat(it.samples(lags, (_, _, name) -> name.equals(GROUP))).isEmpty();
+    });
   }
 
   @Test
   void aResetCompletesWhenTheShareCoordinatorIsBack() {
-    run(
-        it -> {
-          it.reset(0, 1);
-          it.store.isDown = true;
-          assertThat(List.of(it.offsets(true).errorCode(), it.reset(0, 2)))
-              .containsOnly(Errors.COORDINATOR_NOT_AVAILABLE.code());
-          assertThat(it.offsets(false).errorCode())
-              .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
-          it.store.isDown = false;
-          it.pass(5);
-          assertThat(it.offset().startOffset()).isEqualTo(2);
-        });
+    run(it -> {
+      it.reset(0, 1);
+      it.store.isDown = true;
+      assertThat(List.of(it.offsets(true).errorCode(), it.reset(0, 2)))
+          .containsOnly(Errors.COORDINATOR_NOT_AVAILABLE.code());
+      assertThat(it.offsets(false).errorCode())
+          .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+      it.store.isDown = false;
+      it.pass(5);
+      assertThat(it.offset().startOffset()).isEqualTo(2);
+    });
   }
 
   @Test
   void aStateWithAHigherEpochIsKeptByAJoinAndReplacedByAReset() {
-    run(
-        it -> {
-          it.store.states.put(it.key, new StateSummary(50, 0, 8, 0));
-          it.join();
-          it.pass(60);
-          assertThat(it.offset().startOffset()).isEqualTo(8);
-          it.store.states.put(it.key, new StateSummary(90, 0, 8, 0));
-          assertThat(it.reset(0, 2)).isZero();
-          assertThat(it.offset().startOffset()).isEqualTo(2);
-        });
+    run(it -> {
+      it.store.states.put(it.key, new StateSummary(50, 0, 8, 0));
+      it.join();
+      it.pass(60);
+      assertThat(it.offset().startOffset()).isEqualTo(8);
+      it.store.states.put(it.key, new StateSummary(90, 0, 8, 0));
+      assertThat(it.reset(0, 2)).isZero();
+      assertThat(it.offset().startOffset()).isEqualTo(2);
+    });
   }
 
   @Test
   void allApisNeedTheFeatureAndAclsOnTheGroupAndTheTopic() {
-    run(
-        it -> {
-          assertThat(List.of(it.reset(0, 1), it.join(), it.describe())).containsOnly((short) 0);
-          it.access = (_, _, name) -> name.equals(GROUP);
-          assertThat(
-                  List.of(
-                      it.join(),
-                      it.describe(),
-                      it.reset(0, 2),
-                      it.delete(),
-                      it.offset().errorCode()))
-              .containsOnly(Errors.TOPIC_AUTHORIZATION_FAILED.code());
-          assertThat(it.offset().startOffset()).isEqualTo(-1);
-          assertThat(it.offsets(true).topics()).isEmpty();
-          it.access = (_, _, name) -> !name.equals(GROUP);
-          assertThat(it.errorsOfAllApis()).containsOnly(Errors.GROUP_AUTHORIZATION_FAILED.code());
-          it.shareVersion(0);
-          assertThat(it.errorsOfAllApis()).containsOnly(Errors.UNSUPPORTED_VERSION.code());
-        });
+    run(it -> {
+      assertThat(List.of(it.reset(0, 1), it.join(), it.describe())).containsOnly((short) 0);
+      it.access = (_, _, name) -> name.equals(GROUP);
+      assertThat(
+              List.of(
+                  it.join(), it.describe(), it.reset(0, 2), it.delete(), it.offset().errorCode()))
+          .containsOnly(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+      assertThat(it.offset().startOffset()).isEqualTo(-1);
+      assertThat(it.offsets(true).topics()).isEmpty();
+      it.access = (_, _, name) -> !name.equals(GROUP);
+      assertThat(it.errorsOfAllApis()).containsOnly(Errors.GROUP_AUTHORIZATION_FAILED.code());
+      it.shareVersion(0);
+      assertThat(it.errorsOfAllApis()).containsOnly(Errors.UNSUPPORTED_VERSION.code());
+    });
   }
 }

@@ -36,24 +36,23 @@ class BatchReaderTest implements BatchReader.Taker {
 
   @Test
   void aClosedLogIsNoGap() {
-    ControlNode.run(
-        control ->
-            DataNode.with(
-                control.world(),
-                node -> {
-                  Replica replica = node.replicas.require(node.topic("jobs", 1, Map.of()), 0);
-                  CompletableFuture<Errors> done = new CompletableFuture<>();
-                  MemoryRecords batch =
-                      MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(5, new byte[1]));
-                  replica
-                      .append(batch.buffer(), Origin.CLIENT, Acks.ALL)
-                      .whenAcknowledged(done::complete);
-                  done.join().maybeThrow();
-                  node.closeLogs();
-                  BatchReader reader = new BatchReader(replica, ReadLimit.HIGH_WATERMARK, this);
-                  assertThatThrownBy(() -> reader.read(replica.leaderEpoch(), 1_000, true))
-                      .isInstanceOf(ApiException.class);
-                  assertThat(offered).isEmpty();
-                }));
+    ControlNode.run(control ->
+        DataNode.with(
+            control.world(),
+            node -> {
+              Replica replica = node.replicas.require(node.topic("jobs", 1, Map.of()), 0);
+              CompletableFuture<Errors> done = new CompletableFuture<>();
+              MemoryRecords batch =
+                  MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(5, new byte[1]));
+              replica
+                  .append(batch.buffer(), Origin.CLIENT, Acks.ALL)
+                  .whenAcknowledged(done::complete);
+              done.join().maybeThrow();
+              node.closeLogs();
+              BatchReader reader = new BatchReader(replica, ReadLimit.HIGH_WATERMARK, this);
+              assertThatThrownBy(() -> reader.read(replica.leaderEpoch(), 1_000, true))
+                  .isInstanceOf(ApiException.class);
+              assertThat(offered).isEmpty();
+            }));
   }
 }

@@ -24,9 +24,8 @@ class ShareGroupConfigTest {
       Map<String, String> broker, Map<String, String> own, int level) throws SettingsException {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) level));
-    own.forEach(
-        (name, value) ->
-            records.add(new MetadataRecord.ConfigChanged(GROUP, name, Optional.of(value))));
+    own.forEach((name, value) ->
+        records.add(new MetadataRecord.ConfigChanged(GROUP, name, Optional.of(value))));
     return ShareGroupConfig.of(
         SettingCatalog.of(ShareSettings.ALL).parse(broker),
         ClusterImage.empty("c").apply(records),

@@ -37,96 +37,88 @@ class ShareStateClientTest {
 
   @Test
   void theStateSurvivesPruningAndAReload() {
-    run(
-        (node, store) -> {
-          store.initialize(KEY, 1, -1).join();
-          store.write(KEY, WRITE).join();
-          node.world().threads().sleep(TimeUnit.MINUTES.toNanos(11));
-          var log = node.replicas().require(STATE_TOPIC, 0).view();
-          assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsExactly(2L, 3L);
-          lead(node, 1, 1);
-          assertThat(store.read(KEY, 2).join()).isEqualTo(new StoredState(1, 3, RANGES));
-          assertThat(store.summary(KEY).join()).isEqualTo(new StateSummary(1, 2, 3, 3));
-          assertThat(error(store.write(KEY, WRITE))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
-        });
+    run((node, store) -> {
+      store.initialize(KEY, 1, -1).join();
+      store.write(KEY, WRITE).join();
+      node.world().threads().sleep(TimeUnit.MINUTES.toNanos(11));
+      var log = node.replicas().require(STATE_TOPIC, 0).view();
+      assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsExactly(2L, 3L);
+      lead(node, 1, 1);
+      assertThat(store.read(KEY, 2).join()).isEqualTo(new StoredState(1, 3, RANGES));
+      assertThat(store.summary(KEY).join()).isEqualTo(new StateSummary(1, 2, 3, 3));
+      assertThat(error(store.write(KEY, WRITE))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+    });
   }
 
   @Test
   void aMissingStateHasTheErrorsOfTheContract() {
-    run(
-        (node, store) -> {
-          store.initialize(KEY, 1, -1).join();
-          store.delete(KEY, 0).join();
-          store.write(KEY, WRITE).join();
-          store.delete(KEY, 1).join();
-          assertThat(store.summary(KEY).join()).isEqualTo(StateSummary.UNINITIALIZED);
-          assertThat(error(store.read(KEY, 0))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(error(store.write(KEY, WRITE))).isEqualTo(Errors.FENCED_STATE_EPOCH);
-          commit(node, new MetadataRecord.TopicDeleted(KEY.topicId()));
-          assertThat(error(store.initialize(KEY, 2, 0)))
-              .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          store.delete(KEY, 2).join();
-        });
+    run((node, store) -> {
+      store.initialize(KEY, 1, -1).join();
+      store.delete(KEY, 0).join();
+      store.write(KEY, WRITE).join();
+      store.delete(KEY, 1).join();
+      assertThat(store.summary(KEY).join()).isEqualTo(StateSummary.UNINITIALIZED);
+      assertThat(error(store.read(KEY, 0))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(error(store.write(KEY, WRITE))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+      commit(node, new MetadataRecord.TopicDeleted(KEY.topicId()));
+      assertThat(error(store.initialize(KEY, 2, 0))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      store.delete(KEY, 2).join();
+    });
   }
 
   @Test
   void writesThatShareARequestKeepTheirBackoffsAndCauses() {
-    run(
-        (_, store) -> {
-          store.initialize(KEY, 1, 0).join();
-          var ranges = IntStream.range(0, 300).mapToObj(i -> RANGES.get(i % 2).over(i, i)).toList();
-          var writes =
-              ranges.stream()
-                  .map(each -> store.write(KEY, new StateWrite(1, 0, 0, 0, List.of(each))))
-                  .toList();
-          writes.forEach(CompletableFuture::join);
-          assertThat(store.read(KEY, 0).join().ranges()).isEqualTo(ranges);
-        });
+    run((_, store) -> {
+      store.initialize(KEY, 1, 0).join();
+      var ranges = IntStream.range(0, 300).mapToObj(i -> RANGES.get(i % 2).over(i, i)).toList();
+      var writes =
+          ranges.stream()
+              .map(each -> store.write(KEY, new StateWrite(1, 0, 0, 0, List.of(each))))
+              .toList();
+      writes.forEach(CompletableFuture::join);
+      assertThat(store.read(KEY, 0).join().ranges()).isEqualTo(ranges);
+    });
   }
 
   @Test
   void thousandsOfCallsGetTheirOwnResults() {
-    run(
-        (_, store) -> {
-          var keys =
-              IntStream.range(0, 3)
-                  .mapToObj(i -> new SharePartitionKey("g" + i, KEY.topicId(), 0))
-                  .toList();
-          keys.forEach(key -> store.initialize(key, 1, 0).join());
-          var writes =
-              IntStream.range(0, 3_000)
-                  .mapToObj(
-                      i ->
-                          store.write(
-                              keys.get(i % 3),
-                              new StateWrite(i % 2, 0, 0, 0, List.of(RANGES.getLast().over(i, i)))))
-                  .toList();
-          for (int i = 0; i < writes.size(); i++) {
-            assertThat(error(writes.get(i)))
-                .isEqualTo(i % 2 == 0 ? Errors.FENCED_STATE_EPOCH : Errors.NONE);
-          }
-          assertThat(keys)
-              .map(key -> store.summary(key).join().deliveryCompleteCount())
-              .containsOnly(500);
-        });
+    run((_, store) -> {
+      var keys =
+          IntStream.range(0, 3)
+              .mapToObj(i -> new SharePartitionKey("g" + i, KEY.topicId(), 0))
+              .toList();
+      keys.forEach(key -> store.initialize(key, 1, 0).join());
+      var writes =
+          IntStream.range(0, 3_000)
+              .mapToObj(i ->
+                  store.write(
+                      keys.get(i % 3),
+                      new StateWrite(i % 2, 0, 0, 0, List.of(RANGES.getLast().over(i, i)))))
+              .toList();
+      for (int i = 0; i < writes.size(); i++) {
+        assertThat(error(writes.get(i)))
+            .isEqualTo(i % 2 == 0 ? Errors.FENCED_STATE_EPOCH : Errors.NONE);
+      }
+      assertThat(keys)
+          .map(key -> store.summary(key).join().deliveryCompleteCount())
+          .containsOnly(500);
+    });
   }
 
   @Test
   void aCallWaitsForACoordinatorUntilItsTimeIsUpOrTheNodeStops() {
-    run(
-        (node, store) -> {
-          lead(node, PartitionImage.NO_LEADER, 1);
-          assertThat(error(store.initialize(KEY, 1, 0)))
-              .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
-          var waiting = store.initialize(KEY, 1, 0);
-          lead(node, 1, 2);
-          waiting.join();
-          lead(node, PartitionImage.NO_LEADER, 3);
-          var stopped = store.read(KEY, 0);
-          store.close();
-          assertThat(stopped).isCompletedExceptionally();
-          assertThat(store.read(KEY, 0)).isCompletedExceptionally();
-        });
+    run((node, store) -> {
+      lead(node, PartitionImage.NO_LEADER, 1);
+      assertThat(error(store.initialize(KEY, 1, 0))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+      var waiting = store.initialize(KEY, 1, 0);
+      lead(node, 1, 2);
+      waiting.join();
+      lead(node, PartitionImage.NO_LEADER, 3);
+      var stopped = store.read(KEY, 0);
+      store.close();
+      assertThat(stopped).isCompletedExceptionally();
+      assertThat(store.read(KEY, 0)).isCompletedExceptionally();
+    });
   }
 
   private static Errors error(CompletableFuture<?> call) {
@@ -152,10 +144,8 @@ class ShareStateClientTest {
               new MetadataRecord.PartitionAdded(STATE_TOPIC, 0, led(1, 0)));
           var topic = new ConfigResource(ConfigResource.Type.TOPIC, ShareStateTopic.NAME);
           new TreeMap<>(feature.topics().getFirst().configs())
-              .forEach(
-                  (name, value) ->
-                      commit(
-                          node, new MetadataRecord.ConfigChanged(topic, name, Optional.of(value))));
+              .forEach((name, value) ->
+                  commit(node, new MetadataRecord.ConfigChanged(topic, name, Optional.of(value))));
           body.accept(
               node,
               lifecycle.add(

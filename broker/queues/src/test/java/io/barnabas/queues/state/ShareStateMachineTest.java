@@ -174,10 +174,8 @@ class ShareStateMachineTest {
                 + " 02 904e080000000000000009 914e0101 01 000400000000");
     HexFormat hex = HexFormat.of();
     assertThat(driver.log)
-        .map(
-            each ->
-                hex.formatHex(each.key().array())
-                    + hex.formatHex(each.value().orElseThrow().array()))
+        .map(each ->
+            hex.formatHex(each.key().array()) + hex.formatHex(each.value().orElseThrow().array()))
         .isEqualTo(expected.stream().map(each -> each.replace(" ", "")).toList());
   }
 }

@@ -244,10 +244,8 @@ class DeliveryWindowTest {
         StateWrite write = window.takeChanges(0, List.of());
         write
             .ranges()
-            .forEach(
-                range ->
-                    offsets(range)
-                        .forEach(offset -> stored.put(offset, range.over(offset, offset))));
+            .forEach(range ->
+                offsets(range).forEach(offset -> stored.put(offset, range.over(offset, offset))));
         assertThat(write.startOffset() + write.deliveryCompleteCount())
             .as("seed %s", seed)
             .isEqualTo(finished.size());

@@ -84,14 +84,13 @@ final class FetchResponseBuilder {
   FetchResponseData incremental(FetchContext.Incremental context, FetchResult result) {
     FetchSession session = context.session();
     boolean current =
-        session.locked(
-            () -> {
-              if (session.epoch() != context.nextEpoch()) {
-                return false;
-              }
-              addNews(result);
-              return true;
-            });
+        session.locked(() -> {
+          if (session.epoch() != context.nextEpoch()) {
+            return false;
+          }
+          addNews(result);
+          return true;
+        });
     if (!current) {
       result.close();
       return refusal(Errors.INVALID_FETCH_SESSION_EPOCH, session.id());
@@ -172,11 +171,10 @@ final class FetchResponseBuilder {
   /** In the order of their beginnings. kafkajs relies on that, though Kafka does not promise it. */
   private static List<AbortedTransaction> aborted(ReplicaRead read) {
     return read.records().abortedTransactions().stream()
-        .map(
-            one ->
-                new AbortedTransaction()
-                    .setProducerId(one.producerId())
-                    .setFirstOffset(one.firstOffset()))
+        .map(one ->
+            new AbortedTransaction()
+                .setProducerId(one.producerId())
+                .setFirstOffset(one.firstOffset()))
         .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
         .toList();
   }

@@ -63,15 +63,14 @@ final class SessionFetch implements FetchSource<FetchResult> {
   private List<FetchedPartition.Key> unquiet(FetchResult result) {
     List<FetchedPartition.Key> unsent = new ArrayList<>();
     List<FetchedPartition.Key> sent = new ArrayList<>();
-    session.locked(
-        () -> {
-          for (int i = 0; i < result.size(); i++) {
-            if (!reader.isQuiet(result, i)) {
-              (result.hasRecords(i) ? sent : unsent).add(result.partition(i).key());
-            }
-          }
-          return true;
-        });
+    session.locked(() -> {
+      for (int i = 0; i < result.size(); i++) {
+        if (!reader.isQuiet(result, i)) {
+          (result.hasRecords(i) ? sent : unsent).add(result.partition(i).key());
+        }
+      }
+      return true;
+    });
     unsent.addAll(sent);
     return unsent;
   }

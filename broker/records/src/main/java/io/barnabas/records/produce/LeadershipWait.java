@@ -27,12 +27,11 @@ final class LeadershipWait {
     }
     Monitor monitor = world.threads().newMonitor();
     Registration listener =
-        replica.onHighWatermark(
-            () -> {
-              if (!replica.mayLeadSoon()) {
-                wake(monitor);
-              }
-            });
+        replica.onHighWatermark(() -> {
+          if (!replica.mayLeadSoon()) {
+            wake(monitor);
+          }
+        });
     monitor.lock();
     try {
       boolean inTime = true;

@@ -162,22 +162,21 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     call.holdUntil(appended);
     // The thread that brings the coordinator's response must not write to files.
     CompletableFuture<Void> _ =
-        verified.thenAccept(
-            batches ->
-                world
-                    .threads()
-                    .startVirtual(
-                        "produce-verified",
-                        () -> {
-                          try {
-                            var _ = append(request, call, Runnable::run, waits, batches::guard);
-                          } catch (RuntimeException | LinkageError | StackOverflowError e) {
-                            LOG.error("A defect: transactional records were not appended", e);
-                            call.close("The request could not be carried out");
-                          } finally {
-                            appended.complete(null);
-                          }
-                        }));
+        verified.thenAccept(batches ->
+            world
+                .threads()
+                .startVirtual(
+                    "produce-verified",
+                    () -> {
+                      try {
+                        var _ = append(request, call, Runnable::run, waits, batches::guard);
+                      } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                        LOG.error("A defect: transactional records were not appended", e);
+                        call.close("The request could not be carried out");
+                      } finally {
+                        appended.complete(null);
+                      }
+                    }));
   }
 
   private CompletableFuture<VerifiedBatches> verify(

@@ -20,10 +20,8 @@ public record StuckAppends(Replicas replicas) implements Predicate<ApiMessage> {
   public boolean test(ApiMessage request) {
     return request instanceof ProduceRequestData produced
         && produced.topicData().stream()
-            .anyMatch(
-                topic ->
-                    topic.partitionData().stream()
-                        .anyMatch(each -> standsAside(topic, each.index())));
+            .anyMatch(topic ->
+                topic.partitionData().stream().anyMatch(each -> standsAside(topic, each.index())));
   }
 
   private boolean standsAside(TopicProduceData topic, int partition) {

@@ -72,10 +72,9 @@ final class VerifiedBatches {
     TransactionStart start = TransactionStart.of(records, told.adds());
     boolean isOfSameProducer =
         producer
-            .map(
-                first ->
-                    first.producerId() == start.producerId()
-                        && first.producerEpoch() == start.producerEpoch())
+            .map(first ->
+                first.producerId() == start.producerId()
+                    && first.producerEpoch() == start.producerEpoch())
             .orElse(true);
     if (start.producerId() < 0 || !isOfSameProducer) {
       isMixed = true;
@@ -111,13 +110,12 @@ final class VerifiedBatches {
   }
 
   private VerifiedBatches with(Map<TopicPartition, Errors> errors) {
-    asked.forEach(
-        (batch, partition) -> {
-          Errors error = errors.getOrDefault(partition, Errors.NONE);
-          if (error != Errors.NONE) {
-            refused.put(batch, told.reason(error));
-          }
-        });
+    asked.forEach((batch, partition) -> {
+      Errors error = errors.getOrDefault(partition, Errors.NONE);
+      if (error != Errors.NONE) {
+        refused.put(batch, told.reason(error));
+      }
+    });
     return this;
   }
 

@@ -126,12 +126,11 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
                 .orElse(Outcome.UNKNOWN);
         outcome
             .problem()
-            .ifPresent(
-                why ->
-                    LOG.info(
-                        "The active controller has not received the directories of some replicas."
-                            + " Trying again: {}",
-                        why));
+            .ifPresent(why ->
+                LOG.info(
+                    "The active controller has not received the directories of some replicas."
+                        + " Trying again: {}",
+                    why));
         outcome.problem().ifPresentOrElse(status::failed, status::succeeded);
         setAside(outcome.refused());
         failures = outcome.problem().isPresent() ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
@@ -160,11 +159,10 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     }
     responses
         .keySet()
-        .forEach(
-            each ->
-                looked
-                    .partition(each.topicId(), each.partition())
-                    .ifPresent(partition -> refused.put(each, partition)));
+        .forEach(each ->
+            looked
+                .partition(each.topicId(), each.partition())
+                .ifPresent(partition -> refused.put(each, partition)));
     elsewhere = elsewhere.stream().filter(each -> !refused.containsKey(each)).toList();
     warn(responses);
   }
@@ -190,13 +188,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     responses.entrySet().stream()
         .filter(each -> each.getValue() != Errors.KAFKA_STORAGE_ERROR)
         .findFirst()
-        .ifPresent(
-            each ->
-                LOG.info(
-                    "The active controller refuses the reported directories of some replicas, such"
-                        + " as {}: {}",
-                    name(each.getKey()),
-                    each.getValue().message()));
+        .ifPresent(each ->
+            LOG.info(
+                "The active controller refuses the reported directories of some replicas, such"
+                    + " as {}: {}",
+                name(each.getKey()),
+                each.getValue().message()));
   }
 
   private String name(Assignment each) {
@@ -218,30 +215,27 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
       told.keySet().removeIf(each -> !isHere(each));
       // Once it is recorded, only an unclean election takes a loss back, and that must stand.
       told.entrySet()
-          .removeIf(
-              each ->
-                  each.getValue().equals(PartitionImage.LOST)
-                      && known(looked, each.getKey()).equals(PartitionImage.LOST));
+          .removeIf(each ->
+              each.getValue().equals(PartitionImage.LOST)
+                  && known(looked, each.getKey()).equals(PartitionImage.LOST));
       actual = Map.copyOf(told);
     } finally {
       lock.unlock();
     }
     refused
         .entrySet()
-        .removeIf(
-            each ->
-                looked
-                    .partition(each.getKey().topicId(), each.getKey().partition())
-                    .filter(each.getValue()::equals)
-                    .isEmpty());
+        .removeIf(each ->
+            looked
+                .partition(each.getKey().topicId(), each.getKey().partition())
+                .filter(each.getValue()::equals)
+                .isEmpty());
     List<Assignment> found = new ArrayList<>();
-    actual.forEach(
-        (replica, directory) -> {
-          Assignment here = new Assignment(replica.topicId(), replica.partition(), directory);
-          if (!directory.equals(known(looked, replica)) && !refused.containsKey(here)) {
-            found.add(here);
-          }
-        });
+    actual.forEach((replica, directory) -> {
+      Assignment here = new Assignment(replica.topicId(), replica.partition(), directory);
+      if (!directory.equals(known(looked, replica)) && !refused.containsKey(here)) {
+        found.add(here);
+      }
+    });
     elsewhere = found;
   }
 
@@ -277,11 +271,10 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   private CompletableFuture<Outcome> send(long epoch, List<Assignment> batch) {
     return activeController
         .ask(request(epoch, batch), TIMEOUT_MS)
-        .handle(
-            (response, failure) ->
-                failure == null
-                    ? outcomeOf((AssignReplicasToDirsResponseData) response)
-                    : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
+        .handle((response, failure) ->
+            failure == null
+                ? outcomeOf((AssignReplicasToDirsResponseData) response)
+                : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
   }
 
   private static Outcome outcomeOf(AssignReplicasToDirsResponseData response) {
@@ -313,9 +306,8 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
           .add(new PartitionData().setPartitionIndex(each.partition()));
     }
     List<DirectoryData> directories = new ArrayList<>();
-    inDirectories.forEach(
-        (id, topics) ->
-            directories.add(new DirectoryData().setId(id).setTopics(List.copyOf(topics.values()))));
+    inDirectories.forEach((id, topics) ->
+        directories.add(new DirectoryData().setId(id).setTopics(List.copyOf(topics.values()))));
     return new AssignReplicasToDirsRequestData()
         .setBrokerId(self.id())
         .setBrokerEpoch(epoch)

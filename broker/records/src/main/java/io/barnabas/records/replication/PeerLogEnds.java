@@ -65,11 +65,10 @@ final class PeerLogEnds implements LogEnds {
       return CompletableFuture.completedFuture(new Gone());
     }
     return self.brokerAddress(image, broker)
-        .map(
-            to ->
-                peers
-                    .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(id), TIMEOUT_MS)
-                    .thenCompose(PeerLogEnds::toResponse))
+        .map(to ->
+            peers
+                .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(id), TIMEOUT_MS)
+                .thenCompose(PeerLogEnds::toResponse))
         .orElseGet(() -> failed("its address is not known"));
   }
 
@@ -77,17 +76,15 @@ final class PeerLogEnds implements LogEnds {
   public CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
     return askMany(leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, ids, PeerLogEnds::latest)
-        .thenApply(
-            responses -> {
-              Map<TopicIdPartition, Long> watermarks = new HashMap<>();
-              responses.forEach(
-                  (id, response) -> {
-                    if (response.errorCode() == Errors.NONE.code()) {
-                      watermarks.put(id, response.offset());
-                    }
-                  });
-              return watermarks;
-            });
+        .thenApply(responses -> {
+          Map<TopicIdPartition, Long> watermarks = new HashMap<>();
+          responses.forEach((id, response) -> {
+            if (response.errorCode() == Errors.NONE.code()) {
+              watermarks.put(id, response.offset());
+            }
+          });
+          return watermarks;
+        });
   }
 
   @Override
@@ -98,12 +95,11 @@ final class PeerLogEnds implements LogEnds {
             ListOffsetsRequest.DEBUGGING_REPLICA_ID,
             leaderEpochs.keySet(),
             id -> latest(id).setCurrentLeaderEpoch(Objects.requireNonNull(leaderEpochs.get(id))))
-        .thenApply(
-            responses ->
-                responses.entrySet().stream()
-                    .filter(each -> hasNoNewerEpoch(Errors.forCode(each.getValue().errorCode())))
-                    .map(Map.Entry::getKey)
-                    .collect(Collectors.toSet()));
+        .thenApply(responses ->
+            responses.entrySet().stream()
+                .filter(each -> hasNoNewerEpoch(Errors.forCode(each.getValue().errorCode())))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet()));
   }
 
   /** UNKNOWN_LEADER_EPOCH comes from a broker that has not even heard of the stated epoch. */

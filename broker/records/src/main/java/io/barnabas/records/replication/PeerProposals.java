@@ -70,11 +70,10 @@ public final class PeerProposals implements IsrProposals {
                       .setPartitionEpoch(each.partitionEpoch())
                       .setNewIsrWithEpochs(
                           each.isr().stream()
-                              .map(
-                                  m ->
-                                      new BrokerState()
-                                          .setBrokerId(m.broker())
-                                          .setBrokerEpoch(m.brokerEpoch()))
+                              .map(m ->
+                                  new BrokerState()
+                                      .setBrokerId(m.broker())
+                                      .setBrokerEpoch(m.brokerEpoch()))
                               .toList()),
                   each.removals()));
     }
@@ -94,25 +93,22 @@ public final class PeerProposals implements IsrProposals {
     Map<Key, IsrResponse> byPartition = new HashMap<>();
     reply
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        each ->
-                            byPartition.put(
-                                new Key(topic.topicId(), each.partitionIndex()),
-                                new IsrResponse(
-                                    Errors.forCode(each.errorCode()),
-                                    each.leaderEpoch(),
-                                    each.isr(),
-                                    each.partitionEpoch()))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(each ->
+                    byPartition.put(
+                        new Key(topic.topicId(), each.partitionIndex()),
+                        new IsrResponse(
+                            Errors.forCode(each.errorCode()),
+                            each.leaderEpoch(),
+                            each.isr(),
+                            each.partitionEpoch()))));
     return proposals.stream()
-        .map(
-            each ->
-                byPartition.getOrDefault(
-                    new Key(each.id().topicId(), each.id().partition()),
-                    IsrResponse.refused(Errors.UNKNOWN_SERVER_ERROR)))
+        .map(each ->
+            byPartition.getOrDefault(
+                new Key(each.id().topicId(), each.id().partition()),
+                IsrResponse.refused(Errors.UNKNOWN_SERVER_ERROR)))
         .toList();
   }
 }

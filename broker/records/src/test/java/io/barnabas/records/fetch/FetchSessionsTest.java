@@ -110,11 +110,10 @@ class FetchSessionsTest {
   void theSessionsOfAllFollowersHaveABoundToo() {
     assertThat(open(LONGEST)).isPresent();
     assertThat(Stream.of(2, 3, 4, 5, 6))
-        .filteredOn(
-            broker ->
-                sessions
-                    .open(List.of(partition(LONGEST, 0)), false, OptionalInt.of(broker))
-                    .isPresent())
+        .filteredOn(broker ->
+            sessions
+                .open(List.of(partition(LONGEST, 0)), false, OptionalInt.of(broker))
+                .isPresent())
         .containsExactly(2, 3, 4);
   }
 

@@ -64,24 +64,23 @@ class ProduceHandlerTest {
 
   @Test
   void appendsByNameAndById() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 2, Map.of());
-          for (int version = 3; version <= 12; version++) {
-            TopicProduceData topic =
-                new TopicProduceData().setName("t").setPartitionData(List.of(data(1, batch("a"))));
-            ProduceResponseData response = node.produce(Wire.produce(topic), version);
-            assertThat(response.responses().iterator().next().name()).isEqualTo("t");
-            assertThat(only(response).index()).isEqualTo(1);
-            assertThat(only(response).baseOffset()).isEqualTo(version - 3);
-          }
-          ProduceResponseData response = node.produce(Wire.produce(id, 1, batch("a", "b")), 13);
-          assertThat(response.responses().iterator().next().topicId()).isEqualTo(id);
-          assertThat(only(response).baseOffset()).isEqualTo(10);
-          assertThat(only(response).logAppendTimeMs()).isEqualTo(-1);
-          assertThat(only(response).logStartOffset()).isZero();
-          assertThat(node.append(id, 1, "c")).isEqualTo(12);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 2, Map.of());
+      for (int version = 3; version <= 12; version++) {
+        TopicProduceData topic =
+            new TopicProduceData().setName("t").setPartitionData(List.of(data(1, batch("a"))));
+        ProduceResponseData response = node.produce(Wire.produce(topic), version);
+        assertThat(response.responses().iterator().next().name()).isEqualTo("t");
+        assertThat(only(response).index()).isEqualTo(1);
+        assertThat(only(response).baseOffset()).isEqualTo(version - 3);
+      }
+      ProduceResponseData response = node.produce(Wire.produce(id, 1, batch("a", "b")), 13);
+      assertThat(response.responses().iterator().next().topicId()).isEqualTo(id);
+      assertThat(only(response).baseOffset()).isEqualTo(10);
+      assertThat(only(response).logAppendTimeMs()).isEqualTo(-1);
+      assertThat(only(response).logStartOffset()).isZero();
+      assertThat(node.append(id, 1, "c")).isEqualTo(12);
+    });
   }
 
   @Test
@@ -106,21 +105,20 @@ class ProduceHandlerTest {
 
   @Test
   void onlyAPartitionWithFollowersInItsIsrLetsRequestsGather() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 2, Map.of());
-          PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 1, both, Causes.UNRECORDED)));
-          for (int partition : List.of(0, 1)) {
-            FakeCall call = new FakeCall(13);
-            node.handler(ApiKeys.PRODUCE)
-                .handle(
-                    Wire.produce(id, partition, batch("x")).setAcks((short) -1).setTimeoutMs(100),
-                    call);
-            assertThat(call.isAwaitingFollowers()).isEqualTo(partition == 1);
-            var _ = call.await(ProduceResponseData.class);
-          }
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 2, Map.of());
+      PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
+      node.apply(List.of(new MetadataRecord.PartitionChanged(id, 1, both, Causes.UNRECORDED)));
+      for (int partition : List.of(0, 1)) {
+        FakeCall call = new FakeCall(13);
+        node.handler(ApiKeys.PRODUCE)
+            .handle(
+                Wire.produce(id, partition, batch("x")).setAcks((short) -1).setTimeoutMs(100),
+                call);
+        assertThat(call.isAwaitingFollowers()).isEqualTo(partition == 1);
+        var _ = call.await(ProduceResponseData.class);
+      }
+    });
   }
 
   @Test
@@ -196,183 +194,167 @@ class ProduceHandlerTest {
 
   @Test
   void acksZeroGetsNoResponseAndItsErrorsCloseTheConnection() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of());
-          FakeCall good = new FakeCall(13);
-          node.handler(ApiKeys.PRODUCE)
-              .handle(Wire.produce(id, 0, batch("x")).setAcks((short) 0), good);
-          assertThat(good.awaitEnd()).isEqualTo("nothing");
-          FakeCall bad = new FakeCall(13);
-          node.handler(ApiKeys.PRODUCE)
-              .handle(Wire.produce(id, 9, batch("x")).setAcks((short) 0), bad);
-          assertThat(bad.awaitEnd()).contains("UNKNOWN_TOPIC_OR_PARTITION");
-          assertThat(node.append(id, 0, "y")).isEqualTo(1);
-          PartitionProduceResponse unknown =
-              only(node.produce(Wire.produce(id, 0, batch("x")).setAcks((short) 2), 13));
-          assertThat(error(unknown.errorCode())).isEqualTo(Errors.INVALID_REQUIRED_ACKS);
-          assertThat(unknown.baseOffset()).isEqualTo(-1);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of());
+      FakeCall good = new FakeCall(13);
+      node.handler(ApiKeys.PRODUCE)
+          .handle(Wire.produce(id, 0, batch("x")).setAcks((short) 0), good);
+      assertThat(good.awaitEnd()).isEqualTo("nothing");
+      FakeCall bad = new FakeCall(13);
+      node.handler(ApiKeys.PRODUCE).handle(Wire.produce(id, 9, batch("x")).setAcks((short) 0), bad);
+      assertThat(bad.awaitEnd()).contains("UNKNOWN_TOPIC_OR_PARTITION");
+      assertThat(node.append(id, 0, "y")).isEqualTo(1);
+      PartitionProduceResponse unknown =
+          only(node.produce(Wire.produce(id, 0, batch("x")).setAcks((short) 2), 13));
+      assertThat(error(unknown.errorCode())).isEqualTo(Errors.INVALID_REQUIRED_ACKS);
+      assertThat(unknown.baseOffset()).isEqualTo(-1);
+    });
   }
 
   @Test
   void everyBadBatchHasItsError() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of("max.message.bytes", "1000"));
-          SimpleRecord record = new SimpleRecord(1_000, new byte[1]);
-          MemoryRecords zstd = MemoryRecords.withRecords(Compression.zstd().build(), record);
-          MemoryRecords corrupt = batch("corrupt");
-          ByteBuffer bytes = corrupt.buffer();
-          bytes.put(bytes.limit() - 1, (byte) 77);
-          assertThat(refusal(node, 13, id, "t", null)).isEqualTo(Errors.INVALID_RECORD);
-          assertThat(refusal(node, 13, id, "t", MemoryRecords.EMPTY))
-              .isEqualTo(Errors.INVALID_RECORD);
-          assertThat(refusal(node, 13, id, "t", Wire.joined(batch("a"), batch("b"))))
-              .isEqualTo(Errors.INVALID_RECORD);
-          assertThat(refusal(node, 13, id, "t", corrupt)).isEqualTo(Errors.CORRUPT_MESSAGE);
-          assertThat(refusal(node, 13, id, "t", batch("x".repeat(2_000))))
-              .isEqualTo(Errors.MESSAGE_TOO_LARGE);
-          assertThat(refusal(node, 6, id, "t", zstd))
-              .isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
-          assertThat(refusal(node, 7, id, "t", zstd)).isEqualTo(Errors.NONE);
-          assertThat(
-                  refusal(
-                      node,
-                      13,
-                      id,
-                      "t",
-                      MemoryRecords.withTransactionalRecords(
-                          Compression.NONE, 5, (short) 0, 0, record)))
-              .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-          for (byte magic : new byte[] {RecordBatch.MAGIC_VALUE_V0, RecordBatch.MAGIC_VALUE_V1}) {
-            MemoryRecords old =
-                MemoryRecords.withRecords(
-                    magic, 0, Compression.NONE, TimestampType.CREATE_TIME, record);
-            assertThat(refusal(node, 3, id, "t", old)).isEqualTo(Errors.INVALID_RECORD);
-          }
-          assertThat(refusal(node, 12, id, "none", batch("a")))
-              .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(refusal(node, 13, new Uuid(9, 9), "none", batch("a")))
-              .isEqualTo(Errors.UNKNOWN_TOPIC_ID);
-          assertThat(node.append(id, 0, "only the one with zstd was appended")).isEqualTo(1);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of("max.message.bytes", "1000"));
+      SimpleRecord record = new SimpleRecord(1_000, new byte[1]);
+      MemoryRecords zstd = MemoryRecords.withRecords(Compression.zstd().build(), record);
+      MemoryRecords corrupt = batch("corrupt");
+      ByteBuffer bytes = corrupt.buffer();
+      bytes.put(bytes.limit() - 1, (byte) 77);
+      assertThat(refusal(node, 13, id, "t", null)).isEqualTo(Errors.INVALID_RECORD);
+      assertThat(refusal(node, 13, id, "t", MemoryRecords.EMPTY)).isEqualTo(Errors.INVALID_RECORD);
+      assertThat(refusal(node, 13, id, "t", Wire.joined(batch("a"), batch("b"))))
+          .isEqualTo(Errors.INVALID_RECORD);
+      assertThat(refusal(node, 13, id, "t", corrupt)).isEqualTo(Errors.CORRUPT_MESSAGE);
+      assertThat(refusal(node, 13, id, "t", batch("x".repeat(2_000))))
+          .isEqualTo(Errors.MESSAGE_TOO_LARGE);
+      assertThat(refusal(node, 6, id, "t", zstd)).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
+      assertThat(refusal(node, 7, id, "t", zstd)).isEqualTo(Errors.NONE);
+      assertThat(
+              refusal(
+                  node,
+                  13,
+                  id,
+                  "t",
+                  MemoryRecords.withTransactionalRecords(
+                      Compression.NONE, 5, (short) 0, 0, record)))
+          .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+      for (byte magic : new byte[] {RecordBatch.MAGIC_VALUE_V0, RecordBatch.MAGIC_VALUE_V1}) {
+        MemoryRecords old =
+            MemoryRecords.withRecords(
+                magic, 0, Compression.NONE, TimestampType.CREATE_TIME, record);
+        assertThat(refusal(node, 3, id, "t", old)).isEqualTo(Errors.INVALID_RECORD);
+      }
+      assertThat(refusal(node, 12, id, "none", batch("a")))
+          .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(refusal(node, 13, new Uuid(9, 9), "none", batch("a")))
+          .isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+      assertThat(node.append(id, 0, "only the one with zstd was appended")).isEqualTo(1);
+    });
   }
 
   @Test
   void aBatchIsCutOffAnywhere() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of());
-          ByteBuffer whole = batch("some value").buffer();
-          for (int length = 0; length < whole.limit(); length++) {
-            ByteBuffer part = ByteBuffer.allocate(length).put(whole.slice(0, length)).flip();
-            assertThat(refusal(node, 13, id, "t", MemoryRecords.readableRecords(part)))
-                .isEqualTo(Errors.INVALID_RECORD);
-          }
-          assertThat(refusal(node, 13, id, "t", batch("some value"))).isEqualTo(Errors.NONE);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of());
+      ByteBuffer whole = batch("some value").buffer();
+      for (int length = 0; length < whole.limit(); length++) {
+        ByteBuffer part = ByteBuffer.allocate(length).put(whole.slice(0, length)).flip();
+        assertThat(refusal(node, 13, id, "t", MemoryRecords.readableRecords(part)))
+            .isEqualTo(Errors.INVALID_RECORD);
+      }
+      assertThat(refusal(node, 13, id, "t", batch("some value"))).isEqualTo(Errors.NONE);
+    });
   }
 
   @Test
   void badRecordsAreNamed() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of("cleanup.policy", "compact"));
-          MemoryRecords records =
-              MemoryRecords.withRecords(
-                  Compression.NONE,
-                  new SimpleRecord(new byte[1], new byte[1]),
-                  new SimpleRecord(new byte[1]));
-          PartitionProduceResponse response = only(node.produce(Wire.produce(id, 0, records), 13));
-          assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_RECORD);
-          assertThat(response.logStartOffset()).isZero();
-          assertThat(response.errorMessage()).isNotEmpty();
-          assertThat(response.recordErrors())
-              .singleElement()
-              .satisfies(
-                  bad -> {
-                    assertThat(bad.batchIndex()).isEqualTo(1);
-                    assertThat(bad.batchIndexErrorMessage()).contains("key");
-                  });
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of("cleanup.policy", "compact"));
+      MemoryRecords records =
+          MemoryRecords.withRecords(
+              Compression.NONE,
+              new SimpleRecord(new byte[1], new byte[1]),
+              new SimpleRecord(new byte[1]));
+      PartitionProduceResponse response = only(node.produce(Wire.produce(id, 0, records), 13));
+      assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_RECORD);
+      assertThat(response.logStartOffset()).isZero();
+      assertThat(response.errorMessage()).isNotEmpty();
+      assertThat(response.recordErrors())
+          .singleElement()
+          .satisfies(bad -> {
+            assertThat(bad.batchIndex()).isEqualTo(1);
+            assertThat(bad.batchIndexErrorMessage()).contains("key");
+          });
+    });
   }
 
   @Test
   void aPartitionNamedTwiceIsAppendedToTwice() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of());
-          TopicProduceData topic =
-              new TopicProduceData()
-                  .setTopicId(id)
-                  .setPartitionData(List.of(data(0, batch("a")), data(0, batch("b"))));
-          assertThat(
-                  node.produce(Wire.produce(topic), 13)
-                      .responses()
-                      .iterator()
-                      .next()
-                      .partitionResponses())
-              .extracting(PartitionProduceResponse::baseOffset)
-              .containsExactly(0L, 1L);
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of());
+      TopicProduceData topic =
+          new TopicProduceData()
+              .setTopicId(id)
+              .setPartitionData(List.of(data(0, batch("a")), data(0, batch("b"))));
+      assertThat(
+              node.produce(Wire.produce(topic), 13)
+                  .responses()
+                  .iterator()
+                  .next()
+                  .partitionResponses())
+          .extracting(PartitionProduceResponse::baseOffset)
+          .containsExactly(0L, 1L);
+    });
   }
 
   @Test
   void theOtherLeaderIsNamed() {
-    run(
-        node -> {
-          Uuid id = new Uuid(1, 1);
-          node.apply(
-              List.of(
-                  new MetadataRecord.TopicCreated("t", id),
-                  new MetadataRecord.PartitionAdded(id, 0, DataNode.led(2, 6))));
-          ProduceResponseData response = node.produce(Wire.produce(id, 0, batch("x")), 13);
-          assertThat(error(only(response).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(only(response).currentLeader().leaderId()).isEqualTo(2);
-          assertThat(only(response).currentLeader().leaderEpoch()).isEqualTo(6);
-          assertThat(response.nodeEndpoints())
-              .singleElement()
-              .satisfies(
-                  endpoint -> {
-                    assertThat(endpoint.nodeId()).isEqualTo(2);
-                    assertThat(endpoint.host()).isEqualTo("two");
-                    assertThat(endpoint.port()).isEqualTo(9092);
-                    assertThat(endpoint.rack()).isEqualTo("rack-two");
-                  });
-          assertThat(refusal(node, 9, id, "t", batch("x")))
-              .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        });
+    run(node -> {
+      Uuid id = new Uuid(1, 1);
+      node.apply(
+          List.of(
+              new MetadataRecord.TopicCreated("t", id),
+              new MetadataRecord.PartitionAdded(id, 0, DataNode.led(2, 6))));
+      ProduceResponseData response = node.produce(Wire.produce(id, 0, batch("x")), 13);
+      assertThat(error(only(response).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(only(response).currentLeader().leaderId()).isEqualTo(2);
+      assertThat(only(response).currentLeader().leaderEpoch()).isEqualTo(6);
+      assertThat(response.nodeEndpoints())
+          .singleElement()
+          .satisfies(endpoint -> {
+            assertThat(endpoint.nodeId()).isEqualTo(2);
+            assertThat(endpoint.host()).isEqualTo("two");
+            assertThat(endpoint.port()).isEqualTo(9092);
+            assertThat(endpoint.rack()).isEqualTo("rack-two");
+          });
+      assertThat(refusal(node, 9, id, "t", batch("x"))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    });
   }
 
   @Test
   void internalTopicsAreForTheAdminClientOnly() {
-    run(
-        node -> {
-          Uuid id = node.topic("__consumer_offsets", 1, Map.of());
-          assertThat(refusal(node, 13, id, "", batch("x")))
-              .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-          FakeCall admin = new FakeCall(13, "__admin_client");
-          node.handler(ApiKeys.PRODUCE).handle(Wire.produce(id, 0, batch("x")), admin);
-          assertThat(only(admin.await(ProduceResponseData.class)).errorCode()).isZero();
-        });
+    run(node -> {
+      Uuid id = node.topic("__consumer_offsets", 1, Map.of());
+      assertThat(refusal(node, 13, id, "", batch("x"))).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+      FakeCall admin = new FakeCall(13, "__admin_client");
+      node.handler(ApiKeys.PRODUCE).handle(Wire.produce(id, 0, batch("x")), admin);
+      assertThat(only(admin.await(ProduceResponseData.class)).errorCode()).isZero();
+    });
   }
 
   @Test
   void pipelinedRequestsAllGetResponses() {
-    run(
-        node -> {
-          Uuid id = node.topic("t", 1, Map.of());
-          List<FakeCall> calls = new ArrayList<>();
-          for (int i = 0; i < 50; i++) {
-            FakeCall call = new FakeCall(13);
-            node.handler(ApiKeys.PRODUCE).handle(Wire.produce(id, 0, batch("v" + i)), call);
-            calls.add(call);
-          }
-          for (int i = 0; i < 50; i++) {
-            assertThat(only(calls.get(i).await(ProduceResponseData.class)).baseOffset())
-                .isEqualTo(i);
-          }
-        });
+    run(node -> {
+      Uuid id = node.topic("t", 1, Map.of());
+      List<FakeCall> calls = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        FakeCall call = new FakeCall(13);
+        node.handler(ApiKeys.PRODUCE).handle(Wire.produce(id, 0, batch("v" + i)), call);
+        calls.add(call);
+      }
+      for (int i = 0; i < 50; i++) {
+        assertThat(only(calls.get(i).await(ProduceResponseData.class)).baseOffset()).isEqualTo(i);
+      }
+    });
   }
 }

@@ -79,43 +79,41 @@ class DirectoryReportsTest {
   /** The broker is one of two controllers. The other node only exists in the metadata. */
   private static void withReports(SimulatedWorld world, Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              SimulatedMachine machine = world.machine("n1");
-              QuorumMember member = new QuorumMember(SELF, new UUID(1, 1), "n1", 9093);
-              QuorumMember other = new QuorumMember(2, new UUID(1, 2), "n2", 9093);
-              SimulatedQuorum quorum =
-                  new SimulatedQuorum(
-                      world, SimulatedQuorumOptions.defaults(), List.of(member, other));
-              try (Controller controller = start(quorum, machine, member);
-                  Controller _ = start(quorum, world.machine("n2"), other);
-                  Peers peers = new Peers(machine, "test", PeerLimits.forControl())) {
-                untilActive(machine, quorum, controller);
-                NodeIdentity self =
-                    new NodeIdentity(
-                        SELF,
-                        "c",
-                        NOW,
-                        Optional.empty(),
-                        List.of(),
-                        "PLAINTEXT",
-                        List.of(NEW_DIRECTORY),
-                        List.of());
-                try (DirectoryReports reports =
-                    new DirectoryReports(
-                        machine,
-                        self,
+        world.run(() -> {
+          SimulatedMachine machine = world.machine("n1");
+          QuorumMember member = new QuorumMember(SELF, new UUID(1, 1), "n1", 9093);
+          QuorumMember other = new QuorumMember(2, new UUID(1, 2), "n2", 9093);
+          SimulatedQuorum quorum =
+              new SimulatedQuorum(world, SimulatedQuorumOptions.defaults(), List.of(member, other));
+          try (Controller controller = start(quorum, machine, member);
+              Controller _ = start(quorum, world.machine("n2"), other);
+              Peers peers = new Peers(machine, "test", PeerLimits.forControl())) {
+            untilActive(machine, quorum, controller);
+            NodeIdentity self =
+                new NodeIdentity(
+                    SELF,
+                    "c",
+                    NOW,
+                    Optional.empty(),
+                    List.of(),
+                    "PLAINTEXT",
+                    List.of(NEW_DIRECTORY),
+                    List.of());
+            try (DirectoryReports reports =
+                new DirectoryReports(
+                    machine,
+                    self,
+                    controller,
+                    new ActiveController(
                         controller,
-                        new ActiveController(
-                            controller,
-                            SELF,
-                            "PLAINTEXT",
-                            peers,
-                            new BrokerRequests(controller)::respond))) {
-                  body.run(machine, controller, reports, quorum);
-                }
-              }
-            });
+                        SELF,
+                        "PLAINTEXT",
+                        peers,
+                        new BrokerRequests(controller)::respond))) {
+              body.run(machine, controller, reports, quorum);
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

@@ -106,13 +106,12 @@ final class HandMadeController {
   void fence(int id) {
     image
         .broker(id)
-        .ifPresent(
-            broker ->
-                decide(
-                    new FenceBrokers(
-                        List.of(
-                            new FenceBrokers.Incarnation(
-                                broker.epoch(), Cause.of(Cause.Type.CONNECTION_LOST, id))))));
+        .ifPresent(broker ->
+            decide(
+                new FenceBrokers(
+                    List.of(
+                        new FenceBrokers.Incarnation(
+                            broker.epoch(), Cause.of(Cause.Type.CONNECTION_LOST, id))))));
   }
 
   /**
@@ -135,18 +134,17 @@ final class HandMadeController {
   List<IsrResponse> alter(int broker, long epoch, List<IsrProposal> proposals) {
     List<Change> changes =
         proposals.stream()
-            .map(
-                each ->
-                    new Change(
-                        each.id().topicId(),
-                        each.id().partition(),
-                        each.leaderEpoch(),
-                        each.partitionEpoch(),
-                        each.isr().stream()
-                            .map(member -> new Member(member.broker(), member.brokerEpoch()))
-                            .toList(),
-                        false,
-                        List.of()))
+            .map(each ->
+                new Change(
+                    each.id().topicId(),
+                    each.id().partition(),
+                    each.leaderEpoch(),
+                    each.partitionEpoch(),
+                    each.isr().stream()
+                        .map(member -> new Member(member.broker(), member.brokerEpoch()))
+                        .toList(),
+                    false,
+                    List.of()))
             .toList();
     try {
       return decide(new AlterPartition(broker, epoch, changes)).stream()
@@ -160,10 +158,9 @@ final class HandMadeController {
   private static IsrResponse toResponse(AlterPartition.Result result) {
     return result
         .state()
-        .map(
-            state ->
-                new IsrResponse(
-                    result.error(), state.leaderEpoch(), state.isr(), state.partitionEpoch()))
+        .map(state ->
+            new IsrResponse(
+                result.error(), state.leaderEpoch(), state.isr(), state.partitionEpoch()))
         .orElseGet(() -> IsrResponse.refused(result.error()));
   }
 }

@@ -45,30 +45,28 @@ class LeaderConnectionTest {
   @Test
   void aResponseMayBeAsLongAsTheLongestBatch() {
     RunEnd end =
-        world.run(
-            () -> {
-              startLeader(1, LONG_MIB);
-              LeaderConnection line = line();
-              assertThat(line.fetch(ORDER)).isEmpty();
-              line.close();
-            });
+        world.run(() -> {
+          startLeader(1, LONG_MIB);
+          LeaderConnection line = line();
+          assertThat(line.fetch(ORDER)).isEmpty();
+          line.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void theOpenConnectionsToALeaderShareTheResponseLimit() {
     RunEnd end =
-        world.run(
-            () -> {
-              startLeader(3, 1);
-              LeaderConnection first = line();
-              assertThat(first.fetch(ORDER)).isEmpty();
-              LeaderConnection second = line();
-              assertThat(first.fetch(ORDER)).isEmpty();
-              second.close();
-              assertThat(first.fetch(ORDER)).isEmpty();
-              first.close();
-            });
+        world.run(() -> {
+          startLeader(3, 1);
+          LeaderConnection first = line();
+          assertThat(first.fetch(ORDER)).isEmpty();
+          LeaderConnection second = line();
+          assertThat(first.fetch(ORDER)).isEmpty();
+          second.close();
+          assertThat(first.fetch(ORDER)).isEmpty();
+          first.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(askedMiB).containsExactly(10, 5, 10);
   }

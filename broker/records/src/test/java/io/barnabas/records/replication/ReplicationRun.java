@@ -378,12 +378,11 @@ final class ReplicationRun {
   private String state() {
     StringBuilder text =
         new StringBuilder(controller.partition() + " " + controller.image().brokers());
-    nodes.forEach(
-        (id, node) ->
-            text.append(
-                node.replica()
-                    .map(r -> " %s: %s hw %s".formatted(id, r.view(), r.highWatermark()))
-                    .orElse(" %s: none".formatted(id))));
+    nodes.forEach((id, node) ->
+        text.append(
+            node.replica()
+                .map(r -> " %s: %s hw %s".formatted(id, r.view(), r.highWatermark()))
+                .orElse(" %s: none".formatted(id))));
     return text.toString();
   }
 

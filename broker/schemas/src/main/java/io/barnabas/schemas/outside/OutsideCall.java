@@ -81,12 +81,11 @@ record OutsideCall(
         .or(() -> match(OF_SUBJECT, line).map(it -> ofSubject(it, request.body())))
         .or(() -> match(OF_ID, line).map(it -> schema(request.path(), () -> List.of(it.group(1)))))
         .or(() -> match(OF_GUID, line).map(_ -> schema(request.path(), () -> ids(request.path()))))
-        .orElseThrow(
-            () ->
-                new Refusal(
-                    NOT_ALLOWED,
-                    "The node only reads the registry of schema.registry.url. Use that registry's"
-                        + " own API."));
+        .orElseThrow(() ->
+            new Refusal(
+                NOT_ALLOWED,
+                "The node only reads the registry of schema.registry.url. Use that registry's"
+                    + " own API."));
   }
 
   private static Optional<Matcher> match(Pattern pattern, String line) {
@@ -168,20 +167,16 @@ record OutsideCall(
     }
     String readable =
         ids.get().stream()
-            .flatMap(
-                id ->
-                    read("/schemas/ids/" + id + "/versions?deleted=true", Uses.class)
-                        .body()
-                        .stream())
+            .flatMap(id ->
+                read("/schemas/ids/" + id + "/versions?deleted=true", Uses.class).body().stream())
             .map(Use::subject)
             .filter(this::shows)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new Refusal(
-                        DENIED,
-                        "This schema needs an ACL that allows DESCRIBE on the topic of one of its"
-                            + " subjects."));
+            .orElseThrow(() ->
+                new Refusal(
+                    DENIED,
+                    "This schema needs an ACL that allows DESCRIBE on the topic of one of its"
+                        + " subjects."));
     return withReferences(get(path), readable);
   }
 
@@ -203,10 +198,8 @@ record OutsideCall(
     }
     String topic =
         topicOf(subject)
-            .orElseThrow(
-                () ->
-                    new Refusal(
-                        DENIED, "The ACLs cover only the subjects of the default context."));
+            .orElseThrow(() ->
+                new Refusal(DENIED, "The ACLs cover only the subjects of the default context."));
     if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
       throw new Refusal(
           DENIED,

@@ -148,12 +148,11 @@ final class OutsideClient implements AutoCloseable {
           throw message(body)
               .filter(_ -> status == 404 || status == 409 || status == 422)
               .map(message -> new Refusal(status, Printable.shortened(message, 4_000)))
-              .orElseGet(
-                  () ->
-                      new Refusal(
-                          BAD_GATEWAY,
-                          "%s responds with the status %s. Check schema.registry.url."
-                              .formatted(url, status)));
+              .orElseGet(() ->
+                  new Refusal(
+                      BAD_GATEWAY,
+                      "%s responds with the status %s. Check schema.registry.url."
+                          .formatted(url, status)));
     };
   }
 

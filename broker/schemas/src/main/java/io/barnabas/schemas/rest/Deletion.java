@@ -106,11 +106,10 @@ final class Deletion {
           call.index()
               .referringTo(version.key(), isPermanent)
               .filter(each -> !keys.contains(each.key()))
-              .map(
-                  each ->
-                      call.acls().shows(each.subject())
-                          ? Registration.described(each)
-                          : "subjects that you may not describe")
+              .map(each ->
+                  call.acls().shows(each.subject())
+                      ? Registration.described(each)
+                      : "subjects that you may not describe")
               .distinct()
               .limit(MAX_NAMED_REFERRERS)
               .toList();

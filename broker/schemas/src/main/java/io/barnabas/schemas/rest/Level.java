@@ -21,10 +21,9 @@ enum Level {
     return Stream.of(values())
         .filter(each -> each.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ErrorCode.INVALID_COMPATIBILITY.because(
-                    "The compatibility level '%s' is none of %s.", name, List.of(values())));
+        .orElseThrow(() ->
+            ErrorCode.INVALID_COMPATIBILITY.because(
+                "The compatibility level '%s' is none of %s.", name, List.of(values())));
   }
 
   /** How many of a subject's newest versions a new one is compared with. */

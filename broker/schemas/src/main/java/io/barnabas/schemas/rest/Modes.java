@@ -91,10 +91,8 @@ final class Modes {
         call.registry()
             .modes()
             .get(subject)
-            .orElseThrow(
-                () ->
-                    ErrorCode.NO_SUCH_SUBJECT.because(
-                        "Subject '%s' has no mode of its own.", subject));
+            .orElseThrow(() ->
+                ErrorCode.NO_SUCH_SUBJECT.because("Subject '%s' has no mode of its own.", subject));
     return response(before)
         .after(
             List.of(SchemaRecord.mode(subject, Optional.empty())),

@@ -64,11 +64,8 @@ final class Registration {
     SchemaVersion found =
         request
             .existing(_ -> true, false)
-            .or(
-                () ->
-                    withDeleted
-                        ? request.existing(SchemaVersion::isDeleted, true)
-                        : Optional.empty())
+            .or(() ->
+                withDeleted ? request.existing(SchemaVersion::isDeleted, true) : Optional.empty())
             .orElseThrow(() -> ErrorCode.NO_SUCH_SCHEMA.because("Schema not found"));
     return Outcome.of(call.fields(found));
   }

@@ -74,11 +74,9 @@ public record RestCall(
     }
     return Target.natural(given)
         .filter(number -> number > 0)
-        .orElseThrow(
-            () ->
-                ErrorCode.INVALID_VERSION.because(
-                    "The version '%s' must be a number from 1 to 2147483647, -1 or latest.",
-                    given));
+        .orElseThrow(() ->
+            ErrorCode.INVALID_VERSION.because(
+                "The version '%s' must be a number from 1 to 2147483647, -1 or latest.", given));
   }
 
   /** The version that the path names. */

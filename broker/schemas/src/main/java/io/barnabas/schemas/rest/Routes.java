@@ -94,11 +94,10 @@ public final class Routes {
         matching.stream()
             .filter(each -> each.method().equals(request.http().method()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    ErrorCode.METHOD_NOT_ALLOWED.because(
-                        "This path takes only %s.",
-                        matching.stream().map(Route::method).collect(Collectors.joining(", "))));
+            .orElseThrow(() ->
+                ErrorCode.METHOD_NOT_ALLOWED.because(
+                    "This path takes only %s.",
+                    matching.stream().map(Route::method).collect(Collectors.joining(", "))));
     return new Target(
         request,
         route.endpoint(),

@@ -82,11 +82,10 @@ public final class SchemaParser {
 
   /** Runs a comparison, and then gives back the heap of the schemas that it has parsed. */
   <T> T comparing(Supplier<T> comparison) {
-    return briefly(
-        () -> {
-          take(SchemaLimits.COMPARISON_BYTES);
-          return comparison.get();
-        });
+    return briefly(() -> {
+      take(SchemaLimits.COMPARISON_BYTES);
+      return comparison.get();
+    });
   }
 
   private <T> T briefly(Supplier<T> work) {
@@ -144,11 +143,10 @@ public final class SchemaParser {
     List<Referenced> references = List.copyOf(resolved.values());
     charge(MIN_CHARACTERS + SchemaLimits.characters(content.text(), references));
     take(valid(() -> Schemas.heapBytes(content.type(), content.text(), references)));
-    return valid(
-        () ->
-            isStrict
-                ? Schemas.parse(content.type(), content.text(), references)
-                : Schemas.parseStored(content.type(), content.text(), references));
+    return valid(() ->
+        isStrict
+            ? Schemas.parse(content.type(), content.text(), references)
+            : Schemas.parseStored(content.type(), content.text(), references));
   }
 
   /** Another form of a valid schema can still exceed a limit. */

@@ -94,10 +94,8 @@ final class SchemaReads {
     boolean onlyLatest = call.flag("latestOnly");
     Stream<SchemaVersion> versions =
         listed(call, withDeleted)
-            .filter(
-                each ->
-                    !onlyLatest
-                        || call.latest(each.subject(), withDeleted).key().equals(each.key()))
+            .filter(each ->
+                !onlyLatest || call.latest(each.subject(), withDeleted).key().equals(each.key()))
             .filter(each -> call.acls().shows(each.subject()));
     return list(call, versions, call::fields);
   }
@@ -157,14 +155,13 @@ final class SchemaReads {
   private static <T> Outcome list(RestCall call, Stream<T> all, Function<T, Object> json) {
     StringJoiner text = new StringJoiner(",", "[", "]");
     call.page(all)
-        .forEachOrdered(
-            each -> {
-              if (text.add(Json.of(json.apply(each))).length() > MAX_LIST_CHARACTERS) {
-                throw ErrorCode.INVALID_REQUEST.because(
-                    "The list is longer than %s bytes. Ask for parts with offset and limit.",
-                    MAX_LIST_CHARACTERS);
-              }
-            });
+        .forEachOrdered(each -> {
+          if (text.add(Json.of(json.apply(each))).length() > MAX_LIST_CHARACTERS) {
+            throw ErrorCode.INVALID_REQUEST.because(
+                "The list is longer than %s bytes. Ask for parts with offset and limit.",
+                MAX_LIST_CHARACTERS);
+          }
+        });
     return Outcome.ofText(text.toString());
   }
 }

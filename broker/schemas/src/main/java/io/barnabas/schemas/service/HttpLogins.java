@@ -111,11 +111,10 @@ final class HttpLogins {
             () -> found.add(check(credentials, request.peer())))) {
       throw ErrorCode.UNAVAILABLE.because("Too many sign-ins are running. Try again.");
     }
-    lock.runLocked(
-        () -> {
-          remember(accepted, key, found.getFirst());
-          remember(ofConnections, request.remoteAddress(), key);
-        });
+    lock.runLocked(() -> {
+      remember(accepted, key, found.getFirst());
+      remember(ofConnections, request.remoteAddress(), key);
+    });
     return found.getFirst();
   }
 
@@ -131,9 +130,8 @@ final class HttpLogins {
     Login login =
         http.logins()
             .authenticate(credentials, peer)
-            .orElseThrow(
-                () ->
-                    SignInException.invalid("The password or the token is wrong, or has expired."));
+            .orElseThrow(() ->
+                SignInException.invalid("The password or the token is wrong, or has expired."));
     attempts.refund(peer, credentials);
     return login;
   }

@@ -148,12 +148,11 @@ public final class RegistryPages implements HttpServer.Pages {
             head.isReading() ? "GET" : head.method(),
             new String(path.getBytes(StandardCharsets.ISO_8859_1), UTF_8),
             body);
-    return reply.whileAtWork(
-        () ->
-            service.serve(
-                new RestRequest(sent, head.mentions(TAKES_NEW_FIELDS, "true")),
-                client,
-                PATIENCE_NANOS));
+    return reply.whileAtWork(() ->
+        service.serve(
+            new RestRequest(sent, head.mentions(TAKES_NEW_FIELDS, "true")),
+            client,
+            PATIENCE_NANOS));
   }
 
   /** Counts only what has arrived, so that a length which is merely announced holds nothing. */

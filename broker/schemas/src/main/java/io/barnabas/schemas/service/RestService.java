@@ -165,13 +165,12 @@ public final class RestService {
 
   private Outcome inLane(Target target, Snapshot state, Access access) {
     long deadlineNanos = nanoTime() + MAX_QUEUED_NANOS;
-    return lane.call(
-        () -> {
-          if (nanoTime() - deadlineNanos > 0) {
-            throw ErrorCode.UNAVAILABLE.because("Too many requests wait. Try again.");
-          }
-          return decider.decide(target, state, access);
-        });
+    return lane.call(() -> {
+      if (nanoTime() - deadlineNanos > 0) {
+        throw ErrorCode.UNAVAILABLE.because("Too many requests wait. Try again.");
+      }
+      return decider.decide(target, state, access);
+    });
   }
 
   private void audit(Client client, Change change, Errors outcome) {

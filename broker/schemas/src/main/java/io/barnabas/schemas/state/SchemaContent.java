@@ -37,10 +37,9 @@ public record SchemaContent(
         Stream.of(SchemaType.values())
             .filter(each -> each.name().equals(type))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "The field schemaType must be AVRO, PROTOBUF or JSON.")),
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "The field schemaType must be AVRO, PROTOBUF or JSON.")),
         json.string("schema").orElseThrow(() -> JsonObject.missing("schema")),
         json.objects("references").stream().map(Reference::read).toList(),
         json.object("metadata").map(JsonObject::text),

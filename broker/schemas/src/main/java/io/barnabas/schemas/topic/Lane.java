@@ -33,14 +33,13 @@ public final class Lane {
 
   <T> CompletableFuture<T> submit(Supplier<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    lock.runLocked(
-        () -> {
-          if (threads < maxThreads) {
-            WorldThread _ = world.threads().startPlatform(name, this::work);
-            threads++;
-          }
-          tasks.add(() -> complete(result, task));
-        });
+    lock.runLocked(() -> {
+      if (threads < maxThreads) {
+        WorldThread _ = world.threads().startPlatform(name, this::work);
+        threads++;
+      }
+      tasks.add(() -> complete(result, task));
+    });
     return result;
   }
 
@@ -69,12 +68,11 @@ public final class Lane {
 
   /** Empty if the calling thread must end. */
   private Optional<Runnable> next() {
-    return lock.locked(
-        () -> {
-          if (tasks.isEmpty()) {
-            threads--;
-          }
-          return Optional.ofNullable(tasks.poll());
-        });
+    return lock.locked(() -> {
+      if (tasks.isEmpty()) {
+        threads--;
+      }
+      return Optional.ofNullable(tasks.poll());
+    });
   }
 }

@@ -35,16 +35,14 @@ public record SchemasTopic(Uuid id, int leader, int leaderEpoch, int partitions)
   static Optional<SchemasTopic> in(ClusterImage image) {
     return image
         .topicByName(NAME)
-        .flatMap(
-            topic ->
-                image
-                    .partition(topic.id(), 0)
-                    .map(
-                        first ->
-                            new SchemasTopic(
-                                topic.id(),
-                                first.leader(),
-                                first.leaderEpoch(),
-                                topic.partitions().size())));
+        .flatMap(topic ->
+            image
+                .partition(topic.id(), 0)
+                .map(first ->
+                    new SchemasTopic(
+                        topic.id(),
+                        first.leader(),
+                        first.leaderEpoch(),
+                        topic.partitions().size())));
   }
 }

@@ -154,25 +154,21 @@ public final class TopicFollower {
     if (reached.get().isEmpty()) {
       waiting.incrementAndGet();
       wake();
-      monitor.runLocked(
-          () -> {
-            boolean isInTime = true;
-            while (reached.get().isEmpty() && isInTime) {
-              isInTime = monitor.awaitUntil(deadlineNanos);
-            }
-          });
+      monitor.runLocked(() -> {
+        boolean isInTime = true;
+        while (reached.get().isEmpty() && isInTime) {
+          isInTime = monitor.awaitUntil(deadlineNanos);
+        }
+      });
       waiting.decrementAndGet();
     }
     return reached
         .get()
-        .orElseThrow(
-            () ->
-                failure
-                    .map(reason -> ErrorCode.UNAVAILABLE.because("%s", reason))
-                    .orElseGet(
-                        () ->
-                            TopicClient.unavailable(
-                                "its newest records are not replicated or read yet")));
+        .orElseThrow(() ->
+            failure
+                .map(reason -> ErrorCode.UNAVAILABLE.because("%s", reason))
+                .orElseGet(() ->
+                    TopicClient.unavailable("its newest records are not replicated or read yet")));
   }
 
   /** Ends the thread's pause. Never waits. */

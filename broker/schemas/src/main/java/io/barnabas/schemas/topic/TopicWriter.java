@@ -56,14 +56,13 @@ public final class TopicWriter {
   /** Fails only after a defect. */
   public CompletableFuture<SchemaWrite.Result> submit(RestRequest request) {
     long deadlineNanos = node.nanoTime() + LIMIT_NANOS;
-    return lane.submit(
-        () -> {
-          try {
-            return SchemaWrite.Result.of(write(request, deadlineNanos));
-          } catch (RestException e) {
-            return SchemaWrite.Result.of(e);
-          }
-        });
+    return lane.submit(() -> {
+      try {
+        return SchemaWrite.Result.of(write(request, deadlineNanos));
+      } catch (RestException e) {
+        return SchemaWrite.Result.of(e);
+      }
+    });
   }
 
   private Outcome write(RestRequest request, long deadlineNanos) {
@@ -111,12 +110,11 @@ public final class TopicWriter {
     return MemoryRecords.withRecords(
         Compression.NONE,
         records.stream()
-            .map(
-                each ->
-                    new SimpleRecord(
-                        nowMs,
-                        each.key().getBytes(UTF_8),
-                        each.value().map(text -> text.getBytes(UTF_8)).orElse(null)))
+            .map(each ->
+                new SimpleRecord(
+                    nowMs,
+                    each.key().getBytes(UTF_8),
+                    each.value().map(text -> text.getBytes(UTF_8)).orElse(null)))
             .toArray(SimpleRecord[]::new));
   }
 

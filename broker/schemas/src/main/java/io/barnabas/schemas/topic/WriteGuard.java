@@ -27,11 +27,10 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
     return node.image()
         .mirrors()
         .topic(state.topicId())
-        .map(
-            topic ->
-                ("The registry is read-only while the mirror %s copies %s. Change schemas at its"
-                        + " source, or promote the topic.")
-                    .formatted(topic.mirror(), SchemasTopic.NAME));
+        .map(topic ->
+            ("The registry is read-only while the mirror %s copies %s. Change schemas at its"
+                    + " source, or promote the topic.")
+                .formatted(topic.mirror(), SchemasTopic.NAME));
   }
 
   private Optional<String> whyForeign(Snapshot state) {

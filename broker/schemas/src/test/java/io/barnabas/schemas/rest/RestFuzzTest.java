@@ -57,13 +57,12 @@ class RestFuzzTest {
   private static String filled(String template, Random random) {
     return Pattern.compile("\\$.")
         .matcher(template.replace("$X", SCHEMAS.get(random.nextInt(SCHEMAS.size()))))
-        .replaceAll(
-            found ->
-                switch (found.group()) {
-                  case "$S" -> "s" + random.nextInt(3);
-                  case "$N" -> "" + (1 + random.nextInt(3));
-                  default -> "" + random.nextBoolean();
-                })
+        .replaceAll(found ->
+            switch (found.group()) {
+              case "$S" -> "s" + random.nextInt(3);
+              case "$N" -> "" + (1 + random.nextInt(3));
+              default -> "" + random.nextBoolean();
+            })
         .replace('\'', '"');
   }
 

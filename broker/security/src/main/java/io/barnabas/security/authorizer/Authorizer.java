@@ -102,11 +102,10 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
       }
     }
     boolean hadRules = hasRules;
-    return allowed.orElseGet(
-        () ->
-            hadRules
-                ? new Verdict(false, Reason.NO_RULE_FITS)
-                : new Verdict(isOpen(type), Reason.NO_RULES));
+    return allowed.orElseGet(() ->
+        hadRules
+            ? new Verdict(false, Reason.NO_RULE_FITS)
+            : new Verdict(isOpen(type), Reason.NO_RULES));
   }
 
   /** An operation on a user or on a delegation token lets a client authenticate as another user. */
@@ -168,11 +167,10 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
             .filter(
                 entry -> entry.principal().equals(principal) || entry.principal().equals(EVERYBODY))
             .filter(entry -> !entry.host().equals("*"))
-            .anyMatch(
-                entry ->
-                    host.isEmpty()
-                        || HostPatterns.includes(entry.host(), host.get())
-                            == (entry.permissionType() == DENY));
+            .anyMatch(entry ->
+                host.isEmpty()
+                    || HostPatterns.includes(entry.host(), host.get())
+                        == (entry.permissionType() == DENY));
   }
 
   /** Whether a denied pattern covers all resources of this one. */

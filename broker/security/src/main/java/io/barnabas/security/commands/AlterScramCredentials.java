@@ -45,13 +45,10 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
     }
     List<UserResult> results = new ArrayList<>();
     changes.keySet().forEach(u -> results.add(new UserResult(u, Errors.NONE, Optional.empty())));
-    refused.forEach(
-        (user, e) ->
-            results.add(
-                new UserResult(
-                    user,
-                    Errors.forException(e),
-                    Optional.ofNullable(ErrorMessages.messageOf(e)))));
+    refused.forEach((user, e) ->
+        results.add(
+            new UserResult(
+                user, Errors.forException(e), Optional.ofNullable(ErrorMessages.messageOf(e)))));
     return new Decision<>(List.copyOf(changes.values()), results);
   }
 

@@ -14,9 +14,8 @@ record RemoveExpiredTokens() implements Command<Integer> {
     List<MetadataRecord> records =
         image.security().delegationTokens().entrySet().stream()
             .filter(entry -> entry.getValue().hasExpired(nowMs))
-            .<MetadataRecord>map(
-                entry ->
-                    new MetadataRecord.DelegationTokenChanged(entry.getKey(), Optional.empty()))
+            .<MetadataRecord>map(entry ->
+                new MetadataRecord.DelegationTokenChanged(entry.getKey(), Optional.empty()))
             .toList();
     return new Decision<>(records, records.size());
   }

@@ -81,13 +81,12 @@ final class SniffingListener implements Listener {
 
   /** Takes a connection. Never waits. */
   void sort(Connection connection, Sorter sorter) {
-    monitor.update(
-        () -> {
-          unsorted.add(connection);
-          if (unsorted.size() > MAX_WAITING) {
-            unsorted.removeFirst().close();
-          }
-        });
+    monitor.update(() -> {
+      unsorted.add(connection);
+      if (unsorted.size() > MAX_WAITING) {
+        unsorted.removeFirst().close();
+      }
+    });
     world.threads().startVirtual("controller-sort", () -> look(connection, sorter));
   }
 
@@ -105,13 +104,12 @@ final class SniffingListener implements Listener {
   }
 
   private void add(Connection connection) {
-    monitor.update(
-        () -> {
-          sorted.add(connection);
-          if (closed || sorted.size() > MAX_WAITING) {
-            sorted.remove().close();
-          }
-        });
+    monitor.update(() -> {
+      sorted.add(connection);
+      if (closed || sorted.size() > MAX_WAITING) {
+        sorted.remove().close();
+      }
+    });
   }
 
   @Override
@@ -140,12 +138,11 @@ final class SniffingListener implements Listener {
   @Override
   public void close() {
     port.ifPresent(Listener::close);
-    monitor.update(
-        () -> {
-          closed = true;
-          unsorted.forEach(Connection::close);
-          sorted.forEach(Connection::close);
-          sorted.clear();
-        });
+    monitor.update(() -> {
+      closed = true;
+      unsorted.forEach(Connection::close);
+      sorted.forEach(Connection::close);
+      sorted.clear();
+    });
   }
 }

@@ -32,12 +32,11 @@ public final class InitialUsers {
     if (image.lastBrokerEpoch() == 0) {
       for (ScramMechanism mechanism :
           List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
-        passwords.forEach(
-            (user, password) ->
-                records.add(
-                    new MetadataRecord.ScramCredentialChanged(
-                        new ScramUser(user, mechanism),
-                        Optional.of(credential(mechanism, password, randomness)))));
+        passwords.forEach((user, password) ->
+            records.add(
+                new MetadataRecord.ScramCredentialChanged(
+                    new ScramUser(user, mechanism),
+                    Optional.of(credential(mechanism, password, randomness)))));
       }
     }
     return records;

@@ -46,10 +46,9 @@ public final class TokenCredentials {
     String id = user.name();
     return token(id)
         .filter(token -> leftMs(token) > 0)
-        .map(
-            token ->
-                new DelegationCredential(
-                    token.owner(), credential(user), () -> token(id).map(this::leftMs).orElse(0L)));
+        .map(token ->
+            new DelegationCredential(
+                token.owner(), credential(user), () -> token(id).map(this::leftMs).orElse(0L)));
   }
 
   private Optional<DelegationTokenImage> token(String id) {

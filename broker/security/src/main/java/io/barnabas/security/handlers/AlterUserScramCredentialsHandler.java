@@ -66,12 +66,11 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
     return new AlterUserScramCredentialsResponseData()
         .setResults(
             results.stream()
-                .map(
-                    result ->
-                        new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
-                            .setUser(result.user())
-                            .setErrorCode(result.error().code())
-                            .setErrorMessage(result.message().orElse(null)))
+                .map(result ->
+                    new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
+                        .setUser(result.user())
+                        .setErrorCode(result.error().code())
+                        .setErrorMessage(result.message().orElse(null)))
                 .toList());
   }
 }

@@ -61,13 +61,12 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
     return new DeleteAclsResponseData()
         .setFilterResults(
             results.stream()
-                .map(
-                    result ->
-                        new DeleteAclsFilterResult()
-                            .setErrorCode(result.error().code())
-                            .setErrorMessage(result.message().orElse(null))
-                            .setMatchingAcls(
-                                result.removed().stream().map(DeleteAclsHandler::removed).toList()))
+                .map(result ->
+                    new DeleteAclsFilterResult()
+                        .setErrorCode(result.error().code())
+                        .setErrorMessage(result.message().orElse(null))
+                        .setMatchingAcls(
+                            result.removed().stream().map(DeleteAclsHandler::removed).toList()))
                 .toList());
   }
 

@@ -57,11 +57,10 @@ final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
     Map<ResourcePattern, List<AclDescription>> found = new LinkedHashMap<>();
     images.get().security().acls().values().stream()
         .filter(filter::matches)
-        .forEach(
-            binding ->
-                found
-                    .computeIfAbsent(binding.pattern(), pattern -> new ArrayList<>())
-                    .add(description(binding.entry())));
+        .forEach(binding ->
+            found
+                .computeIfAbsent(binding.pattern(), pattern -> new ArrayList<>())
+                .add(description(binding.entry())));
     found.forEach((pattern, acls) -> response.resources().add(resource(pattern, acls)));
     call.respond(response);
   }

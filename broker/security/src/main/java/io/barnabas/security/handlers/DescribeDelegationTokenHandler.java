@@ -52,13 +52,12 @@ final class DescribeDelegationTokenHandler
         .get()
         .security()
         .delegationTokens()
-        .forEach(
-            (id, token) -> {
-              if (isWanted.test(token)
-                  && (token.users().anyMatch(client::equals) || shows(access, id, token))) {
-                shown.add(described(id, token));
-              }
-            });
+        .forEach((id, token) -> {
+          if (isWanted.test(token)
+              && (token.users().anyMatch(client::equals) || shows(access, id, token))) {
+            shown.add(described(id, token));
+          }
+        });
     call.respond(new DescribeDelegationTokenResponse(call.version(), 0, Errors.NONE, shown).data());
   }
 

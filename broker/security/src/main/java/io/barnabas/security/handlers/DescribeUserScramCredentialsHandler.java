@@ -100,14 +100,13 @@ final class DescribeUserScramCredentialsHandler
     image
         .security()
         .scramCredentials()
-        .forEach(
-            (user, credential) ->
-                known
-                    .computeIfAbsent(user.name(), name -> new ArrayList<>())
-                    .add(
-                        new CredentialInfo()
-                            .setMechanism(user.mechanism().type())
-                            .setIterations(credential.iterations())));
+        .forEach((user, credential) ->
+            known
+                .computeIfAbsent(user.name(), name -> new ArrayList<>())
+                .add(
+                    new CredentialInfo()
+                        .setMechanism(user.mechanism().type())
+                        .setIterations(credential.iterations())));
     return known;
   }
 }

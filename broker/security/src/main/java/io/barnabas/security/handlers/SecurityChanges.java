@@ -57,12 +57,11 @@ final class SecurityChanges implements Auditor {
     Set<String> given =
         request.upsertions().stream().map(each -> each.name()).collect(Collectors.toSet());
     return response.results().stream()
-        .map(
-            each ->
-                new Change(
-                    given.contains(each.user()) ? Deed.SET_PASSWORD : Deed.DELETE_PASSWORD,
-                    "user " + each.user(),
-                    each.errorCode()));
+        .map(each ->
+            new Change(
+                given.contains(each.user()) ? Deed.SET_PASSWORD : Deed.DELETE_PASSWORD,
+                "user " + each.user(),
+                each.errorCode()));
   }
 
   private static Stream<Change> deleted(DeleteAclsFilter filter, DeleteAclsFilterResult result) {

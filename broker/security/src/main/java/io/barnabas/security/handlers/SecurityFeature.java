@@ -56,10 +56,8 @@ public record SecurityFeature(
   private <Q extends ApiMessage> Route<Q> gated(
       DelegationTokenHandler<Q> handler, Route.Scope scope) {
     return Route.of(handler, scope)
-        .onArrival(
-            next ->
-                new DelegationTokenInterceptor<>(
-                    controller::image, settings, handler, next, audit));
+        .onArrival(next ->
+            new DelegationTokenInterceptor<>(controller::image, settings, handler, next, audit));
   }
 
   @Override

@@ -129,12 +129,11 @@ public final class ListenerBinder {
       ports.put(settings.listeners().get(i).name(), bound.get(i).getPort());
     }
     return settings.advertisedListeners().stream()
-        .map(
-            told -> {
-              int port = told.port() == 0 ? ports.getOrDefault(told.name(), 0) : told.port();
-              return new Endpoint(
-                  told.name(), settings.securityProtocol(told.name()), told.host(), port);
-            })
+        .map(told -> {
+          int port = told.port() == 0 ? ports.getOrDefault(told.name(), 0) : told.port();
+          return new Endpoint(
+              told.name(), settings.securityProtocol(told.name()), told.host(), port);
+        })
         .toList();
   }
 }

@@ -55,10 +55,9 @@ public record DelegationTokenSettings(
     return values
         .get(KEY)
         .filter(key -> !key.value().isEmpty())
-        .map(
-            key ->
-                new DelegationTokenSettings(
-                    key, values.get(LIFETIME_MS), values.get(PERIOD_MS), interval));
+        .map(key ->
+            new DelegationTokenSettings(
+                key, values.get(LIFETIME_MS), values.get(PERIOD_MS), interval));
   }
 
   /** The longest life of a token for which a client asks; 0 or less asks for the most. */

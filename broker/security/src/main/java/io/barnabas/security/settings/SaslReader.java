@@ -167,12 +167,11 @@ final class SaslReader {
   private Map<String, Password> plainUsers() throws SettingsException {
     Map<String, Password> users = new TreeMap<>();
     options(PLAIN)
-        .forEach(
-            (option, value) -> {
-              if (option.startsWith(USER)) {
-                users.put(option.substring(USER.length()), value);
-              }
-            });
+        .forEach((option, value) -> {
+          if (option.startsWith(USER)) {
+            users.put(option.substring(USER.length()), value);
+          }
+        });
     if (users.isEmpty()) {
       throw new SettingsException(
           "No client could authenticate at the listener %s with PLAIN: set %s to text like %s"
@@ -188,12 +187,11 @@ final class SaslReader {
   private Map<String, String> issuerTls() throws SettingsException {
     Map<String, String> tls = new TreeMap<>();
     options(OAUTHBEARER)
-        .forEach(
-            (option, value) -> {
-              if (option.startsWith("ssl.")) {
-                tls.put(option, value.value());
-              }
-            });
+        .forEach((option, value) -> {
+          if (option.startsWith("ssl.")) {
+            tls.put(option, value.value());
+          }
+        });
     return tls;
   }
 

@@ -83,11 +83,9 @@ public final class SecuritySettings {
         || image.brokers().values().stream()
             .flatMap(broker -> broker.endpoints().stream())
             .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER))
-            .anyMatch(
-                each ->
-                    each.securityProtocol().startsWith("SASL")
-                        || (each.securityProtocol().endsWith("SSL")
-                            && tls(each.listener()).isEmpty()));
+            .anyMatch(each ->
+                each.securityProtocol().startsWith("SASL")
+                    || (each.securityProtocol().endsWith("SSL") && tls(each.listener()).isEmpty()));
   }
 
   private String clientAuth(String listener) {

@@ -28,58 +28,53 @@ class RefusalLogTest {
 
   @Test
   void aRefusalHasOneLineInAPeriod() {
-    world.run(
-        () -> {
-          RefusalLog log = new RefusalLog(world.clock(), false);
-          String line =
-              "User:alice at 10.0.0.1 could not, with an authorizer, READ the TOPIC a: no ACL"
-                  + " allows it.";
-          assertThat(read(log, "a")).contains(line);
-          world.threads().sleep(TimeUnit.MINUTES.toNanos(59));
-          assertThat(read(log, "a")).isEmpty();
-          assertThat(read(log, "b")).isPresent();
-          world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-          assertThat(read(log, "a")).contains(line);
-          assertThat(read(log, "b")).isEmpty();
-        });
+    world.run(() -> {
+      RefusalLog log = new RefusalLog(world.clock(), false);
+      String line =
+          "User:alice at 10.0.0.1 could not, with an authorizer, READ the TOPIC a: no ACL"
+              + " allows it.";
+      assertThat(read(log, "a")).contains(line);
+      world.threads().sleep(TimeUnit.MINUTES.toNanos(59));
+      assertThat(read(log, "a")).isEmpty();
+      assertThat(read(log, "b")).isPresent();
+      world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+      assertThat(read(log, "a")).contains(line);
+      assertThat(read(log, "b")).isEmpty();
+    });
   }
 
   /** Otherwise a client could write lines of its own into the log, or fill it with long names. */
   @Test
   void aLineIsOneLineWhateverTheClientNames() {
-    world.run(
-        () -> {
-          RefusalLog log = new RefusalLog(world.clock(), true);
-          assertThat(read(log, "a\nUser:bob may\u001b[2K" + "b".repeat(30_000)))
-              .hasValueSatisfying(
-                  line ->
-                      assertThat(line)
-                          .contains("TOPIC a\\nUser:bob may\\u001b[2Kbbb")
-                          .matches("\\P{Cntrl}{100,400}"));
-        });
+    world.run(() -> {
+      RefusalLog log = new RefusalLog(world.clock(), true);
+      assertThat(read(log, "a\nUser:bob may\u001b[2K" + "b".repeat(30_000)))
+          .hasValueSatisfying(line ->
+              assertThat(line)
+                  .contains("TOPIC a\\nUser:bob may\\u001b[2Kbbb")
+                  .matches("\\P{Cntrl}{100,400}"));
+    });
   }
 
   @Test
   void manyRefusalsDoNotFillTheLog() {
-    world.run(
-        () -> {
-          RefusalLog log = new RefusalLog(world.clock(), true);
-          int lines = 0;
-          for (int topic = 0; topic < 25_000; topic++) {
-            lines += read(log, "t" + topic).isPresent() ? 1 : 0;
-          }
-          assertThat(lines).isBetween(100, 101);
-        });
+    world.run(() -> {
+      RefusalLog log = new RefusalLog(world.clock(), true);
+      int lines = 0;
+      for (int topic = 0; topic < 25_000; topic++) {
+        lines += read(log, "t" + topic).isPresent() ? 1 : 0;
+      }
+      assertThat(lines).isBetween(100, 101);
+    });
   }
 
   @Test
   void onlyTheStartOfALongNameIsKept() {
-    world.run(
-        () -> {
-          RefusalLog log = new RefusalLog(world.clock(), true);
-          String start = "t".repeat(Short.MAX_VALUE - 1);
-          assertThat(read(log, start + "a")).isPresent();
-          assertThat(read(log, start + "b")).isEmpty();
-        });
+    world.run(() -> {
+      RefusalLog log = new RefusalLog(world.clock(), true);
+      String start = "t".repeat(Short.MAX_VALUE - 1);
+      assertThat(read(log, start + "a")).isPresent();
+      assertThat(read(log, start + "b")).isEmpty();
+    });
   }
 }

@@ -50,11 +50,10 @@ class AlterScramCredentialsTest {
     assertThat(decision.records()).isEmpty();
     assertThat(decision.response())
         .singleElement()
-        .satisfies(
-            result -> {
-              assertThat(result.error()).isEqualTo(error);
-              assertThat(result.message()).get().asString().contains(message);
-            });
+        .satisfies(result -> {
+          assertThat(result.error()).isEqualTo(error);
+          assertThat(result.message()).get().asString().contains(message);
+        });
   }
 
   @Test

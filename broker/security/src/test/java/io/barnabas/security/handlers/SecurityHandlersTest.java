@@ -46,23 +46,22 @@ class SecurityHandlersTest {
                     rule(topic, literal, read),
                     rule(topic, literal, AclOperation.ANY.code()),
                     rule((byte) 99, literal, read)));
-    run(
-        node -> {
-          CreateAclsResponseData response =
-              ask(
-                  new CreateAclsHandler(node.writer(), node.world().randomness()),
-                  NEWEST_ACLS,
-                  request,
-                  CreateAclsResponseData.class);
-          assertThat(response.results())
-              .extracting(AclCreationResult::errorCode)
-              .containsExactly(
-                  Errors.INVALID_REQUEST.code(),
-                  Errors.NONE.code(),
-                  Errors.INVALID_REQUEST.code(),
-                  Errors.INVALID_REQUEST.code());
-          assertThat(node.image().security().acls()).hasSize(1);
-        });
+    run(node -> {
+      CreateAclsResponseData response =
+          ask(
+              new CreateAclsHandler(node.writer(), node.world().randomness()),
+              NEWEST_ACLS,
+              request,
+              CreateAclsResponseData.class);
+      assertThat(response.results())
+          .extracting(AclCreationResult::errorCode)
+          .containsExactly(
+              Errors.INVALID_REQUEST.code(),
+              Errors.NONE.code(),
+              Errors.INVALID_REQUEST.code(),
+              Errors.INVALID_REQUEST.code());
+      assertThat(node.image().security().acls()).hasSize(1);
+    });
   }
 
   @Test
@@ -73,15 +72,14 @@ class SecurityHandlersTest {
             .setPatternTypeFilter(PatternType.ANY.code())
             .setOperation(AclOperation.ANY.code())
             .setPermissionType(AclPermissionType.ANY.code());
-    run(
-        node ->
-            assertThat(
-                    ask(
-                            new DescribeAclsHandler(node::image),
-                            NEWEST_ACLS,
-                            request,
-                            DescribeAclsResponseData.class)
-                        .errorCode())
-                .isEqualTo(Errors.INVALID_REQUEST.code()));
+    run(node ->
+        assertThat(
+                ask(
+                        new DescribeAclsHandler(node::image),
+                        NEWEST_ACLS,
+                        request,
+                        DescribeAclsResponseData.class)
+                    .errorCode())
+            .isEqualTo(Errors.INVALID_REQUEST.code()));
   }
 }

@@ -167,21 +167,19 @@ class SaslSettingsTest {
 
   @Test
   void whatCannotBeReadIsExplainedWithoutItsPasswords() {
-    assertThatThrownBy(
-            () ->
-                SettingCatalog.of(SecuritySettings.ALL)
-                    .parse(
-                        given(
-                            "sasl.enabled.mechanisms",
-                            "PLAIN",
-                            "listener.name.clients.plain.sasl.jaas.config",
-                            "required user_alice=hush")))
+    assertThatThrownBy(() ->
+            SettingCatalog.of(SecuritySettings.ALL)
+                .parse(
+                    given(
+                        "sasl.enabled.mechanisms",
+                        "PLAIN",
+                        "listener.name.clients.plain.sasl.jaas.config",
+                        "required user_alice=hush")))
         .hasMessageContaining("PlainLoginModule required")
         .hasMessageNotContaining("hush");
-    assertThatThrownBy(
-            () ->
-                SettingCatalog.of(SecuritySettings.ALL)
-                    .parse(given("sasl.enabled.mechanisms", "PLAIN")))
+    assertThatThrownBy(() ->
+            SettingCatalog.of(SecuritySettings.ALL)
+                .parse(given("sasl.enabled.mechanisms", "PLAIN")))
         .hasMessageContaining("No client could authenticate")
         .hasMessageContaining("listener.name.clients.plain.sasl.jaas.config");
   }

@@ -77,15 +77,13 @@ public record AuditFeature(
     return settings
         .values()
         .text(TOPIC)
-        .map(
-            name ->
-                new InternalTopic(
-                    name,
-                    1,
-                    image ->
-                        NewTopicSettings.replicas(
-                            settings, NewTopicSettings.REPLICATION_FACTOR, image),
-                    configs))
+        .map(name ->
+            new InternalTopic(
+                name,
+                1,
+                image ->
+                    NewTopicSettings.replicas(settings, NewTopicSettings.REPLICATION_FACTOR, image),
+                configs))
         .stream()
         .toList();
   }
@@ -95,10 +93,9 @@ public record AuditFeature(
     settings
         .values()
         .text(TOPIC)
-        .ifPresent(
-            name ->
-                lifecycle.add(
-                    "The audit",
-                    new AuditTopic(world, settings.nodeId(), images, client, trail, name)));
+        .ifPresent(name ->
+            lifecycle.add(
+                "The audit",
+                new AuditTopic(world, settings.nodeId(), images, client, trail, name)));
   }
 }

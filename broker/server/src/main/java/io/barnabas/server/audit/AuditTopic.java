@@ -174,9 +174,8 @@ final class AuditTopic implements AutoCloseable {
   private ProduceRequestData request(int partition, List<Line> lines) {
     SimpleRecord[] records =
         lines.stream()
-            .map(
-                line ->
-                    new SimpleRecord(line.timeMs(), line.json().getBytes(StandardCharsets.UTF_8)))
+            .map(line ->
+                new SimpleRecord(line.timeMs(), line.json().getBytes(StandardCharsets.UTF_8)))
             .toArray(SimpleRecord[]::new);
     ProduceRequestData request =
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);

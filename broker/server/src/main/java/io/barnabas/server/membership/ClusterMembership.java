@@ -92,12 +92,11 @@ public final class ClusterMembership implements AutoCloseable {
                         activeController,
                         disk)))
             : Optional.empty();
-    broker.ifPresent(
-        each -> {
-          disk.onLook(health -> each.report());
-          // The controller may suspect that the process has ended.
-          connections.onConnectionEnd(each::report);
-        });
+    broker.ifPresent(each -> {
+      disk.onLook(health -> each.report());
+      // The controller may suspect that the process has ended.
+      connections.onConnectionEnd(each::report);
+    });
   }
 
   private static SessionSettings sessionSettings(ClusterSettings settings) {

@@ -179,13 +179,11 @@ public final class OlderMetadata {
         .filter(all -> all.stream().map(TopicIdPartition::topicId).distinct().count() == 1)
         .filter(all -> all.stream().anyMatch(this::isNewer))
         .filter(all -> mayTakeName(all.getFirst()))
-        .map(
-            all ->
-                new RecoveredTopic(
-                    all.getFirst().topic(),
-                    all.getFirst().topicId(),
-                    all.stream()
-                        .collect(toMap(TopicIdPartition::partition, id -> usedEpoch(id, -1)))))
+        .map(all ->
+            new RecoveredTopic(
+                all.getFirst().topic(),
+                all.getFirst().topicId(),
+                all.stream().collect(toMap(TopicIdPartition::partition, id -> usedEpoch(id, -1)))))
         .toList();
   }
 

@@ -102,12 +102,11 @@ final class PeerDisks {
   private CompletableFuture<OptionalLong> ask(ClusterImage image, int peer) {
     var request = OperationFields.carrying(new DiskLatencyQuery());
     return self.brokerAddress(image, peer)
-        .map(
-            address ->
-                connections
-                    .send(address, ApiKeys.DESCRIBE_CLUSTER, VERSION, request, TIMEOUT_MS)
-                    .thenApply(response -> latencyNanos((DescribeClusterResponseData) response))
-                    .exceptionally(_ -> OptionalLong.empty()))
+        .map(address ->
+            connections
+                .send(address, ApiKeys.DESCRIBE_CLUSTER, VERSION, request, TIMEOUT_MS)
+                .thenApply(response -> latencyNanos((DescribeClusterResponseData) response))
+                .exceptionally(_ -> OptionalLong.empty()))
         .orElseGet(() -> CompletableFuture.completedFuture(OptionalLong.empty()));
   }
 

@@ -46,13 +46,12 @@ public final class StandaloneBroker {
     try {
       long epoch = controller.submit(command).join().epoch();
       directories.all().forEach(each -> each.onFailure(cause -> tell(epoch)));
-      controller.onImage(
-          image -> {
-            boolean isKnown = image.broker(self.id()).filter(this::isAsItIs).isPresent();
-            if (!isKnown) {
-              tell(epoch);
-            }
-          });
+      controller.onImage(image -> {
+        boolean isKnown = image.broker(self.id()).filter(this::isAsItIs).isPresent();
+        if (!isKnown) {
+          tell(epoch);
+        }
+      });
     } catch (CompletionException e) {
       throw new StartupException(
           "The node could not join its cluster: %s.".formatted(e.getMessage()), e);
@@ -81,14 +80,13 @@ public final class StandaloneBroker {
     var _ =
         controller
             .submit(command)
-            .whenComplete(
-                (heard, failure) -> {
-                  if (failure != null) {
-                    LOG.error(
-                        "The state of the data directories could not be recorded, so clients see"
-                            + " the previous one",
-                        failure);
-                  }
-                });
+            .whenComplete((heard, failure) -> {
+              if (failure != null) {
+                LOG.error(
+                    "The state of the data directories could not be recorded, so clients see"
+                        + " the previous one",
+                    failure);
+              }
+            });
   }
 }

@@ -59,12 +59,11 @@ record UsedDirectories(
     Map<Uuid, DirectoryUse> earlier = new HashMap<>();
     directories
         .byId()
-        .forEach(
-            (id, each) -> {
-              if (each.usedWithEpoch() != NONE && each.usedWithEpoch() < newest) {
-                earlier.put(id, new DirectoryUse(each.usedWithEpoch(), each.begunRegistrations()));
-              }
-            });
+        .forEach((id, each) -> {
+          if (each.usedWithEpoch() != NONE && each.usedWithEpoch() < newest) {
+            earlier.put(id, new DirectoryUse(each.usedWithEpoch(), each.begunRegistrations()));
+          }
+        });
     return earlier;
   }
 

@@ -67,11 +67,10 @@ class DiskHealthTest {
     busyNanos = stallMs * MILLISECOND_NANOS;
     peers =
         Arrays.stream(others.split(" "))
-            .map(
-                ms ->
-                    ms.equals("?")
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(Long.parseLong(ms) * MILLISECOND_NANOS))
+            .map(ms ->
+                ms.equals("?")
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Long.parseLong(ms) * MILLISECOND_NANOS))
             .toList();
     assertThat(health.get().isHung()).isEqualTo(isHung);
   }

@@ -23,23 +23,22 @@ class UsedDirectoriesTest {
   @Test
   void noRegistrationBeginsOnceAllDirectoriesHaveFailed() {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory directory =
-                  LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults())) {
-                var files =
-                    new UsedDirectories(
-                        LogDirectories.of(directory),
-                        new RestoredFiles(world.disk(), List.of()),
-                        List::of);
-                world.disk().failNext(DiskOperation.APPEND);
-                for (int attempt = 0; attempt < 2; attempt++) {
-                  assertThatThrownBy(() -> files.beginRegistration(new Uuid(1, 1)))
-                      .isInstanceOf(KafkaStorageException.class);
-                  assertThat(directory.failure()).isPresent();
-                }
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory directory =
+              LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults())) {
+            var files =
+                new UsedDirectories(
+                    LogDirectories.of(directory),
+                    new RestoredFiles(world.disk(), List.of()),
+                    List::of);
+            world.disk().failNext(DiskOperation.APPEND);
+            for (int attempt = 0; attempt < 2; attempt++) {
+              assertThatThrownBy(() -> files.beginRegistration(new Uuid(1, 1)))
+                  .isInstanceOf(KafkaStorageException.class);
+              assertThat(directory.failure()).isPresent();
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

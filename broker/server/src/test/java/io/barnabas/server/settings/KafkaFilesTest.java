@@ -60,11 +60,10 @@ class KafkaFilesTest {
       throws SettingsException {
     assertThat(parse(line).given())
         .singleElement()
-        .satisfies(
-            one -> {
-              assertThat(one.use()).isNotEqualTo(GivenSetting.Use.IN_USE);
-              assertThat(one.sentence()).isNotEmpty();
-            });
+        .satisfies(one -> {
+          assertThat(one.use()).isNotEqualTo(GivenSetting.Use.IN_USE);
+          assertThat(one.sentence()).isNotEmpty();
+        });
   }
 
   @Test

@@ -100,25 +100,23 @@ public final class BackupWriter {
     Map<String, Value> values = new LinkedHashMap<>();
     node.offsets()
         .get()
-        .forEach(
-            (number, offsets) ->
-                values.put(
-                    Backups.OFFSETS + number,
-                    new Value(
-                        new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, number),
-                        offsets,
-                        () -> OffsetsBackup.encode(offsets))));
+        .forEach((number, offsets) ->
+            values.put(
+                Backups.OFFSETS + number,
+                new Value(
+                    new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, number),
+                    offsets,
+                    () -> OffsetsBackup.encode(offsets))));
     segments
         .runtime()
         .loadedStates()
-        .forEach(
-            (number, logs) ->
-                values.put(
-                    Backups.SEGMENTS + number,
-                    new Value(
-                        new TopicPartition(RemoteSegmentsTopic.NAME, number),
-                        logs,
-                        () -> SegmentsBackup.encode(logs))));
+        .forEach((number, logs) ->
+            values.put(
+                Backups.SEGMENTS + number,
+                new Value(
+                    new TopicPartition(RemoteSegmentsTopic.NAME, number),
+                    logs,
+                    () -> SegmentsBackup.encode(logs))));
     if (values.containsKey(Backups.SEGMENTS + 0)) {
       values.put(
           Backups.METADATA,

@@ -43,9 +43,8 @@ record MetadataBackup(ClusterImage image) {
     for (TopicImage topic : usersTopics(node, image)) {
       records.add(new MetadataRecord.TopicCreated(topic.name(), topic.id()));
       new TreeMap<>(topic.partitions())
-          .forEach(
-              (number, state) ->
-                  records.add(new MetadataRecord.PartitionAdded(topic.id(), number, state)));
+          .forEach((number, state) ->
+              records.add(new MetadataRecord.PartitionAdded(topic.id(), number, state)));
       addSettings(topic(topic.name()), image.configsOf(topic(topic.name())), records);
     }
     return ImageCodec.encode(ClusterImage.empty(image.clusterId()).apply(records));
@@ -73,12 +72,9 @@ record MetadataBackup(ClusterImage image) {
     image
         .security()
         .quotas()
-        .forEach(
-            (entity, quotas) ->
-                quotas.forEach(
-                    (key, value) ->
-                        records.add(
-                            new MetadataRecord.QuotaChanged(entity, key, Optional.of(value)))));
+        .forEach((entity, quotas) ->
+            quotas.forEach((key, value) ->
+                records.add(new MetadataRecord.QuotaChanged(entity, key, Optional.of(value)))));
     return records;
   }
 

@@ -58,10 +58,9 @@ record MissingSegments(
             + UNKNOWN_SEGMENTS * largestBytes;
     return listed()
             .filter(it -> it.endOffset() <= chain.startOffset())
-            .anyMatch(
-                it ->
-                    found.getOrDefault(it.id(), FoundUpload.NOTHING).hasLog()
-                        || !retention.hasExpired(it, newerBytes, nowMs))
+            .anyMatch(it ->
+                found.getOrDefault(it.id(), FoundUpload.NOTHING).hasLog()
+                    || !retention.hasExpired(it, newerBytes, nowMs))
         || broken()
             .map(SegmentId::baseOffset)
             .anyMatch(base -> base >= copied.range().endOffset() && base < chain.startOffset());

@@ -22,18 +22,15 @@ final class OffsetsBackup {
     FieldWriter out = new FieldWriter();
     offsets
         .byGroup()
-        .forEach(
-            (group, topics) ->
-                topics.forEach(
-                    (topic, partitions) -> {
-                      out.compactString(group).compactString(topic).compactCount(partitions.size());
-                      partitions.forEach(
-                          (number, offset) ->
-                              out.int32(number)
-                                  .uuid(offset.topicId())
-                                  .int64(offset.offset())
-                                  .compactString(offset.metadata()));
-                    }));
+        .forEach((group, topics) ->
+            topics.forEach((topic, partitions) -> {
+              out.compactString(group).compactString(topic).compactCount(partitions.size());
+              partitions.forEach((number, offset) ->
+                  out.int32(number)
+                      .uuid(offset.topicId())
+                      .int64(offset.offset())
+                      .compactString(offset.metadata()));
+            }));
     return out.written().array();
   }
 

@@ -156,11 +156,9 @@ final class Restore {
   private void restoreSettingsAndRules() throws IOException {
     long ofSource = metadata.image().nextProducerId();
     long nowMs = node.world().clock().wallTimeMillis();
-    target.change(
-        image ->
-            List.of(
-                SkippedEpochsAndIds.ofProducers(
-                    Math.max(image.nextProducerId(), ofSource), nowMs)));
+    target.change(image ->
+        List.of(
+            SkippedEpochsAndIds.ofProducers(Math.max(image.nextProducerId(), ofSource), nowMs)));
     for (List<MetadataRecord> some :
         metadata.settingsAndRules().stream()
             .gather(Gatherers.windowFixed(RECORDS_PER_CHANGE))
@@ -186,12 +184,10 @@ final class Restore {
     Map<String, String> defaults = node.live().topicDefaults(node.image());
     PresetTopic preset = new PresetTopic(topic.name(), topic.id(), epochs);
     Optional<String> refusal =
-        target.change(
-            image ->
-                image.topicById(topic.id()).isPresent()
-                    ? List.of()
-                    : preset.create(
-                        image, replicas, metadata.settingsOf(topic, defaults), defaults));
+        target.change(image ->
+            image.topicById(topic.id()).isPresent()
+                ? List.of()
+                : preset.create(image, replicas, metadata.settingsOf(topic, defaults), defaults));
     if (refusal.isPresent()) {
       missing.add("The topic %s is NOT restored: %s".formatted(topic.name(), refusal.get()));
       partitions.keySet().removeIf(each -> each.topic().equals(topic.name()));

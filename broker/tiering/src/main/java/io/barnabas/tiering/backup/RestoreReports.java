@@ -59,10 +59,8 @@ public final class RestoreReports {
     MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(listing.key())));
     List<RestoreReport.Topic> all =
         MetadataBackup.usersTopics(node, metadata.image()).stream()
-            .map(
-                it ->
-                    new RestoreReport.Topic(
-                        it.name(), it.partitions().size(), metadata.isTiered(it)))
+            .map(it ->
+                new RestoreReport.Topic(it.name(), it.partitions().size(), metadata.isTiered(it)))
             .toList();
     List<RestoreReport.Topic> listed = List.copyOf(Json.fitting(all, listing.maxBytes()));
     Optional<String> note =

@@ -59,11 +59,10 @@ public final class Restores implements AutoCloseable {
               node.world().randomness().nextLong(), source, String.valueOf(e.getMessage()));
     }
     backups.write(own, Backups.OUTCOME, 0, Json.bytesOf(outcome));
-    target.change(
-        image ->
-            SegmentSettings.restoreSource(image).equals(asked)
-                ? List.of(removal(RestoreQuery.FROM), removal(RestoreQuery.ADOPT))
-                : List.of());
+    target.change(image ->
+        SegmentSettings.restoreSource(image).equals(asked)
+            ? List.of(removal(RestoreQuery.FROM), removal(RestoreQuery.ADOPT))
+            : List.of());
     running = Optional.empty();
     log(outcome);
     if (backups.newest(own, Backups.ANCESTRY).isPresent()) {

@@ -163,10 +163,8 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
           SegmentId.prefix(each, topicId, partition),
           key ->
               SegmentId.parse(key)
-                  .ifPresent(
-                      id ->
-                          found.put(
-                              id, found.getOrDefault(id, FoundUpload.NOTHING).with(id, key))));
+                  .ifPresent(id ->
+                      found.put(id, found.getOrDefault(id, FoundUpload.NOTHING).with(id, key))));
     }
     found.keySet().removeIf(id -> !id.namespace().equals(namespace) && log.segment(id).isEmpty());
     return found;

@@ -149,25 +149,23 @@ final class DownloadCache<V> {
 
   /** The value if it is here; otherwise begins its load, unless half of the cache is needed. */
   Optional<V> prefetch(Download<V> download) {
-    return monitor.locked(
-        () -> {
-          Entry entry = entries.get(download.key());
-          if (entry == null && neededBytes() + download.bytes() <= maxBytes / 2) {
-            begin(download);
-          }
-          return entry == null ? Optional.empty() : Optional.ofNullable(entry.value);
-        });
+    return monitor.locked(() -> {
+      Entry entry = entries.get(download.key());
+      if (entry == null && neededBytes() + download.bytes() <= maxBytes / 2) {
+        begin(download);
+      }
+      return entry == null ? Optional.empty() : Optional.ofNullable(entry.value);
+    });
   }
 
   /** The nearest key of the same name at or below this one, if its value passes a test. */
   Optional<CacheKey> floor(CacheKey key, Predicate<V> test) {
-    return monitor.locked(
-        () ->
-            Optional.ofNullable(entries.floorEntry(key))
-                .map(Map.Entry::getValue)
-                .filter(entry -> entry.value != null && test.test(entry.value))
-                .map(entry -> entry.download.key())
-                .filter(found -> found.name().equals(key.name())));
+    return monitor.locked(() ->
+        Optional.ofNullable(entries.floorEntry(key))
+            .map(Map.Entry::getValue)
+            .filter(entry -> entry.value != null && test.test(entry.value))
+            .map(entry -> entry.download.key())
+            .filter(found -> found.name().equals(key.name())));
   }
 
   /** Makes all values of a name load again. The old ones are evicted as usual. */
@@ -234,12 +232,11 @@ final class DownloadCache<V> {
   /** Changes an entry, and then wakes its readers without the lock. */
   private void change(Entry entry, Runnable change) {
     List<Runnable> waiters = new ArrayList<>();
-    monitor.update(
-        () -> {
-          change.run();
-          waiters.addAll(entry.waiters);
-          entry.waiters.clear();
-        });
+    monitor.update(() -> {
+      change.run();
+      waiters.addAll(entry.waiters);
+      entry.waiters.clear();
+    });
     waiters.forEach(Runnable::run);
   }
 

@@ -69,9 +69,8 @@ final class ReadFailures {
     return Optional.ofNullable(runs.get(id))
         .filter(run -> run.offset >= logStartOffset && !run.isOver(clock.nanoTime()))
         .filter(run -> run.lastNanos - run.firstNanos >= REPORTED_AFTER_NANOS)
-        .map(
-            run ->
-                new Failure(
-                    TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - run.firstNanos), run.reason));
+        .map(run ->
+            new Failure(
+                TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - run.firstNanos), run.reason));
   }
 }

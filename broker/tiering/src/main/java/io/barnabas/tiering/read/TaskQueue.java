@@ -35,19 +35,18 @@ final class TaskQueue {
 
   /** Returns false if too many tasks wait. */
   boolean offer(Runnable task) {
-    return monitor.locked(
-        () -> {
-          if (waiting.size() >= maxWaiting) {
-            return false;
-          }
-          waiting.add(task);
-          monitor.signal();
-          if (waiting.size() > idle && running < maxThreads.getAsInt()) {
-            running++;
-            world.threads().startPlatform(name, this::work);
-          }
-          return true;
-        });
+    return monitor.locked(() -> {
+      if (waiting.size() >= maxWaiting) {
+        return false;
+      }
+      waiting.add(task);
+      monitor.signal();
+      if (waiting.size() > idle && running < maxThreads.getAsInt()) {
+        running++;
+        world.threads().startPlatform(name, this::work);
+      }
+      return true;
+    });
   }
 
   private void work() {
@@ -57,18 +56,17 @@ final class TaskQueue {
   }
 
   private Optional<Runnable> next() {
-    return monitor.locked(
-        () -> {
-          long deadlineNanos = world.clock().nanoTime() + IDLE_NANOS;
-          idle++;
-          while (waiting.isEmpty()
-              && running <= maxThreads.getAsInt()
-              && monitor.awaitUntil(deadlineNanos)) {}
-          idle--;
-          if (waiting.isEmpty()) {
-            running--;
-          }
-          return Optional.ofNullable(waiting.poll());
-        });
+    return monitor.locked(() -> {
+      long deadlineNanos = world.clock().nanoTime() + IDLE_NANOS;
+      idle++;
+      while (waiting.isEmpty()
+          && running <= maxThreads.getAsInt()
+          && monitor.awaitUntil(deadlineNanos)) {}
+      idle--;
+      if (waiting.isEmpty()) {
+        running--;
+      }
+      return Optional.ofNullable(waiting.poll());
+    });
   }
 }

@@ -50,11 +50,10 @@ final class AwsClients {
         .region(Region.of(options.region()))
         .defaultsMode(DefaultsMode.STANDARD)
         .credentialsProvider(credentials)
-        .overrideConfiguration(
-            client ->
-                client
-                    .defaultProfileFile(noProfiles())
-                    .retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
+        .overrideConfiguration(client ->
+            client
+                .defaultProfileFile(noProfiles())
+                .retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
   }
 
   private static AwsCredentialsProvider credentials(S3Options options, SdkHttpClient http) {

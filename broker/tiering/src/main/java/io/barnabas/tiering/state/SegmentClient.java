@@ -112,14 +112,13 @@ public final class SegmentClient implements AutoCloseable {
         brokers
             .send(node, ApiKeys.DESCRIBE_CLUSTER, VERSION, message, timeoutMs)
             .thenAccept(reply -> complete(batch, sent, (DescribeClusterResponseData) reply))
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure == null) {
-                    sendNext(node);
-                  } else {
-                    failAll(node, batch, FutureFailures.cause(failure));
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                sendNext(node);
+              } else {
+                failAll(node, batch, FutureFailures.cause(failure));
+              }
+            });
   }
 
   private List<Waiting> takeBatch(int node) {
@@ -139,12 +138,11 @@ public final class SegmentClient implements AutoCloseable {
       List<Waiting> batch, SegmentRequests sent, DescribeClusterResponseData reply) {
     List<Response> responses =
         OperationFields.response(reply, sent)
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        reply.errorCode() == Errors.UNSUPPORTED_VERSION.code()
-                            ? "set remote.log.storage.system.enable there"
-                            : reply.errorMessage()))
+            .orElseThrow(() ->
+                new ApiException(
+                    reply.errorCode() == Errors.UNSUPPORTED_VERSION.code()
+                        ? "set remote.log.storage.system.enable there"
+                        : reply.errorMessage()))
             .responses();
     for (int i = 0; i < batch.size(); i++) {
       batch.get(i).response().complete(responses.get(i));

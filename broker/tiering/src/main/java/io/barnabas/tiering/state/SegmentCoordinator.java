@@ -63,13 +63,12 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
   public CompletableFuture<TieredLog> submit(SegmentCommand command) {
     return runtime
         .submit(command.key().coordinatorKey(), command)
-        .thenApply(
-            response -> {
-              if (response instanceof ApiException refusal) {
-                throw refusal;
-              }
-              return (TieredLog) response;
-            });
+        .thenApply(response -> {
+          if (response instanceof ApiException refusal) {
+            throw refusal;
+          }
+          return (TieredLog) response;
+        });
   }
 
   /** Serves the other nodes. */

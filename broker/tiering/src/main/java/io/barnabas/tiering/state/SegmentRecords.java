@@ -70,11 +70,10 @@ public final class SegmentRecords {
   /** Passes on the records that lead to a state. None is a tombstone. */
   public static void forEach(TieredLogs logs, Consumer<CoordinatorRecord> target) {
     logs.byKey()
-        .forEach(
-            (key, log) -> {
-              target.accept(of(key, log.head()));
-              log.segments().forEach(segment -> target.accept(of(key, segment)));
-            });
+        .forEach((key, log) -> {
+          target.accept(of(key, log.head()));
+          log.segments().forEach(segment -> target.accept(of(key, segment)));
+        });
   }
 
   /** The state after a record. Later versions of a value may only add fields at its end. */

@@ -87,10 +87,9 @@ public final class SharedStore implements AutoCloseable {
     long nowNanos = node.world().clock().nanoTime();
     return refusal
         .filter(Refusal::isCertain)
-        .map(
-            it ->
-                new TieredPartition.Failure(
-                    TimeUnit.NANOSECONDS.toMillis(nowNanos - it.sinceNanos()), it.reason()))
+        .map(it ->
+            new TieredPartition.Failure(
+                TimeUnit.NANOSECONDS.toMillis(nowNanos - it.sinceNanos()), it.reason()))
         .map(failure -> TieredPartition.failing(RemoteSegmentsTopic.NAME, 0, failure));
   }
 

@@ -87,17 +87,16 @@ final class LedPartition {
     Optional<LogSummary> before = summary();
     return client
         .submit(command)
-        .thenApply(
-            committed -> {
-              if (before.filter(committed::isOlderThan).isEmpty()) {
-                return learn(committed);
-              }
-              if (command instanceof SegmentCommand.Claim) {
-                known.set(Optional.of(committed));
-                replica.tiering().doubtRange();
-              }
-              throw new KafkaStorageException(RemoteSegmentsTopic.NAME + " has lost entries");
-            });
+        .thenApply(committed -> {
+          if (before.filter(committed::isOlderThan).isEmpty()) {
+            return learn(committed);
+          }
+          if (command instanceof SegmentCommand.Claim) {
+            known.set(Optional.of(committed));
+            replica.tiering().doubtRange();
+          }
+          throw new KafkaStorageException(RemoteSegmentsTopic.NAME + " has lost entries");
+        });
   }
 
   /** Responses may arrive out of order. */
@@ -132,12 +131,10 @@ final class LedPartition {
   /** The time until the next attempt. The pause is a quarter of the time of the failures so far. */
   long backoffNanos(long maxNanos) {
     return failures
-        .map(
-            run ->
-                run.lastNanos()
-                    + Math.clamp(
-                        (run.lastNanos() - run.firstNanos()) / 4, MIN_BACKOFF_NANOS, maxNanos)
-                    - clock.nanoTime())
+        .map(run ->
+            run.lastNanos()
+                + Math.clamp((run.lastNanos() - run.firstNanos()) / 4, MIN_BACKOFF_NANOS, maxNanos)
+                - clock.nanoTime())
         .orElse(0L);
   }
 
@@ -158,11 +155,10 @@ final class LedPartition {
         replica.tiering().bytesToCopy(),
         failures
             .filter(Failures::isLasting)
-            .map(
-                run ->
-                    new TieredPartition.Failure(
-                        TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - run.firstNanos()),
-                        run.reason()))
+            .map(run ->
+                new TieredPartition.Failure(
+                    TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - run.firstNanos()),
+                    run.reason()))
             .or(() -> reader.failure(replica.id(), replica.view().logStartOffset())));
   }
 }

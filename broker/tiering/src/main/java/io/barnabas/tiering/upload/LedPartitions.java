@@ -90,12 +90,10 @@ public final class LedPartitions implements RemoteLog {
     }
     return partition
         .submit(client, new SegmentCommand.RaiseStart(partition.key(), leaderEpoch, offset))
-        .exceptionally(
-            failure -> {
-              // The start may have risen nevertheless. The uploaders find out.
-              throw new NotLeaderOrFollowerException(
-                  partition.failed(FutureFailures.cause(failure)));
-            });
+        .exceptionally(failure -> {
+          // The start may have risen nevertheless. The uploaders find out.
+          throw new NotLeaderOrFollowerException(partition.failed(FutureFailures.cause(failure)));
+        });
   }
 
   public List<TieredPartition> reports() {
@@ -182,11 +180,10 @@ public final class LedPartitions implements RemoteLog {
   private <T> void after(LedPartition partition, CompletableFuture<T> response, Consumer<T> next) {
     waiting.add(partition);
     var _ =
-        response.whenComplete(
-            (_, _) -> {
-              steps.add(new Step(partition, () -> next.accept(response.join())));
-              wake.run();
-            });
+        response.whenComplete((_, _) -> {
+          steps.add(new Step(partition, () -> next.accept(response.join())));
+          wake.run();
+        });
   }
 
   private void carryOut(Step step) {

@@ -186,11 +186,8 @@ public final class MissingObjects {
         .image()
         .topicById(key.topicId())
         .map(topic -> new TopicPartition(topic.name(), key.partition()))
-        .map(
-            id ->
-                TieredPartition.failing(
-                    id.topic(),
-                    id.partition(),
-                    new TieredPartition.Failure(ageMs, gap.reason(id))));
+        .map(id ->
+            TieredPartition.failing(
+                id.topic(), id.partition(), new TieredPartition.Failure(ageMs, gap.reason(id))));
   }
 }

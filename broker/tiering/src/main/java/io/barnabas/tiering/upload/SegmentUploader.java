@@ -195,14 +195,13 @@ final class SegmentUploader {
 
   /** Returns the debt, or charges in advance, so that waiting uploads do not all begin at once. */
   private long reserve(long bytes) {
-    return reserving.locked(
-        () -> {
-          long owedNanos = charge(0);
-          if (owedNanos == 0) {
-            charge(bytes);
-          }
-          return owedNanos;
-        });
+    return reserving.locked(() -> {
+      long owedNanos = charge(0);
+      if (owedNanos == 0) {
+        charge(bytes);
+      }
+      return owedNanos;
+    });
   }
 
   private long charge(long bytes) {

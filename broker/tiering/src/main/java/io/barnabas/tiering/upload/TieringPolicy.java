@@ -54,10 +54,9 @@ record TieringPolicy(
   Optional<RemoteSegment> expired(LogSummary log, long localBytes, long nowMs) {
     long totalBytes = log.sizeBytes() + localBytes;
     return log.segment()
-        .filter(
-            oldest ->
-                (retentionMs >= 0 && nowMs - timeMs(oldest) > retentionMs)
-                    || (retentionBytes >= 0 && totalBytes - oldest.sizeBytes() >= retentionBytes));
+        .filter(oldest ->
+            (retentionMs >= 0 && nowMs - timeMs(oldest) > retentionMs)
+                || (retentionBytes >= 0 && totalBytes - oldest.sizeBytes() >= retentionBytes));
   }
 
   static long timeMs(RemoteSegment segment) {

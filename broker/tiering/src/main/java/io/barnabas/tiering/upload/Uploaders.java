@@ -48,17 +48,16 @@ public final class Uploaders {
 
   /** Gives a partition a turn, unless it has one or has just failed. */
   void offer(LedPartition partition) {
-    monitor.runLocked(
-        () -> {
-          if (partition.backoffNanos(MAX_BACKOFF_NANOS) <= 0 && queuedOrRunning.add(partition)) {
-            queue.add(partition);
-            monitor.signal();
-            if (threads < Math.min(queuedOrRunning.size(), maxThreads())) {
-              node.world().threads().startPlatform("barnabas-tiering-upload", this::work);
-              threads++;
-            }
-          }
-        });
+    monitor.runLocked(() -> {
+      if (partition.backoffNanos(MAX_BACKOFF_NANOS) <= 0 && queuedOrRunning.add(partition)) {
+        queue.add(partition);
+        monitor.signal();
+        if (threads < Math.min(queuedOrRunning.size(), maxThreads())) {
+          node.world().threads().startPlatform("barnabas-tiering-upload", this::work);
+          threads++;
+        }
+      }
+    });
   }
 
   private void work() {
@@ -78,18 +77,17 @@ public final class Uploaders {
 
   /** Empty if the calling thread must end. */
   private Optional<LedPartition> take() {
-    return monitor.locked(
-        () -> {
-          while (queue.isEmpty() && !stopped.isClosed()) {
-            monitor.await();
-          }
-          if (threads > maxThreads()) {
-            threads--;
-            monitor.signalAll();
-            return Optional.empty();
-          }
-          return Optional.of(queue.remove());
-        });
+    return monitor.locked(() -> {
+      while (queue.isEmpty() && !stopped.isClosed()) {
+        monitor.await();
+      }
+      if (threads > maxThreads()) {
+        threads--;
+        monitor.signalAll();
+        return Optional.empty();
+      }
+      return Optional.of(queue.remove());
+    });
   }
 
   private boolean turn(LedPartition partition) {
@@ -128,11 +126,10 @@ public final class Uploaders {
   }
 
   public void join() {
-    monitor.runLocked(
-        () -> {
-          while (threads > 0) {
-            monitor.await();
-          }
-        });
+    monitor.runLocked(() -> {
+      while (threads > 0) {
+        monitor.await();
+      }
+    });
   }
 }

@@ -58,24 +58,23 @@ class StoreSettingsTest {
   void theFolderAndTheSimulatedBucketBehaveAlike(String pairs) throws SettingsException {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     ObjectStore store = StoreSettings.open(world, parse(pairs));
-    world.run(
-        () -> {
-          assertThat(store.list("", "")).isEmpty();
-          List<String> keys = List.of("a-b/x", "a/1/x", "a/1/y", "a/10/x", "b");
-          for (String key : keys.reversed()) {
-            store.put(key, UTF_8.encode(key));
-          }
-          assertThat(store.list("", "")).isEqualTo(keys);
-          assertThat(store.list("a/1", "a/1/x")).containsExactly("a/1/y", "a/10/x");
-          assertThat(store.get("b", 1)).isEqualTo(UTF_8.encode("b"));
-          ByteBuffer range = ByteBuffer.allocate(3);
-          store.read("a/10/x", 2, range.slice(0, 1), range.slice(1, 2));
-          assertThat(range).isEqualTo(UTF_8.encode("10/"));
-          assertThatIOException().isThrownBy(() -> store.read("b", 0, range));
-          assertThatIOException().isThrownBy(() -> store.get("a/1/x", 4));
-          store.delete("b");
-          store.delete("b");
-          assertThatThrownBy(() -> store.get("b", 1)).isInstanceOf(NoSuchFileException.class);
-        });
+    world.run(() -> {
+      assertThat(store.list("", "")).isEmpty();
+      List<String> keys = List.of("a-b/x", "a/1/x", "a/1/y", "a/10/x", "b");
+      for (String key : keys.reversed()) {
+        store.put(key, UTF_8.encode(key));
+      }
+      assertThat(store.list("", "")).isEqualTo(keys);
+      assertThat(store.list("a/1", "a/1/x")).containsExactly("a/1/y", "a/10/x");
+      assertThat(store.get("b", 1)).isEqualTo(UTF_8.encode("b"));
+      ByteBuffer range = ByteBuffer.allocate(3);
+      store.read("a/10/x", 2, range.slice(0, 1), range.slice(1, 2));
+      assertThat(range).isEqualTo(UTF_8.encode("10/"));
+      assertThatIOException().isThrownBy(() -> store.read("b", 0, range));
+      assertThatIOException().isThrownBy(() -> store.get("a/1/x", 4));
+      store.delete("b");
+      store.delete("b");
+      assertThatThrownBy(() -> store.get("b", 1)).isInstanceOf(NoSuchFileException.class);
+    });
   }
 }

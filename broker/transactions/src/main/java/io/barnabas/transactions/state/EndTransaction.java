@@ -115,14 +115,13 @@ final class EndTransaction {
     step.state()
         .find(id)
         .filter(transaction -> transaction.status() == TransactionStatus.ONGOING)
-        .ifPresent(
-            transaction -> {
-              LOG.info(
-                  "The transaction of {} is aborted: it was open for {} ms",
-                  id,
-                  transaction.timeoutMs());
-              abort(step, transaction, Optional.of(transaction.producer()));
-            });
+        .ifPresent(transaction -> {
+          LOG.info(
+              "The transaction of {} is aborted: it was open for {} ms",
+              id,
+              transaction.timeoutMs());
+          abort(step, transaction, Optional.of(transaction.producer()));
+        });
   }
 
   /**

@@ -51,15 +51,13 @@ public final class MarkerQueues {
       if (result != null) {
         result
             .topics()
-            .forEach(
-                topic ->
-                    topic
-                        .partitions()
-                        .forEach(
-                            each ->
-                                errors.put(
-                                    new TopicPartition(topic.name(), each.partitionIndex()),
-                                    Errors.forCode(each.errorCode()))));
+            .forEach(topic ->
+                topic
+                    .partitions()
+                    .forEach(each ->
+                        errors.put(
+                            new TopicPartition(topic.name(), each.partitionIndex()),
+                            Errors.forCode(each.errorCode()))));
       }
       outcome.complete(errors);
     }
@@ -104,15 +102,14 @@ public final class MarkerQueues {
     try {
       queues
           .entrySet()
-          .removeIf(
-              entry -> {
-                boolean isGone = image.broker(entry.getKey()).map(BrokerImage::fenced).orElse(true);
-                if (isGone) {
-                  given.addAll(entry.getValue().underWay);
-                  given.addAll(entry.getValue().waiting);
-                }
-                return isGone;
-              });
+          .removeIf(entry -> {
+            boolean isGone = image.broker(entry.getKey()).map(BrokerImage::fenced).orElse(true);
+            if (isGone) {
+              given.addAll(entry.getValue().underWay);
+              given.addAll(entry.getValue().waiting);
+            }
+            return isGone;
+          });
     } finally {
       lock.unlock();
     }

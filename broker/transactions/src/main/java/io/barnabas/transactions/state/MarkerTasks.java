@@ -96,12 +96,11 @@ public final class MarkerTasks
     }
     Map<TopicPartition, Errors> responses = write(ending, leaderEpoch, byLeader);
     List<TopicPartition> done = new ArrayList<>(deleted(missing));
-    responses.forEach(
-        (partition, error) -> {
-          if (needsNoMarker(error)) {
-            done.add(partition);
-          }
-        });
+    responses.forEach((partition, error) -> {
+      if (needsNoMarker(error)) {
+        done.add(partition);
+      }
+    });
     // Kafka's log may have an end without partitions. Nothing was written in that transaction.
     if (done.isEmpty() && !ending.partitions().isEmpty()) {
       remind(ending, responses);
@@ -143,9 +142,8 @@ public final class MarkerTasks
   private Map<TopicPartition, Errors> write(
       PendingMarkers ending, int leaderEpoch, Map<Integer, List<TopicPartition>> byLeader) {
     List<CompletableFuture<Map<TopicPartition, Errors>>> sent = new ArrayList<>();
-    byLeader.forEach(
-        (leader, partitions) ->
-            sent.add(queues.write(leader, marker(ending, leaderEpoch, partitions))));
+    byLeader.forEach((leader, partitions) ->
+        sent.add(queues.write(leader, marker(ending, leaderEpoch, partitions))));
     Map<TopicPartition, Errors> responses = new HashMap<>();
     sent.forEach(outcome -> responses.putAll(outcome.join()));
     return responses;
@@ -162,11 +160,10 @@ public final class MarkerTasks
             .setTransactionVersion((byte) ending.version());
     TransactionPartitions.of(partitions)
         .byTopic()
-        .forEach(
-            (topic, numbers) ->
-                marker
-                    .topics()
-                    .add(new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(numbers)));
+        .forEach((topic, numbers) ->
+            marker
+                .topics()
+                .add(new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(numbers)));
     return marker;
   }
 

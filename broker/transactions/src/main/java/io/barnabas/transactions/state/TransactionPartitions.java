@@ -42,9 +42,8 @@ public final class TransactionPartitions {
 
   public SequencedMap<String, List<Integer>> byTopic() {
     SequencedMap<String, List<Integer>> numbers = new TreeMap<>();
-    sorted.forEach(
-        each ->
-            numbers.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.partition()));
+    sorted.forEach(each ->
+        numbers.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.partition()));
     return numbers;
   }
 

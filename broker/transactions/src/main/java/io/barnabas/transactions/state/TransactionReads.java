@@ -72,12 +72,11 @@ public final class TransactionReads {
       TransactionsState state, Filter filter, long nowMs) {
     return state.transactions().values().stream()
         .filter(transaction -> filter.takes(transaction, nowMs))
-        .map(
-            transaction ->
-                new ListTransactionsResponseData.TransactionState()
-                    .setTransactionalId(transaction.id())
-                    .setProducerId(transaction.producer().id())
-                    .setTransactionState(transaction.status().text()))
+        .map(transaction ->
+            new ListTransactionsResponseData.TransactionState()
+                .setTransactionalId(transaction.id())
+                .setProducerId(transaction.producer().id())
+                .setTransactionState(transaction.status().text()))
         .toList();
   }
 
@@ -98,9 +97,8 @@ public final class TransactionReads {
     transaction
         .partitions()
         .byTopic()
-        .forEach(
-            (topic, numbers) ->
-                described.topics().add(new TopicData().setTopic(topic).setPartitions(numbers)));
+        .forEach((topic, numbers) ->
+            described.topics().add(new TopicData().setTopic(topic).setPartitions(numbers)));
     return described;
   }
 }

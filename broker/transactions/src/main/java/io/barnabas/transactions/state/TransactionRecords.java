@@ -60,12 +60,11 @@ final class TransactionRecords {
   private static void write(FieldWriter value, TransactionPartitions partitions) {
     var byTopic = partitions.byTopic();
     value.compactCount(byTopic.size());
-    byTopic.forEach(
-        (topic, numbers) -> {
-          value.compactString(topic).compactCount(numbers.size());
-          numbers.forEach(value::int32);
-          value.varint(0);
-        });
+    byTopic.forEach((topic, numbers) -> {
+      value.compactString(topic).compactCount(numbers.size());
+      numbers.forEach(value::int32);
+      value.varint(0);
+    });
   }
 
   private static void writeTagged(FieldWriter value, Transaction transaction) {

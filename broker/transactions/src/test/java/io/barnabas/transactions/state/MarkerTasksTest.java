@@ -59,11 +59,10 @@ class MarkerTasksTest {
           .setName(topic.name())
           .setPartitions(
               topic.partitionIndexes().stream()
-                  .map(
-                      number ->
-                          new WritableTxnMarkerPartitionResult()
-                              .setPartitionIndex(number)
-                              .setErrorCode(error.code()))
+                  .map(number ->
+                      new WritableTxnMarkerPartitionResult()
+                          .setPartitionIndex(number)
+                          .setErrorCode(error.code()))
                   .toList());
     }
   }

@@ -127,13 +127,12 @@ class TransactionSequencesTest {
             TransactionDriver.initialise(Optional.of(client.producer), driver.newProducerId()));
     driver
         .response(waiter, ProducerResult.class)
-        .ifPresent(
-            response -> {
-              checkFenced(client, response.error());
-              if (response.error() == Errors.NONE) {
-                take(client, response.producer());
-              }
-            });
+        .ifPresent(response -> {
+          checkFenced(client, response.error());
+          if (response.error() == Errors.NONE) {
+            take(client, response.producer());
+          }
+        });
   }
 
   private void end(Client client, boolean commits, boolean losesResponse) {

@@ -107,9 +107,8 @@ public final class BrokerSessions implements AutoCloseable {
     for (MetadataRecord.BrokerImage broker : unfenced) {
       self.peerAddress(broker.endpoints())
           .filter(_ -> broker.id() != self.id())
-          .ifPresent(
-              address ->
-                  probe(broker.id(), broker.epoch(), address, Cause.Type.CONNECTION_REFUSED));
+          .ifPresent(address ->
+              probe(broker.id(), broker.epoch(), address, Cause.Type.CONNECTION_REFUSED));
     }
   }
 
@@ -222,17 +221,14 @@ public final class BrokerSessions implements AutoCloseable {
 
   /** Checks whether the broker that used this connection has ended, if one did. */
   public void connectionGone(long connection) {
-    monitor.runLocked(
-        () ->
-            sessions.forEach(
-                (broker, session) -> {
-                  if (session.disconnect(connection)) {
-                    session
-                        .address()
-                        .ifPresent(
-                            it -> probe(broker, session.epoch(), it, Cause.Type.CONNECTION_LOST));
-                  }
-                }));
+    monitor.runLocked(() ->
+        sessions.forEach((broker, session) -> {
+          if (session.disconnect(connection)) {
+            session
+                .address()
+                .ifPresent(it -> probe(broker, session.epoch(), it, Cause.Type.CONNECTION_LOST));
+          }
+        }));
   }
 
   // --- the thread
@@ -286,13 +282,11 @@ public final class BrokerSessions implements AutoCloseable {
     }
     boolean doubtsItself = areMostLate(now);
     Map<Integer, BrokerSession> ended = new HashMap<>();
-    sessions.forEach(
-        (broker, session) -> {
-          if (session.hasEnded(now)
-              && !(doubtsItself && session.isLate(now) && session.extend(now))) {
-            ended.put(broker, session);
-          }
-        });
+    sessions.forEach((broker, session) -> {
+      if (session.hasEnded(now) && !(doubtsItself && session.isLate(now) && session.extend(now))) {
+        ended.put(broker, session);
+      }
+    });
     sessions.keySet().removeAll(ended.keySet());
     return ended;
   }
@@ -311,14 +305,13 @@ public final class BrokerSessions implements AutoCloseable {
     CompletableFuture<List<Integer>> _ =
         controller
             .submit(new FenceBrokers(brokers))
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure == null) {
-                    world.tasks().of(BackgroundTask.FENCING).succeeded();
-                  } else {
-                    retryLater(ended, failure);
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                world.tasks().of(BackgroundTask.FENCING).succeeded();
+              } else {
+                retryLater(ended, failure);
+              }
+            });
   }
 
   private void retryLater(Map<Integer, BrokerSession> ended, Throwable failure) {
@@ -327,17 +320,16 @@ public final class BrokerSessions implements AutoCloseable {
     try {
       if (active) {
         world.tasks().of(BackgroundTask.FENCING).failed(String.valueOf(failure.getMessage()));
-        ended.forEach(
-            (broker, session) -> {
-              if (session.endAgain(next)) {
-                LOG.warn(
-                    "Broker {} is gone, but cannot be fenced, so it may still lead partitions;"
-                        + " trying again: {}",
-                    broker,
-                    failure.getMessage());
-              }
-              sessions.putIfAbsent(broker, session);
-            });
+        ended.forEach((broker, session) -> {
+          if (session.endAgain(next)) {
+            LOG.warn(
+                "Broker {} is gone, but cannot be fenced, so it may still lead partitions;"
+                    + " trying again: {}",
+                broker,
+                failure.getMessage());
+          }
+          sessions.putIfAbsent(broker, session);
+        });
         monitor.signalAll();
       }
     } finally {

@@ -67,12 +67,11 @@ public final class MembershipRequests {
     responses = new HeartbeatResponses(world.clock(), controller);
     this.controller = controller;
     this.sessions = sessions;
-    controller.onLeadership(
-        leadership -> {
-          if (!leadership.active()) {
-            restored.clear();
-          }
-        });
+    controller.onLeadership(leadership -> {
+      if (!leadership.active()) {
+        restored.clear();
+      }
+    });
   }
 
   /** Asks brokers for the ends of their logs. */
@@ -94,12 +93,11 @@ public final class MembershipRequests {
   public CompletableFuture<BrokerRegistrationResponseData> register(
       BrokerRegistrationRequestData request) {
     return submitRegistration(request)
-        .handle(
-            (registered, failure) ->
-                failure == null
-                    ? new BrokerRegistrationResponseData().setBrokerEpoch(registered.epoch())
-                    : new BrokerRegistrationResponseData()
-                        .setErrorCode(FutureFailures.error(failure).code()));
+        .handle((registered, failure) ->
+            failure == null
+                ? new BrokerRegistrationResponseData().setBrokerEpoch(registered.epoch())
+                : new BrokerRegistrationResponseData()
+                    .setErrorCode(FutureFailures.error(failure).code()));
   }
 
   private CompletableFuture<RegisterBroker.Registered> submitRegistration(
@@ -110,20 +108,19 @@ public final class MembershipRequests {
       RegisterBroker command = command(request, before);
       return controller
           .submit(command)
-          .whenComplete(
-              (registered, failure) -> {
-                if (failure == null) {
-                  tellOfOldFiles(request, command, before.broker(request.brokerId()));
-                  warnOfNewMinimum(before, controller.image());
-                  sessions.replaced(request.brokerId(), registered.epoch());
-                  onNews.run();
-                } else if (FutureFailures.cause(failure) instanceof UnsupportedVersionException) {
-                  LOG.warn(
-                      "Broker {} is refused. {}",
-                      command.id(),
-                      FutureFailures.cause(failure).getMessage());
-                }
-              });
+          .whenComplete((registered, failure) -> {
+            if (failure == null) {
+              tellOfOldFiles(request, command, before.broker(request.brokerId()));
+              warnOfNewMinimum(before, controller.image());
+              sessions.replaced(request.brokerId(), registered.epoch());
+              onNews.run();
+            } else if (FutureFailures.cause(failure) instanceof UnsupportedVersionException) {
+              LOG.warn(
+                  "Broker {} is refused. {}",
+                  command.id(),
+                  FutureFailures.cause(failure).getMessage());
+            }
+          });
     } catch (ApiException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -171,9 +168,8 @@ public final class MembershipRequests {
         MembershipFields.unflushedTopics(request),
         before
             .filter(known -> sessions.isAlive(known.id(), known.epoch()))
-            .filter(
-                known ->
-                    !isSuccessor(request, known) || !sessions.isMissed(known.id(), known.epoch()))
+            .filter(known ->
+                !isSuccessor(request, known) || !sessions.isMissed(known.id(), known.epoch()))
             .isPresent(),
         false);
   }
@@ -297,15 +293,14 @@ public final class MembershipRequests {
   public CompletableFuture<BrokerHeartbeatResponseData> heartbeat(
       BrokerHeartbeatRequestData request, OptionalLong connection) {
     return submitHeartbeat(request, connection)
-        .handle(
-            (heard, failure) ->
-                failure == null
-                    ? new BrokerHeartbeatResponseData()
-                        .setIsCaughtUp(heard.caughtUp())
-                        .setIsFenced(heard.fenced())
-                        .setShouldShutDown(heard.shouldShutDown())
-                    : new BrokerHeartbeatResponseData()
-                        .setErrorCode(FutureFailures.error(failure).code()));
+        .handle((heard, failure) ->
+            failure == null
+                ? new BrokerHeartbeatResponseData()
+                    .setIsCaughtUp(heard.caughtUp())
+                    .setIsFenced(heard.fenced())
+                    .setShouldShutDown(heard.shouldShutDown())
+                : new BrokerHeartbeatResponseData()
+                    .setErrorCode(FutureFailures.error(failure).code()));
   }
 
   private CompletableFuture<BrokerHeartbeat.Heard> submitHeartbeat(
@@ -320,11 +315,10 @@ public final class MembershipRequests {
     image
         .broker(id)
         .filter(known -> known.epoch() == request.brokerEpoch())
-        .ifPresent(
-            broker -> {
-              sessions.heard(broker, connection);
-              noteRestored(request);
-            });
+        .ifPresent(broker -> {
+          sessions.heard(broker, connection);
+          noteRestored(request);
+        });
     BrokerHeartbeat command =
         new BrokerHeartbeat(
             id,
@@ -353,12 +347,11 @@ public final class MembershipRequests {
    */
   Set<Integer> restored(ClusterImage image) {
     return restored.entrySet().stream()
-        .filter(
-            said ->
-                image
-                    .broker(said.getKey())
-                    .map(broker -> broker.epoch() == said.getValue())
-                    .orElse(true))
+        .filter(said ->
+            image
+                .broker(said.getKey())
+                .map(broker -> broker.epoch() == said.getValue())
+                .orElse(true))
         .map(Map.Entry::getKey)
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -371,13 +364,12 @@ public final class MembershipRequests {
   public CompletableFuture<ControllerRegistrationResponseData> registerController(
       ControllerRegistrationRequestData request) {
     return submitController(request)
-        .handle(
-            (registered, failure) ->
-                failure == null
-                    ? new ControllerRegistrationResponseData()
-                    : new ControllerRegistrationResponseData()
-                        .setErrorCode(FutureFailures.error(failure).code())
-                        .setErrorMessage(FutureFailures.cause(failure).getMessage()));
+        .handle((registered, failure) ->
+            failure == null
+                ? new ControllerRegistrationResponseData()
+                : new ControllerRegistrationResponseData()
+                    .setErrorCode(FutureFailures.error(failure).code())
+                    .setErrorMessage(FutureFailures.cause(failure).getMessage()));
   }
 
   private CompletableFuture<RegisterController.Registered> submitController(
@@ -390,9 +382,8 @@ public final class MembershipRequests {
               .toList();
       List<FeatureRange> features =
           request.features().stream()
-              .map(
-                  each ->
-                      range(each.name(), each.minSupportedVersion(), each.maxSupportedVersion()))
+              .map(each ->
+                  range(each.name(), each.minSupportedVersion(), each.maxSupportedVersion()))
               .toList();
       return controller.submit(
           new RegisterController(

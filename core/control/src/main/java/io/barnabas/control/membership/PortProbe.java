@@ -38,33 +38,30 @@ record PortProbe(World world) {
       List<Integer> pausesMs,
       BooleanSupplier isNeeded,
       Runnable onRefusal) {
-    start(
-        () -> {
-          for (int pauseMs : pausesMs) {
-            world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(pauseMs));
-            if (isNeeded.getAsBoolean() && connect(address) == Outcome.REFUSED) {
-              onRefusal.run();
-              return;
-            }
-          }
-        });
+    start(() -> {
+      for (int pauseMs : pausesMs) {
+        world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+        if (isNeeded.getAsBoolean() && connect(address) == Outcome.REFUSED) {
+          onRefusal.run();
+          return;
+        }
+      }
+    });
   }
 
   /**
    * Finds the first endpoint that accepts a connection. A refusal at another one proves nothing.
    */
   void findAccepting(List<Endpoint> endpoints, Consumer<InetSocketAddress> onFound) {
-    start(
-        () -> {
-          for (Endpoint each : endpoints) {
-            InetSocketAddress address =
-                InetSocketAddress.createUnresolved(each.host(), each.port());
-            if (connect(address) == Outcome.ACCEPTED) {
-              onFound.accept(address);
-              return;
-            }
-          }
-        });
+    start(() -> {
+      for (Endpoint each : endpoints) {
+        InetSocketAddress address = InetSocketAddress.createUnresolved(each.host(), each.port());
+        if (connect(address) == Outcome.ACCEPTED) {
+          onFound.accept(address);
+          return;
+        }
+      }
+    });
   }
 
   private void start(Runnable body) {

@@ -68,14 +68,13 @@ public final class ReplicaEndOffsets {
       return state.replicas().stream()
           .filter(broker -> last.filter(end -> end.equals(ends.get(broker))).isPresent())
           .findFirst()
-          .map(
-              broker ->
-                  new Newest(
-                      topic.id(),
-                      number,
-                      state.partitionEpoch(),
-                      broker,
-                      last.map(EpochEnd::epoch).orElse(-1)));
+          .map(broker ->
+              new Newest(
+                  topic.id(),
+                  number,
+                  state.partitionEpoch(),
+                  broker,
+                  last.map(EpochEnd::epoch).orElse(-1)));
     }
   }
 
@@ -92,26 +91,22 @@ public final class ReplicaEndOffsets {
       }
     }
     Map<Integer, CompletableFuture<Optional<ListOffsetsResponseData>>> responses = new HashMap<>();
-    ofBrokers.forEach(
-        (broker, its) ->
-            self.brokerAddress(image, broker)
-                .ifPresent(
-                    to ->
-                        responses.put(
-                            broker,
-                            peers
-                                .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(its), timeoutMs)
-                                .handle(
-                                    (response, failure) ->
-                                        Optional.ofNullable((ListOffsetsResponseData) response)))));
+    ofBrokers.forEach((broker, its) ->
+        self.brokerAddress(image, broker)
+            .ifPresent(to ->
+                responses.put(
+                    broker,
+                    peers
+                        .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(its), timeoutMs)
+                        .handle((response, failure) ->
+                            Optional.ofNullable((ListOffsetsResponseData) response)))));
     return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            all -> {
-              Map<TopicPartition, Map<Integer, EpochEnd>> ends = new HashMap<>();
-              responses.forEach(
-                  (broker, response) -> response.join().ifPresent(said -> add(broker, said, ends)));
-              return ends;
-            });
+        .thenApply(all -> {
+          Map<TopicPartition, Map<Integer, EpochEnd>> ends = new HashMap<>();
+          responses.forEach(
+              (broker, response) -> response.join().ifPresent(said -> add(broker, said, ends)));
+          return ends;
+        });
   }
 
   /**
@@ -128,15 +123,14 @@ public final class ReplicaEndOffsets {
             .filter(each -> some.isEmpty() || some.get().contains(each.name()))
             .toList();
     return ask(image, leaderless, REACHABLE_MS)
-        .thenApply(
-            ends -> {
-              Map<TopicPartition, Newest> newest = new HashMap<>();
-              for (Partition each : leaderless) {
-                each.newest(ends.getOrDefault(each.name(), Map.of()))
-                    .ifPresent(found -> newest.put(each.name(), found));
-              }
-              return newest;
-            });
+        .thenApply(ends -> {
+          Map<TopicPartition, Newest> newest = new HashMap<>();
+          for (Partition each : leaderless) {
+            each.newest(ends.getOrDefault(each.name(), Map.of()))
+                .ifPresent(found -> newest.put(each.name(), found));
+          }
+          return newest;
+        });
   }
 
   static List<Partition> leaderless(ClusterImage image) {
@@ -144,12 +138,11 @@ public final class ReplicaEndOffsets {
     for (TopicImage topic : image.topics().values()) {
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                if (state.leader() == PartitionImage.NO_LEADER) {
-                  found.add(new Partition(topic, number, state));
-                }
-              });
+          .forEach((number, state) -> {
+            if (state.leader() == PartitionImage.NO_LEADER) {
+              found.add(new Partition(topic, number, state));
+            }
+          });
     }
     return found;
   }

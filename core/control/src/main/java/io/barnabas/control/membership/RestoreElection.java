@@ -92,11 +92,10 @@ public final class RestoreElection implements AutoCloseable {
     this.replicas = replicas;
     signal = new Signal(world);
     members.onNews(signal::wake);
-    controller.onLeadership(
-        leadership -> {
-          active = leadership.active();
-          signal.wake();
-        });
+    controller.onLeadership(leadership -> {
+      active = leadership.active();
+      signal.wake();
+    });
     thread = world.threads().startPlatform("barnabas-newest-records", this::run);
   }
 

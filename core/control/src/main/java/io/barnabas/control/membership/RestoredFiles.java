@@ -66,8 +66,7 @@ public final class RestoredFiles {
     return image.topics().values().stream()
         .flatMap(topic -> topic.partitions().values().stream())
         .filter(partition -> partition.replicas().contains(broker))
-        .allMatch(
-            partition ->
-                partition.leader() != PartitionImage.NO_LEADER && partition.isr().contains(broker));
+        .allMatch(partition ->
+            partition.leader() != PartitionImage.NO_LEADER && partition.isr().contains(broker));
   }
 }

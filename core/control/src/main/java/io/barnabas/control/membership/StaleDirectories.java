@@ -30,11 +30,10 @@ final class StaleDirectories {
       int size =
           uses.values().stream().mapToInt(use -> HEAD_BYTES + use.begun().size() * ID_BYTES).sum();
       ByteBuffer bytes = ByteBuffer.allocate(size);
-      uses.forEach(
-          (directory, use) -> {
-            put(bytes, directory).putLong(use.epoch()).putInt(use.begun().size());
-            use.begun().forEach(each -> put(bytes, each));
-          });
+      uses.forEach((directory, use) -> {
+        put(bytes, directory).putLong(use.epoch()).putInt(use.begun().size());
+        use.begun().forEach(each -> put(bytes, each));
+      });
       TaggedField.STALE_DIRECTORIES.put(request, bytes.array());
     }
     return request;
@@ -53,12 +52,11 @@ final class StaleDirectories {
   static Map<Uuid, Long> before(BrokerRegistrationRequestData request, BrokerImage broker) {
     Map<Uuid, Long> old = new HashMap<>();
     all(request)
-        .forEach(
-            (directory, use) -> {
-              if (use.epoch() != broker.epoch() && !use.begun().contains(broker.incarnation())) {
-                old.put(directory, use.epoch());
-              }
-            });
+        .forEach((directory, use) -> {
+          if (use.epoch() != broker.epoch() && !use.begun().contains(broker.incarnation())) {
+            old.put(directory, use.epoch());
+          }
+        });
     return old;
   }
 

@@ -217,13 +217,12 @@ class DirectoryIdentityTest {
   private static RunEnd live(
       long seed, SimulatedDisk disk, AtomicReference<Optional<DirectoryIdentity>> reported) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults(), disk);
-    return world.run(
-        () -> {
-          DirectoryIdentity identity =
-              DirectoryIdentity.establish(world, DIRECTORY, 1, Optional.empty());
-          reported.get().ifPresent(before -> assertThat(identity).isEqualTo(before));
-          reported.set(Optional.of(identity));
-          disk.createDirectories(DIRECTORY.resolve("__quorum"));
-        });
+    return world.run(() -> {
+      DirectoryIdentity identity =
+          DirectoryIdentity.establish(world, DIRECTORY, 1, Optional.empty());
+      reported.get().ifPresent(before -> assertThat(identity).isEqualTo(before));
+      reported.set(Optional.of(identity));
+      disk.createDirectories(DIRECTORY.resolve("__quorum"));
+    });
   }
 }

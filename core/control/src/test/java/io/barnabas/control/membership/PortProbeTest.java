@@ -21,31 +21,29 @@ class PortProbeTest {
 
   @Test
   void anAddressThatRefusesOrIsUnreachableIsNotTakenForTheBrokers() {
-    world.run(
-        () -> {
-          world.machine("n1").network().listen(new InetSocketAddress(9092));
-          probe.findAccepting(
-              List.of(
-                  new Endpoint("LOCAL", "PLAINTEXT", "localhost", 9092),
-                  new Endpoint("OUTSIDE", "PLAINTEXT", "elsewhere", 9092),
-                  new Endpoint("INSIDE", "PLAINTEXT", "n1", 9092)),
-              found::add);
-          world.threads().sleep(2_000 * MILLISECOND_NANOS);
-        });
+    world.run(() -> {
+      world.machine("n1").network().listen(new InetSocketAddress(9092));
+      probe.findAccepting(
+          List.of(
+              new Endpoint("LOCAL", "PLAINTEXT", "localhost", 9092),
+              new Endpoint("OUTSIDE", "PLAINTEXT", "elsewhere", 9092),
+              new Endpoint("INSIDE", "PLAINTEXT", "n1", 9092)),
+          found::add);
+      world.threads().sleep(2_000 * MILLISECOND_NANOS);
+    });
     assertThat(found).containsExactly(BROKER);
   }
 
   @Test
   void aPortThatClosesAfterTheFirstTryIsFoundByTheNext() {
-    world.run(
-        () -> {
-          Listener listener = world.machine("n1").network().listen(new InetSocketAddress(9092));
-          probe.findRefusal(BROKER, List.of(5, 100), () -> true, () -> found.add(BROKER));
-          world.threads().sleep(50 * MILLISECOND_NANOS);
-          assertThat(found).isEmpty();
-          listener.close();
-          world.threads().sleep(100 * MILLISECOND_NANOS);
-        });
+    world.run(() -> {
+      Listener listener = world.machine("n1").network().listen(new InetSocketAddress(9092));
+      probe.findRefusal(BROKER, List.of(5, 100), () -> true, () -> found.add(BROKER));
+      world.threads().sleep(50 * MILLISECOND_NANOS);
+      assertThat(found).isEmpty();
+      listener.close();
+      world.threads().sleep(100 * MILLISECOND_NANOS);
+    });
     assertThat(found).containsExactly(BROKER);
   }
 }

@@ -53,15 +53,14 @@ final class CommandBacklog {
     var _ =
         partition
             .apply(command)
-            .whenComplete(
-                (outcome, failure) -> {
-                  leave(entry);
-                  if (failure == null) {
-                    response.complete(outcome);
-                  } else {
-                    response.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              leave(entry);
+              if (failure == null) {
+                response.complete(outcome);
+              } else {
+                response.completeExceptionally(failure);
+              }
+            });
     return response;
   }
 

@@ -353,11 +353,10 @@ final class CommandProcessor<S, C, T> {
     for (Asked<C> asked : attempt.asked) {
       Attempt alone = new Attempt();
       decide(asked, alone)
-          .ifPresent(
-              decision -> {
-                alone.add(decision);
-                carryOut(alone).ifPresent(reason -> refuse(asked, forClients(reason)));
-              });
+          .ifPresent(decision -> {
+            alone.add(decision);
+            carryOut(alone).ifPresent(reason -> refuse(asked, forClients(reason)));
+          });
     }
   }
 

@@ -111,42 +111,39 @@ public final class Coordinator<S, C> implements AutoCloseable {
   private void end(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
     coordinators
         .entrySet()
-        .removeIf(
-            entry -> {
-              Integer epoch = led.get(entry.getKey());
-              boolean stays = epoch != null && epoch == entry.getValue().leaderEpoch();
-              if (!stays) {
-                gone.add(entry.getValue());
-              }
-              return !stays;
-            });
+        .removeIf(entry -> {
+          Integer epoch = led.get(entry.getKey());
+          boolean stays = epoch != null && epoch == entry.getValue().leaderEpoch();
+          if (!stays) {
+            gone.add(entry.getValue());
+          }
+          return !stays;
+        });
   }
 
   private void begin(
       Map<TopicIdPartition, Integer> led,
       ClusterImage image,
       List<PartitionCoordinator<S, C>> come) {
-    led.forEach(
-        (id, epoch) ->
-            coordinators.computeIfAbsent(
-                id,
-                _ -> {
-                  PartitionCoordinator<S, C> each = create(id, epoch, image);
-                  come.add(each);
-                  return each;
-                }));
+    led.forEach((id, epoch) ->
+        coordinators.computeIfAbsent(
+            id,
+            _ -> {
+              PartitionCoordinator<S, C> each = create(id, epoch, image);
+              come.add(each);
+              return each;
+            }));
   }
 
   /** The deleted topics, including those whose name belongs to a new topic now. */
   private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
     Set<NamedTopic> deleted = new HashSet<>();
     if (before != now) {
-      before.forEach(
-          (name, id) -> {
-            if (!id.equals(now.get(name))) {
-              deleted.add(new NamedTopic(name, id));
-            }
-          });
+      before.forEach((name, id) -> {
+        if (!id.equals(now.get(name))) {
+          deleted.add(new NamedTopic(name, id));
+        }
+      });
     }
     return deleted;
   }
@@ -164,14 +161,12 @@ public final class Coordinator<S, C> implements AutoCloseable {
     if (image != null) {
       image
           .partitions()
-          .forEach(
-              (number, partition) -> {
-                if (partition.leader() == nodeId) {
-                  led.put(
-                      new TopicIdPartition(image.id(), number, image.name()),
-                      partition.leaderEpoch());
-                }
-              });
+          .forEach((number, partition) -> {
+            if (partition.leader() == nodeId) {
+              led.put(
+                  new TopicIdPartition(image.id(), number, image.name()), partition.leaderEpoch());
+            }
+          });
     }
     return led;
   }
@@ -224,15 +219,14 @@ public final class Coordinator<S, C> implements AutoCloseable {
   private <A> CompletableFuture<A> submit(String name, C command, Optional<String> user) {
     return (CompletableFuture<A>)
         find(name)
-            .map(
-                each ->
-                    options
-                        .memory()
-                        .backlog()
-                        .submit(
-                            command,
-                            logic.machine().backlogBytes(command),
-                            asked -> each.submit(asked, user)))
+            .map(each ->
+                options
+                    .memory()
+                    .backlog()
+                    .submit(
+                        command,
+                        logic.machine().backlogBytes(command),
+                        asked -> each.submit(asked, user)))
             .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator(name)));
   }
 

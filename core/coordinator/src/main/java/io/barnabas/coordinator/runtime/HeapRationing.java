@@ -74,12 +74,11 @@ final class HeapRationing {
   void count() {
     byName
         .entrySet()
-        .removeIf(
-            each -> {
-              Taken before = each.getValue();
-              each.setValue(before.counted(each.getKey()));
-              return before.bytes() == 0 && each.getValue().bytes() == 0;
-            });
+        .removeIf(each -> {
+          Taken before = each.getValue();
+          each.setValue(before.counted(each.getKey()));
+          return before.bytes() == 0 && each.getValue().bytes() == 0;
+        });
     chargeAll();
   }
 

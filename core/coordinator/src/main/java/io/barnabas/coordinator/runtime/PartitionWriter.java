@@ -39,18 +39,16 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
       List<CoordinatorRecord> records, Optional<OpenTransaction> transaction, long nowMs) {
     SimpleRecord[] simple =
         records.stream()
-            .map(
-                each ->
-                    new SimpleRecord(
-                        nowMs, each.key().array(), each.value().map(Bytes::array).orElse(null)))
+            .map(each ->
+                new SimpleRecord(
+                    nowMs, each.key().array(), each.value().map(Bytes::array).orElse(null)))
             .toArray(SimpleRecord[]::new);
     // Kafka's coordinators write no sequences either.
     MemoryRecords batch =
         transaction
-            .map(
-                open ->
-                    MemoryRecords.withTransactionalRecords(
-                        Compression.NONE, open.producer().id(), open.producer().epoch(), 0, simple))
+            .map(open ->
+                MemoryRecords.withTransactionalRecords(
+                    Compression.NONE, open.producer().id(), open.producer().epoch(), 0, simple))
             .orElseGet(() -> MemoryRecords.withRecords(Compression.NONE, simple));
     return replica.append(
         batch.buffer(),
@@ -91,15 +89,14 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
     var _ =
         replica
             .deleteRecords(offset)
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    LOG.info(
-                        "{} may keep its obsolete records until the next checkpoint: {}",
-                        replica.id(),
-                        failure.getMessage());
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                LOG.info(
+                    "{} may keep its obsolete records until the next checkpoint: {}",
+                    replica.id(),
+                    failure.getMessage());
+              }
+            });
   }
 
   private long logEndOffset() {

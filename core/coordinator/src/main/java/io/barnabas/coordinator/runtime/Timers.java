@@ -52,9 +52,8 @@ final class Timers<T> {
   /** Puts off all timers. */
   void delay(long nanos) {
     List<Timer<T>> all = List.copyOf(byDeadline);
-    all.forEach(
-        timer ->
-            set(timer.key(), timer.setNanos(), timer.deadlineNanos() - timer.setNanos() + nanos));
+    all.forEach(timer ->
+        set(timer.key(), timer.setNanos(), timer.deadlineNanos() - timer.setNanos() + nanos));
   }
 
   /** Removes and returns a timer that has run out. */

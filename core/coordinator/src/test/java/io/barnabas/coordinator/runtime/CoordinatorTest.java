@@ -205,13 +205,11 @@ class CoordinatorTest {
     run(
         SimulationOptions.defaults(),
         node ->
-            assertThatThrownBy(
-                    () ->
-                        node.coordinator.readAll(
-                            state -> {
-                              node.become(image(SELF, 1));
-                              return state.texts();
-                            }))
+            assertThatThrownBy(() ->
+                    node.coordinator.readAll(state -> {
+                      node.become(image(SELF, 1));
+                      return state.texts();
+                    }))
                 .isInstanceOf(CoordinatorLoadInProgressException.class));
   }
 
@@ -284,36 +282,32 @@ class CoordinatorTest {
     Map<String, Integer> responded = new HashMap<>();
     Map<String, Integer> sent = new HashMap<>();
     RunEnd end =
-        world.run(
-            () -> {
-              ExampleMachineNode node = new ExampleMachineNode(world).leading(0);
-              world
-                  .clock()
-                  .schedule(
-                      TimeUnit.MILLISECONDS.toNanos(50 * seed),
-                      () -> world.crash(CrashMode.RANDOM));
-              for (int i = 1; ; i++) {
-                String name = List.of("a", "b", "c", "d").get(i % 4);
-                int text = i;
-                sent.put(name, text);
-                CompletableFuture<Void> _ =
-                    node.write(name, Integer.toString(i))
-                        .thenAccept(before -> responded.merge(name, text, Math::max));
-                node.sleepMs(1);
-              }
-            });
-    assertThat(end).isEqualTo(RunEnd.CRASHED);
-    SimulatedWorld next = new SimulatedWorld(seed, options, world.disk());
-    next.run(
-        () -> {
-          try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
-            responded.forEach(
-                (name, text) -> {
-                  int found = Integer.parseInt(node.read(name));
-                  assertThat(found).isBetween(text, sent.getOrDefault(name, 0));
-                });
+        world.run(() -> {
+          ExampleMachineNode node = new ExampleMachineNode(world).leading(0);
+          world
+              .clock()
+              .schedule(
+                  TimeUnit.MILLISECONDS.toNanos(50 * seed), () -> world.crash(CrashMode.RANDOM));
+          for (int i = 1; ; i++) {
+            String name = List.of("a", "b", "c", "d").get(i % 4);
+            int text = i;
+            sent.put(name, text);
+            CompletableFuture<Void> _ =
+                node.write(name, Integer.toString(i))
+                    .thenAccept(before -> responded.merge(name, text, Math::max));
+            node.sleepMs(1);
           }
         });
+    assertThat(end).isEqualTo(RunEnd.CRASHED);
+    SimulatedWorld next = new SimulatedWorld(seed, options, world.disk());
+    next.run(() -> {
+      try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
+        responded.forEach((name, text) -> {
+          int found = Integer.parseInt(node.read(name));
+          assertThat(found).isBetween(text, sent.getOrDefault(name, 0));
+        });
+      }
+    });
     assertThat(responded).isNotEmpty();
   }
 }

@@ -152,13 +152,12 @@ class DefectsTest {
                   new TopicPartition("notes", Coordinator.partitionOf("a", PARTITIONS)));
           AtomicLong end = new AtomicLong();
           var defect =
-              replica.onLogEnd(
-                  () -> {
-                    long now = replica.log().view().logEndOffset();
-                    if (end.getAndSet(now) != now) {
-                      throw new StackOverflowError("a defect");
-                    }
-                  });
+              replica.onLogEnd(() -> {
+                long now = replica.log().view().logEndOffset();
+                if (end.getAndSet(now) != now) {
+                  throw new StackOverflowError("a defect");
+                }
+              });
           long began = node.world.clock().nanoTime();
           int loads = 0;
           while (node.world.clock().nanoTime() - began < TimeUnit.MINUTES.toNanos(10)) {

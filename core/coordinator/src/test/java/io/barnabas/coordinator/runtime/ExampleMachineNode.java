@@ -137,12 +137,11 @@ final class ExampleMachineNode implements AutoCloseable {
   static void run(SimulationOptions options, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, options);
     RunEnd end =
-        world.run(
-            () -> {
-              try (ExampleMachineNode node = new ExampleMachineNode(world).leading(0)) {
-                body.run(node);
-              }
-            });
+        world.run(() -> {
+          try (ExampleMachineNode node = new ExampleMachineNode(world).leading(0)) {
+            body.run(node);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

@@ -16,20 +16,19 @@ class LoadThreadsTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AtomicInteger loaded = new AtomicInteger();
     RunEnd end =
-        world.run(
-            () -> {
-              LoadThreads threads = new LoadThreads(world, "load");
-              for (int i = 0; i < 5; i++) {
-                threads.submit(() -> sleepSeconds(world, 1_000));
-              }
-              for (int i = 0; i < 10; i++) {
-                threads.submit(loaded::incrementAndGet);
-              }
-              sleepSeconds(world, 5);
-              assertThat(loaded).as("while the first ones may still end").hasValue(0);
-              sleepSeconds(world, 30);
-              assertThat(loaded).hasValue(10);
-            });
+        world.run(() -> {
+          LoadThreads threads = new LoadThreads(world, "load");
+          for (int i = 0; i < 5; i++) {
+            threads.submit(() -> sleepSeconds(world, 1_000));
+          }
+          for (int i = 0; i < 10; i++) {
+            threads.submit(loaded::incrementAndGet);
+          }
+          sleepSeconds(world, 5);
+          assertThat(loaded).as("while the first ones may still end").hasValue(0);
+          sleepSeconds(world, 30);
+          assertThat(loaded).hasValue(10);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -39,23 +38,21 @@ class LoadThreadsTest {
     AtomicInteger running = new AtomicInteger();
     AtomicInteger over = new AtomicInteger();
     RunEnd end =
-        world.run(
-            () -> {
-              LoadThreads threads = new LoadThreads(world, "load");
-              for (int i = 0; i < 40; i++) {
-                threads.submit(
-                    () -> {
-                      assertThat(running.incrementAndGet()).isLessThanOrEqualTo(16);
-                      sleepSeconds(world, 1_000);
-                      running.decrementAndGet();
-                      over.incrementAndGet();
-                    });
-              }
-              sleepSeconds(world, 900);
-              assertThat(running).hasValue(16);
-              sleepSeconds(world, 4_000);
-              assertThat(over).hasValue(40);
+        world.run(() -> {
+          LoadThreads threads = new LoadThreads(world, "load");
+          for (int i = 0; i < 40; i++) {
+            threads.submit(() -> {
+              assertThat(running.incrementAndGet()).isLessThanOrEqualTo(16);
+              sleepSeconds(world, 1_000);
+              running.decrementAndGet();
+              over.incrementAndGet();
             });
+          }
+          sleepSeconds(world, 900);
+          assertThat(running).hasValue(16);
+          sleepSeconds(world, 4_000);
+          assertThat(over).hasValue(40);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -65,21 +62,20 @@ class LoadThreadsTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AtomicInteger loaded = new AtomicInteger();
     RunEnd end =
-        world.run(
-            () -> {
-              LoadThreads threads = new LoadThreads(world, "load");
-              threads.submit(() -> sleepSeconds(world, 1_000));
-              for (int i = 0; i < 15; i++) {
-                threads.submit(() -> sleepSeconds(world, 1_000_000));
-              }
-              for (int i = 0; i < 10; i++) {
-                threads.submit(loaded::incrementAndGet);
-              }
-              sleepSeconds(world, 900);
-              assertThat(loaded).hasValue(0);
-              sleepSeconds(world, 200);
-              assertThat(loaded).hasValue(10);
-            });
+        world.run(() -> {
+          LoadThreads threads = new LoadThreads(world, "load");
+          threads.submit(() -> sleepSeconds(world, 1_000));
+          for (int i = 0; i < 15; i++) {
+            threads.submit(() -> sleepSeconds(world, 1_000_000));
+          }
+          for (int i = 0; i < 10; i++) {
+            threads.submit(loaded::incrementAndGet);
+          }
+          sleepSeconds(world, 900);
+          assertThat(loaded).hasValue(0);
+          sleepSeconds(world, 200);
+          assertThat(loaded).hasValue(10);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

@@ -132,32 +132,29 @@ class RemoteTasksTest {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     List<String> responded = new ArrayList<>();
     RunEnd end =
-        world.run(
-            () -> {
-              ExampleMachineNode node = new ExampleMachineNode(world).leading(0);
-              node.post.delayMs = 20;
-              world
-                  .clock()
-                  .schedule(
-                      TimeUnit.MILLISECONDS.toNanos(20 + 13 * seed),
-                      () -> world.crash(CrashMode.RANDOM));
-              for (int i = 0; ; i++) {
-                String name = "n" + i;
-                CompletableFuture<Void> _ =
-                    node.write(name, ExampleMachine.TO_POST)
-                        .thenAccept(before -> responded.add(name));
-                node.sleepMs(1);
-              }
-            });
-    assertThat(end).isEqualTo(RunEnd.CRASHED);
-    SimulatedWorld next = new SimulatedWorld(seed, SimulationOptions.defaults(), world.disk());
-    next.run(
-        () -> {
-          try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
-            node.sleepMs(10_000);
-            assertThat(responded).isNotEmpty();
-            assertThat(responded).allMatch(name -> node.read(name).equals(ExampleMachine.POSTED));
+        world.run(() -> {
+          ExampleMachineNode node = new ExampleMachineNode(world).leading(0);
+          node.post.delayMs = 20;
+          world
+              .clock()
+              .schedule(
+                  TimeUnit.MILLISECONDS.toNanos(20 + 13 * seed),
+                  () -> world.crash(CrashMode.RANDOM));
+          for (int i = 0; ; i++) {
+            String name = "n" + i;
+            CompletableFuture<Void> _ =
+                node.write(name, ExampleMachine.TO_POST).thenAccept(before -> responded.add(name));
+            node.sleepMs(1);
           }
         });
+    assertThat(end).isEqualTo(RunEnd.CRASHED);
+    SimulatedWorld next = new SimulatedWorld(seed, SimulationOptions.defaults(), world.disk());
+    next.run(() -> {
+      try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
+        node.sleepMs(10_000);
+        assertThat(responded).isNotEmpty();
+        assertThat(responded).allMatch(name -> node.read(name).equals(ExampleMachine.POSTED));
+      }
+    });
   }
 }

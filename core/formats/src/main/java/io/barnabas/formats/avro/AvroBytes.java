@@ -52,12 +52,11 @@ final class AvroBytes {
             .filter(it -> it.stripTrailingZeros().scale() <= decimal.getScale())
             .map(it -> it.setScale(decimal.getScale()))
             .filter(it -> it.precision() <= decimal.getPrecision())
-            .orElseThrow(
-                () ->
-                    MismatchException.expected(
-                        path,
-                        "a decimal with at most %s digits, %s of them after the point"
-                            .formatted(decimal.getPrecision(), decimal.getScale())))
+            .orElseThrow(() ->
+                MismatchException.expected(
+                    path,
+                    "a decimal with at most %s digits, %s of them after the point"
+                        .formatted(decimal.getPrecision(), decimal.getScale())))
             .unscaledValue();
     byte[] digits = unscaled.toByteArray();
     if (type.getType() == Schema.Type.BYTES

@@ -137,10 +137,9 @@ public final class JsonTrees {
         .filter(it -> it.scale() <= 0 || it.stripTrailingZeros().scale() <= 0)
         .map(BigDecimal::toBigInteger)
         .filter(it -> isSigned ? it.bitLength() < bits : it.signum() >= 0 && it.bitLength() <= bits)
-        .orElseThrow(
-            () ->
-                MismatchException.expected(
-                    path, "%s integer of %s bits".formatted(isSigned ? "an" : "an unsigned", bits)))
+        .orElseThrow(() ->
+            MismatchException.expected(
+                path, "%s integer of %s bits".formatted(isSigned ? "an" : "an unsigned", bits)))
         .longValue();
   }
 

@@ -131,9 +131,8 @@ final class Conjunction {
     Optional.ofNullable(plain.remove("unevaluatedProperties"))
         .ifPresent(it -> plain.putIfAbsent("additionalProperties", it));
     Optional.ofNullable(plain.remove("unevaluatedItems"))
-        .ifPresent(
-            it ->
-                plain.putIfAbsent(plain.path("items").isArray() ? "additionalItems" : "items", it));
+        .ifPresent(it ->
+            plain.putIfAbsent(plain.path("items").isArray() ? "additionalItems" : "items", it));
     return plain;
   }
 

@@ -131,9 +131,8 @@ final class JsonComparison {
     }
     List<String> types =
         read.valueStream()
-            .map(
-                alternative ->
-                    keywords.writtenTypes(conjunction.merge(conjunction.parts(alternative))))
+            .map(alternative ->
+                keywords.writtenTypes(conjunction.merge(conjunction.parts(alternative))))
             .flatMap(own -> own.stream().map(type -> type.replace("integer", "number")).distinct())
             .toList();
     return Set.copyOf(types).size() < types.size();

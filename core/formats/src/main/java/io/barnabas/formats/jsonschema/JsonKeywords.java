@@ -192,26 +192,20 @@ final class JsonKeywords {
       }
       Optional<String> lost =
           values(written)
-              .map(
-                  all ->
-                      all.stream()
-                          .map(JsonKeywords.this::text)
-                          .filter(it -> !taken.get().contains(it)))
+              .map(all ->
+                  all.stream().map(JsonKeywords.this::text).filter(it -> !taken.get().contains(it)))
               .map(Stream::findFirst)
               .orElse(Optional.of("other values"));
-      lost.ifPresent(
-          value ->
-              problems.add(
-                  new Incompatibility(
-                      "ENUM_ARRAY_NARROWED",
-                      path,
-                      "%s may write %s, which %s does not list"
-                          .formatted(
-                              direction.writer(),
-                              Printable.shortened(value, 80),
-                              direction.reader()),
-                      direction.choose(
-                          "Keep each value.", "Put the new values into a new property."))));
+      lost.ifPresent(value ->
+          problems.add(
+              new Incompatibility(
+                  "ENUM_ARRAY_NARROWED",
+                  path,
+                  "%s may write %s, which %s does not list"
+                      .formatted(
+                          direction.writer(), Printable.shortened(value, 80), direction.reader()),
+                  direction.choose(
+                      "Keep each value.", "Put the new values into a new property."))));
     }
 
     void compareConditions() {
@@ -288,11 +282,10 @@ final class JsonKeywords {
     private static Stream<Bound> bounds(JsonNode schema, String inclusive, String exclusive) {
       return Stream.of(inclusive, exclusive)
           .filter(keyword -> !keyword.isEmpty() && schema.path(keyword).isNumber())
-          .map(
-              keyword ->
-                  new Bound(
-                      schema.path(keyword).decimalValue(),
-                      keyword.equals(exclusive) || schema.path(exclusive).booleanValue()));
+          .map(keyword ->
+              new Bound(
+                  schema.path(keyword).decimalValue(),
+                  keyword.equals(exclusive) || schema.path(exclusive).booleanValue()));
     }
 
     void requireSame(String keyword) {

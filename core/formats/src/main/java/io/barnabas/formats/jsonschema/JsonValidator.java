@@ -99,10 +99,9 @@ final class JsonValidator {
             text ->
                 patterns
                     .finds(regex, text)
-                    .orElseThrow(
-                        () ->
-                            new MismatchException(
-                                "its schema has a pattern that RE2 cannot run: " + regex));
+                    .orElseThrow(() ->
+                        new MismatchException(
+                            "its schema has a pattern that RE2 cannot run: " + regex));
     return SchemaRegistry.withDialect(
             Dialect.builder(Specification.getDialect(version(bundle.draft())))
                 .keyword(new CountingKeyword(steps))

@@ -35,11 +35,10 @@ final class Patterns {
     }
     return compiled
         .computeIfAbsent(regex, this::compile)
-        .map(
-            pattern -> {
-              steps.take(1 + (long) pattern.programSize() * text.length() / MATCH_STEPS);
-              return pattern.matcher(text).find();
-            });
+        .map(pattern -> {
+          steps.take(1 + (long) pattern.programSize() * text.length() / MATCH_STEPS);
+          return pattern.matcher(text).find();
+        });
   }
 
   private Optional<Pattern> compile(String regex) {

@@ -61,13 +61,12 @@ final class MessageIndexes {
       path.addFirst(type.getIndex());
     }
     boolean isFirst = path.size() == 1 && path.getFirst() == 0;
-    return ProtoEncoder.written(
-        out -> {
-          out.writeSInt32NoTag(isFirst ? 0 : path.size());
-          for (int index : isFirst ? List.<Integer>of() : path) {
-            out.writeSInt32NoTag(index);
-          }
-        });
+    return ProtoEncoder.written(out -> {
+      out.writeSInt32NoTag(isFirst ? 0 : path.size());
+      for (int index : isFirst ? List.<Integer>of() : path) {
+        out.writeSInt32NoTag(index);
+      }
+    });
   }
 
   /** Finds a message type by its name, with or without the package; by default the first. */
@@ -76,11 +75,10 @@ final class MessageIndexes {
     return all.stream()
         .filter(type -> name.map(it -> isNamed(type, it)).orElse(true))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new MismatchException(
-                    "the schema has no such message type, only "
-                        + all.stream().limit(20).map(Descriptor::getFullName).toList()));
+        .orElseThrow(() ->
+            new MismatchException(
+                "the schema has no such message type, only "
+                    + all.stream().limit(20).map(Descriptor::getFullName).toList()));
   }
 
   private static boolean isNamed(Descriptor type, String name) {

@@ -73,21 +73,20 @@ final class ProtoEncoder {
   }
 
   private ByteString message(Descriptor type, JsonNode json, String path) {
-    return written(
-        out -> {
-          switch (ProtoValues.shape(type)) {
-            case OBJECT -> object(type, json, path, out);
-            case ONLY_FIELD -> field(type.findFieldByNumber(1), json, path, out);
-            case TIMESTAMP -> timestamp(json, path, out);
-            case DURATION -> duration(json, path, out);
-            case ANY_JSON ->
-                tagged(
-                    type.findFieldByName(kind(json)),
-                    json.isNull() ? TextNode.valueOf("NULL_VALUE") : json,
-                    path,
-                    out);
-          }
-        });
+    return written(out -> {
+      switch (ProtoValues.shape(type)) {
+        case OBJECT -> object(type, json, path, out);
+        case ONLY_FIELD -> field(type.findFieldByNumber(1), json, path, out);
+        case TIMESTAMP -> timestamp(json, path, out);
+        case DURATION -> duration(json, path, out);
+        case ANY_JSON ->
+            tagged(
+                type.findFieldByName(kind(json)),
+                json.isNull() ? TextNode.valueOf("NULL_VALUE") : json,
+                path,
+                out);
+      }
+    });
   }
 
   private static String kind(JsonNode json) {
@@ -221,11 +220,10 @@ final class ProtoEncoder {
               ? BooleanNode.valueOf(each.getKey().equals("true"))
               : TextNode.valueOf(each.getKey());
       ByteString entry =
-          written(
-              inner -> {
-                tagged(key, name, "the key of " + below, inner);
-                tagged(ProtoValues.value(field), each.getValue(), below, inner);
-              });
+          written(inner -> {
+            tagged(key, name, "the key of " + below, inner);
+            tagged(ProtoValues.value(field), each.getValue(), below, inner);
+          });
       out.writeBytes(field.getNumber(), entry);
     }
   }
@@ -257,28 +255,27 @@ final class ProtoEncoder {
 
   /** One value without its tag. */
   private ByteString single(FieldDescriptor field, JsonNode json, String path) {
-    return written(
-        out -> {
-          switch (field.getType()) {
-            case MESSAGE, GROUP -> out.writeBytesNoTag(message(field.getMessageType(), json, path));
-            case STRING -> out.writeByteArrayNoTag(JsonTrees.utf8(json, path));
-            case BYTES -> out.writeByteArrayNoTag(JsonTrees.bytes(json, path));
-            case BOOL -> out.writeBoolNoTag(JsonTrees.bool(json, path));
-            case ENUM -> out.writeEnumNoTag(constant(field.getEnumType(), json, path));
-            case FLOAT -> out.writeFloatNoTag((float) JsonTrees.real(json, path, 32));
-            case DOUBLE -> out.writeDoubleNoTag(JsonTrees.real(json, path, 64));
-            case INT32 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 32, true));
-            case INT64 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 64, true));
-            case UINT32 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 32, false));
-            case UINT64 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 64, false));
-            case SINT32 -> out.writeSInt64NoTag(JsonTrees.integer(json, path, 32, true));
-            case SINT64 -> out.writeSInt64NoTag(JsonTrees.integer(json, path, 64, true));
-            case FIXED32 -> out.writeFixed32NoTag((int) JsonTrees.integer(json, path, 32, false));
-            case SFIXED32 -> out.writeFixed32NoTag((int) JsonTrees.integer(json, path, 32, true));
-            case FIXED64 -> out.writeFixed64NoTag(JsonTrees.integer(json, path, 64, false));
-            case SFIXED64 -> out.writeFixed64NoTag(JsonTrees.integer(json, path, 64, true));
-          }
-        });
+    return written(out -> {
+      switch (field.getType()) {
+        case MESSAGE, GROUP -> out.writeBytesNoTag(message(field.getMessageType(), json, path));
+        case STRING -> out.writeByteArrayNoTag(JsonTrees.utf8(json, path));
+        case BYTES -> out.writeByteArrayNoTag(JsonTrees.bytes(json, path));
+        case BOOL -> out.writeBoolNoTag(JsonTrees.bool(json, path));
+        case ENUM -> out.writeEnumNoTag(constant(field.getEnumType(), json, path));
+        case FLOAT -> out.writeFloatNoTag((float) JsonTrees.real(json, path, 32));
+        case DOUBLE -> out.writeDoubleNoTag(JsonTrees.real(json, path, 64));
+        case INT32 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 32, true));
+        case INT64 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 64, true));
+        case UINT32 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 32, false));
+        case UINT64 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 64, false));
+        case SINT32 -> out.writeSInt64NoTag(JsonTrees.integer(json, path, 32, true));
+        case SINT64 -> out.writeSInt64NoTag(JsonTrees.integer(json, path, 64, true));
+        case FIXED32 -> out.writeFixed32NoTag((int) JsonTrees.integer(json, path, 32, false));
+        case SFIXED32 -> out.writeFixed32NoTag((int) JsonTrees.integer(json, path, 32, true));
+        case FIXED64 -> out.writeFixed64NoTag(JsonTrees.integer(json, path, 64, false));
+        case SFIXED64 -> out.writeFixed64NoTag(JsonTrees.integer(json, path, 64, true));
+      }
+    });
   }
 
   private static int constant(EnumDescriptor type, JsonNode json, String path) {

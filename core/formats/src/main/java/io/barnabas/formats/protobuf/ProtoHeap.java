@@ -30,14 +30,13 @@ public final class ProtoHeap {
     }
     return ProtoSource.withoutComments(text, new Steps(ProtoSource.MAX_DECLARATIONS))
         .chars()
-        .mapToLong(
-            letter ->
-                switch (letter) {
-                  // A map is a message too.
-                  case '{', '<' -> BYTES_PER_BLOCK;
-                  case ';', ',', ':', '[' -> BYTES_PER_PART;
-                  default -> 0;
-                })
+        .mapToLong(letter ->
+            switch (letter) {
+              // A map is a message too.
+              case '{', '<' -> BYTES_PER_BLOCK;
+              case ';', ',', ':', '[' -> BYTES_PER_PART;
+              default -> 0;
+            })
         .sum();
   }
 }

@@ -80,11 +80,10 @@ final class ProtoLinker {
     String text =
         Optional.ofNullable(references.get(name))
             .or(() -> BuiltInImports.text(name))
-            .orElseThrow(
-                () ->
-                    new InvalidSchemaException(
-                        "The schema imports %s: register that file, and add a reference to it."
-                            .formatted(name)));
+            .orElseThrow(() ->
+                new InvalidSchemaException(
+                    "The schema imports %s: register that file, and add a reference to it."
+                        .formatted(name)));
     return ProtoSource.descriptor(text).map(it -> ProtoPrinter.print(it, extensions)).orElse(text);
   }
 

@@ -173,17 +173,16 @@ final class ProtoOptions {
     Message.Builder copy = descriptor.toBuilder();
     descriptor
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (field.getNumber() == UNINTERPRETED) {
-                copy.clearField(field);
-              } else if (value instanceof Message part) {
-                copy.setField(field, declared(part));
-              } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                copy.setField(
-                    field, ((List<?>) value).stream().map(it -> declared((Message) it)).toList());
-              }
-            });
+        .forEach((field, value) -> {
+          if (field.getNumber() == UNINTERPRETED) {
+            copy.clearField(field);
+          } else if (value instanceof Message part) {
+            copy.setField(field, declared(part));
+          } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+            copy.setField(
+                field, ((List<?>) value).stream().map(it -> declared((Message) it)).toList());
+          }
+        });
     return copy.buildPartial();
   }
 }

@@ -223,9 +223,8 @@ final class ProtoPrinter {
       declareOptions(type.getOptions());
       // The first constant is the default, so it stays first.
       Comparator<EnumValueDescriptorProto> order =
-          Comparator.comparingLong(
-              it ->
-                  it.getNumber() == type.getValue(0).getNumber() ? Long.MIN_VALUE : it.getNumber());
+          Comparator.comparingLong(it ->
+              it.getNumber() == type.getValue(0).getNumber() ? Long.MIN_VALUE : it.getNumber());
       section(
           sorted(type.getValueList(), order),
           it -> numbered(it.getName(), it.getNumber(), optionTexts(it.getOptions())));
@@ -238,13 +237,12 @@ final class ProtoPrinter {
         .collect(
             Collectors.groupingBy(
                 FieldDescriptorProto::getExtendee, LinkedHashMap::new, Collectors.toList()))
-        .forEach(
-            (extendee, own) -> {
-              gap();
-              open("extend " + extendee);
-              own.forEach(it -> field(it, typeWithLabel(it, Map.of())));
-              close();
-            });
+        .forEach((extendee, own) -> {
+          gap();
+          open("extend " + extendee);
+          own.forEach(it -> field(it, typeWithLabel(it, Map.of())));
+          close();
+        });
   }
 
   private void service(ServiceDescriptorProto service) {

@@ -51,10 +51,9 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
   public void write(Iterable<? extends CheckpointedLog> logs) throws IOException {
     lock.lock();
     try {
-      logs.forEach(
-          log ->
-              log.highWatermark()
-                  .ifPresent(watermark -> known.put(log.id().topicPartition(), watermark)));
+      logs.forEach(log ->
+          log.highWatermark()
+              .ifPresent(watermark -> known.put(log.id().topicPartition(), watermark)));
       write();
     } finally {
       lock.unlock();

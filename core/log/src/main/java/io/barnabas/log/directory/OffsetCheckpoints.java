@@ -83,9 +83,8 @@ public final class OffsetCheckpoints {
     Optional<Map<TopicPartition, Long>> points = read(RECOVERY_POINTS);
     points
         .orElse(Map.of())
-        .forEach(
-            (key, offset) ->
-                (AtomicFiles.isOfTopic(key) ? recoveryPoints : startsById).put(key, offset));
+        .forEach((key, offset) ->
+            (AtomicFiles.isOfTopic(key) ? recoveryPoints : startsById).put(key, offset));
     for (String name : List.of(LOG_STARTS, LOG_STARTS_COPY)) {
       read(name).orElse(Map.of()).forEach(this::takeStart);
     }

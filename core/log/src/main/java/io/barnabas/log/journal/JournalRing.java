@@ -75,20 +75,19 @@ final class JournalRing {
 
   /** Finds space for a round; empty if there is none now. */
   Optional<Place> place(int bytes, long round) {
-    return locked(
-        () -> {
-          reclaim();
-          RingFile last = used.peekLast();
-          if (last == null || !last.hasRoom(bytes)) {
-            last = free.poll();
-            if (last == null) {
-              return Optional.empty();
-            }
-            last.begin(round);
-            used.add(last);
-          }
-          return Optional.of(announcing(last, last.take(bytes)));
-        });
+    return locked(() -> {
+      reclaim();
+      RingFile last = used.peekLast();
+      if (last == null || !last.hasRoom(bytes)) {
+        last = free.poll();
+        if (last == null) {
+          return Optional.empty();
+        }
+        last.begin(round);
+        used.add(last);
+      }
+      return Optional.of(announcing(last, last.take(bytes)));
+    });
   }
 
   /**
@@ -96,14 +95,13 @@ final class JournalRing {
    * no use now.
    */
   Optional<Place> placeForAnnouncement() {
-    return locked(
-        () -> {
-          reclaim();
-          RingFile last = used.peekLast();
-          return unannounced.isEmpty() || last == null || !last.hasRoom(0)
-              ? Optional.empty()
-              : Optional.of(announcing(last, last.takeLast()));
-        });
+    return locked(() -> {
+      reclaim();
+      RingFile last = used.peekLast();
+      return unannounced.isEmpty() || last == null || !last.hasRoom(0)
+          ? Optional.empty()
+          : Optional.of(announcing(last, last.takeLast()));
+    });
   }
 
   private Place announcing(RingFile file, int position) {
@@ -160,11 +158,10 @@ final class JournalRing {
 
   /** Whether there should be another file, because none is free or that spares many fsyncs. */
   boolean wantsMore() {
-    return locked(
-        () -> {
-          reclaim();
-          return size() < options.mostFiles() && (used.size() == size() || wouldFsyncMany());
-        });
+    return locked(() -> {
+      reclaim();
+      return size() < options.mostFiles() && (used.size() == size() || wouldFsyncMany());
+    });
   }
 
   private boolean wouldFsyncMany() {
@@ -177,19 +174,18 @@ final class JournalRing {
 
   /** The logs to fsync so that half of the journal's space is free; none if it is. */
   List<JournalledLog> toFsync() {
-    return locked(
-        () -> {
-          reclaim();
-          List<JournalledLog> logs = new ArrayList<>();
-          int over = used.size() - mostUsed();
-          for (RingFile file : used) {
-            if (over-- <= 0) {
-              break;
-            }
-            logs.addAll(file.unflushed());
-          }
-          return logs;
-        });
+    return locked(() -> {
+      reclaim();
+      List<JournalledLog> logs = new ArrayList<>();
+      int over = used.size() - mostUsed();
+      for (RingFile file : used) {
+        if (over-- <= 0) {
+          break;
+        }
+        logs.addAll(file.unflushed());
+      }
+      return logs;
+    });
   }
 
   /** The bytes that a replay may have to write. */

@@ -233,11 +233,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     if (needsFsync() || holdsUpLaterRecords()) {
       // Counts as a call of the disk: the running fsync may have begun when no producer waited for
       // it.
-      log.disk.await(
-          () -> {
-            log.flushing.lock();
-            return true;
-          });
+      log.disk.await(() -> {
+        log.flushing.lock();
+        return true;
+      });
     } else {
       log.flushing.lock();
     }

@@ -148,9 +148,8 @@ public final class LogProducers {
 
   /** As {@code PartitionLog.idleTransactions}. */
   public List<IdleTransaction> idleTransactions(long forMs) {
-    return log.locked(
-        () ->
-            states.silent(log.nowMs() - forMs, epochs.leaderEpoch(), segments.state().endOffset()));
+    return log.locked(() ->
+        states.silent(log.nowMs() - forMs, epochs.leaderEpoch(), segments.state().endOffset()));
   }
 
   /** As {@code PartitionLog.producers}. */

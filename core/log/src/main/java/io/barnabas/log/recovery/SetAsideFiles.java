@@ -79,16 +79,15 @@ public final class SetAsideFiles {
   /** The same with some parts of a segment, one after the other. */
   void beginWith(Segment segment, List<Range> parts, long offset) throws IOException {
     long bytes = parts.stream().mapToLong(part -> part.to - part.from).sum();
-    write(
-        () -> {
-          // A copy that fills the disk would make the appends of other logs fail.
-          if (bytes > disk.usableBytes(folder)) {
-            throw new DiskFullException("No space left on device");
-          }
-          if (bytes > 0) {
-            copy(disk, segment, parts, folder.resolve(Segment.name(offset, ".log")));
-          }
-        });
+    write(() -> {
+      // A copy that fills the disk would make the appends of other logs fail.
+      if (bytes > disk.usableBytes(folder)) {
+        throw new DiskFullException("No space left on device");
+      }
+      if (bytes > 0) {
+        copy(disk, segment, parts, folder.resolve(Segment.name(offset, ".log")));
+      }
+    });
   }
 
   /** Writes some parts of a segment to a new file, and fsyncs that. */
@@ -106,17 +105,16 @@ public final class SetAsideFiles {
   }
 
   private void write(ReservedSpace.Writing writing) throws IOException {
-    reserve.write(
-        () -> {
-          try {
-            disk.createDirectories(folder);
-            writing.run();
-            AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
-          } catch (DiskFullException | TooManyFilesException | NotWrittenException e) {
-            cancel();
-            throw e instanceof NotWrittenException same ? same : new NotWrittenException(folder, e);
-          }
-        });
+    reserve.write(() -> {
+      try {
+        disk.createDirectories(folder);
+        writing.run();
+        AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
+      } catch (DiskFullException | TooManyFilesException | NotWrittenException e) {
+        cancel();
+        throw e instanceof NotWrittenException same ? same : new NotWrittenException(folder, e);
+      }
+    });
   }
 
   /** Takes a whole segment out of a log's folder, and removes its indexes. */

@@ -41,14 +41,13 @@ class FlusherTest {
   /** Stops the flusher at once, which must still fsync all logs. */
   private int mostFsyncsAtATime(Function<World, Flusher> kind, int logs) {
     RunEnd end =
-        world.run(
-            () -> {
-              Flusher flusher = kind.apply(world);
-              for (int i = 0; i < logs; i++) {
-                flusher.add(new SlowLog());
-              }
-              flusher.stop();
-            });
+        world.run(() -> {
+          Flusher flusher = kind.apply(world);
+          for (int i = 0; i < logs; i++) {
+            flusher.add(new SlowLog());
+          }
+          flusher.stop();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(fsynced).isEqualTo(logs);
     return mostFsyncing;

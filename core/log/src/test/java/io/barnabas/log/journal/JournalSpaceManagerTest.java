@@ -16,18 +16,17 @@ class JournalSpaceManagerTest {
   @Test
   void spaceThatIsFreedJustBeforeAWaitEndsThatWait() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          JournalOptions options = JournalOptions.ofBytes(1 << 20);
-          WatchedDisk disk = new WatchedDisk(world.disk(), world.clock());
-          JournalFiles files = new JournalFiles(disk, Path.of("/data"), options, 1);
-          JournalSpaceManager keeper =
-              new JournalSpaceManager(
-                  world, 0, files, JournalMarker.NONE, new JournalRing(options), List::of, _ -> {});
-          keeper.hasFsynced();
-          long begunNanos = world.clock().nanoTime();
-          assertThat(keeper.awaitSpace()).isTrue();
-          assertThat(world.clock().nanoTime() - begunNanos).isLessThan(TimeUnit.SECONDS.toNanos(1));
-        });
+    world.run(() -> {
+      JournalOptions options = JournalOptions.ofBytes(1 << 20);
+      WatchedDisk disk = new WatchedDisk(world.disk(), world.clock());
+      JournalFiles files = new JournalFiles(disk, Path.of("/data"), options, 1);
+      JournalSpaceManager keeper =
+          new JournalSpaceManager(
+              world, 0, files, JournalMarker.NONE, new JournalRing(options), List::of, _ -> {});
+      keeper.hasFsynced();
+      long begunNanos = world.clock().nanoTime();
+      assertThat(keeper.awaitSpace()).isTrue();
+      assertThat(world.clock().nanoTime() - begunNanos).isLessThan(TimeUnit.SECONDS.toNanos(1));
+    });
   }
 }

@@ -23,17 +23,16 @@ class WriteTurnsTest {
   @Test
   void onlyAThreadWhoseRoundIsNotWrittenGetsTheNextTurn() {
     RunEnd end =
-        world.run(
-            () -> {
-              assertThat(turns.take(1)).isTrue();
-              WorldThread first = wanting(1);
-              WorldThread second = wanting(2);
-              world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-              assertThat(hasTurn).isEmpty();
-              turns.end(1);
-              first.join();
-              second.join();
-            });
+        world.run(() -> {
+          assertThat(turns.take(1)).isTrue();
+          WorldThread first = wanting(1);
+          WorldThread second = wanting(2);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          assertThat(hasTurn).isEmpty();
+          turns.end(1);
+          first.join();
+          second.join();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(hasTurn).isEqualTo(Map.of(1, false, 2, true));
   }

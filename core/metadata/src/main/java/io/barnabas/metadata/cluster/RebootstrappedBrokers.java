@@ -97,15 +97,14 @@ public final class RebootstrappedBrokers {
       List<MetadataRecord.LeaderAndIsr> compared = new ArrayList<>();
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                PartitionImage earlier = before.partition(topic.id(), number).orElseThrow();
-                if (reliedOn(earlier).anyMatch(each -> each == broker)
-                    && areAwaited(before, earlier)
-                    && isLost(after, state)) {
-                  compared.add(RestoredMetadata.waiting(number, state));
-                }
-              });
+          .forEach((number, state) -> {
+            PartitionImage earlier = before.partition(topic.id(), number).orElseThrow();
+            if (reliedOn(earlier).anyMatch(each -> each == broker)
+                && areAwaited(before, earlier)
+                && isLost(after, state)) {
+              compared.add(RestoredMetadata.waiting(number, state));
+            }
+          });
       if (!compared.isEmpty()) {
         records.add(
             new MetadataRecord.LeadersChanged(topic.id(), compared, Causes.of(Cause.Type.RESTORE)));

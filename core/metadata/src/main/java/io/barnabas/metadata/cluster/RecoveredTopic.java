@@ -56,10 +56,8 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
       records.add(new MetadataRecord.TopicCreated(name, id));
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
       (COMPACTED.contains(name) ? OF_COORDINATORS : KEEPS_ALL)
-          .forEach(
-              (setting, value) ->
-                  records.add(
-                      new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
+          .forEach((setting, value) ->
+              records.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
     }
     int first = known.map(topic -> topic.partitions().size()).orElse(0);
     for (int number = first; number <= Collections.max(lastLeaderEpochs.keySet()); number++) {

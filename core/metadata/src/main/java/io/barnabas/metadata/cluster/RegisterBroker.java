@@ -215,12 +215,11 @@ public record RegisterBroker(
             .anyMatch(
                 each -> !each.equals(PartitionImage.UNASSIGNED) && !directories.contains(each));
     List<FormerDirectory> all = new ArrayList<>();
-    epochs.forEach(
-        (each, epoch) -> {
-          if (isAnyMissing || !directories.contains(each)) {
-            all.add(new FormerDirectory(each, epoch));
-          }
-        });
+    epochs.forEach((each, epoch) -> {
+      if (isAnyMissing || !directories.contains(each)) {
+        all.add(new FormerDirectory(each, epoch));
+      }
+    });
     // Directories without a known replica are forgotten first.
     all.sort(Comparator.comparing(each -> named.contains(each.id())));
     return all.subList(Math.max(0, all.size() - MOST_FORMER), all.size());
@@ -238,13 +237,12 @@ public record RegisterBroker(
           .filter(each -> !directories.contains(each))
           .forEach(each -> epochs.put(each, before.epoch()));
     }
-    old.forEach(
-        (each, epoch) -> {
-          // If no broker has used a directory, an operator has put its files there.
-          if (epoch >= 0) {
-            epochs.putIfAbsent(each, epoch);
-          }
-        });
+    old.forEach((each, epoch) -> {
+      // If no broker has used a directory, an operator has put its files there.
+      if (epoch >= 0) {
+        epochs.putIfAbsent(each, epoch);
+      }
+    });
     return epochs;
   }
 

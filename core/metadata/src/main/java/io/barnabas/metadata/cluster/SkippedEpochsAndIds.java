@@ -54,11 +54,10 @@ public final class SkippedEpochsAndIds {
       List<MetadataRecord.LeaderAndIsr> led = new ArrayList<>();
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-                led.add(ledLater(number, state, usedEpoch.applyAsInt(id, state.leaderEpoch())));
-              });
+          .forEach((number, state) -> {
+            TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
+            led.add(ledLater(number, state, usedEpoch.applyAsInt(id, state.leaderEpoch())));
+          });
       records.add(new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(cause)));
     }
     return records;

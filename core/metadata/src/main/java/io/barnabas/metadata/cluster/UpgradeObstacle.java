@@ -35,12 +35,11 @@ public final class UpgradeObstacle {
   static Map<String, List<FeatureRange>> nodes(ClusterImage image) {
     Map<String, List<FeatureRange>> nodes = new LinkedHashMap<>();
     new TreeMap<>(image.controllers())
-        .forEach(
-            (id, controller) -> {
-              if (!isActiveBroker(image, id)) {
-                nodes.put("Controller " + id, controller.features());
-              }
-            });
+        .forEach((id, controller) -> {
+          if (!isActiveBroker(image, id)) {
+            nodes.put("Controller " + id, controller.features());
+          }
+        });
     new TreeMap<>(image.brokers())
         .forEach((id, broker) -> nodes.put("Broker " + id, broker.features()));
     return nodes;

@@ -80,9 +80,8 @@ final class BalancerEvents {
   /** Only a cancellation changes moves as it pauses. */
   private Cause.Type whyPaused() {
     return entry.stream()
-            .anyMatch(
-                each ->
-                    each instanceof MetadataRecord.BalancerChanged(BalancerChange.MoveChanged _))
+            .anyMatch(each ->
+                each instanceof MetadataRecord.BalancerChanged(BalancerChange.MoveChanged _))
         ? Cause.Type.MOVES_CANCELLED
         : Cause.Type.BALANCER_PAUSED;
   }

@@ -107,13 +107,12 @@ public final class ClusterHistory {
     return IntStream.range(0, topic.partitions().size())
         .filter(number -> partition.orElse(number) == number)
         .boxed()
-        .flatMap(
-            number ->
-                topic
-                    .partitions()
-                    .get(number)
-                    .events(Optional.of(new TopicIdPartition(id, number, topic.name())))
-                    .stream());
+        .flatMap(number ->
+            topic
+                .partitions()
+                .get(number)
+                .events(Optional.of(new TopicIdPartition(id, number, topic.name())))
+                .stream());
   }
 
   /**

@@ -147,13 +147,11 @@ public record ElectLeaders(
         .filter(broker -> type == ElectionType.UNCLEAN)
         .filter(broker -> before.isLost(broker) && elections.isActive(broker))
         .findFirst()
-        .flatMap(
-            broker ->
-                new PartitionChange(
-                        elections, topic, number, Causes.of(Cause.Type.UNCLEAN_REQUESTED))
-                    .inDirectory(broker, PartitionImage.UNASSIGNED)
-                    .continuingFrom(broker, before.leaderEpoch())
-                    .electedRecord());
+        .flatMap(broker ->
+            new PartitionChange(elections, topic, number, Causes.of(Cause.Type.UNCLEAN_REQUESTED))
+                .inDirectory(broker, PartitionImage.UNASSIGNED)
+                .continuingFrom(broker, before.leaderEpoch())
+                .electedRecord());
   }
 
   private boolean isAsWanted(PartitionImage partition) {

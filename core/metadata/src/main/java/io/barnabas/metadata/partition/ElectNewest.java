@@ -83,12 +83,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
       return List.of();
     }
     return Stream.concat(partition.isr().stream(), partition.elr().stream())
-        .filter(
-            broker ->
-                partition.doubted()
-                    ? image.brokers().containsKey(broker) && !restored.contains(broker)
-                    : mayHaveRecords(image, partition, broker)
-                        || mayComeBack(image, partition, broker))
+        .filter(broker ->
+            partition.doubted()
+                ? image.brokers().containsKey(broker) && !restored.contains(broker)
+                : mayHaveRecords(image, partition, broker) || mayComeBack(image, partition, broker))
         .toList();
   }
 

@@ -127,12 +127,11 @@ public final class Elections {
    */
   public List<MetadataRecord> without(Set<Integer> brokers, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
-    forEach(
-        (topic, number, partition) -> {
-          if (brokers.contains(partition.leader()) || containsAny(partition.isr(), brokers)) {
-            new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
-          }
-        });
+    forEach((topic, number, partition) -> {
+      if (brokers.contains(partition.leader()) || containsAny(partition.isr(), brokers)) {
+        new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
+      }
+    });
     return inShort(records);
   }
 
@@ -159,28 +158,26 @@ public final class Elections {
     int broker = start.node();
     Causes trigger = Causes.of(start);
     List<MetadataRecord> records = new ArrayList<>();
-    forEach(
-        (topic, number, partition) -> {
-          if (!partition.isr().contains(broker)
-              && !partition.elr().contains(broker)
-              && partition.leader() != broker) {
-            return;
-          }
-          PartitionChange change = new PartitionChange(this, topic, number, trigger);
-          boolean torn =
-              crashed && unflushed.map(topics -> topics.contains(topic.id())).orElse(true);
-          boolean gone = isGone(partition.directoryOf(broker), directories);
-          if (torn || gone) {
-            change.doubting(broker);
-          }
-          // A replica that is gone cannot lead anyway, and its files are judged when they come
-          // back. A corrupt replica may come back in the same directory.
-          boolean here = !gone || partition.isLost(broker);
-          if (here && isOld.test(partition.directoryOf(broker))) {
-            change.distrusting(broker);
-          }
-          change.record().ifPresent(records::add);
-        });
+    forEach((topic, number, partition) -> {
+      if (!partition.isr().contains(broker)
+          && !partition.elr().contains(broker)
+          && partition.leader() != broker) {
+        return;
+      }
+      PartitionChange change = new PartitionChange(this, topic, number, trigger);
+      boolean torn = crashed && unflushed.map(topics -> topics.contains(topic.id())).orElse(true);
+      boolean gone = isGone(partition.directoryOf(broker), directories);
+      if (torn || gone) {
+        change.doubting(broker);
+      }
+      // A replica that is gone cannot lead anyway, and its files are judged when they come
+      // back. A corrupt replica may come back in the same directory.
+      boolean here = !gone || partition.isLost(broker);
+      if (here && isOld.test(partition.directoryOf(broker))) {
+        change.distrusting(broker);
+      }
+      change.record().ifPresent(records::add);
+    });
     return inShort(records);
   }
 
@@ -198,12 +195,11 @@ public final class Elections {
    */
   public List<MetadataRecord> after(int broker, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
-    forEach(
-        (topic, number, partition) -> {
-          if (partition.leader() == PartitionImage.NO_LEADER || partition.isr().contains(broker)) {
-            new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
-          }
-        });
+    forEach((topic, number, partition) -> {
+      if (partition.leader() == PartitionImage.NO_LEADER || partition.isr().contains(broker)) {
+        new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
+      }
+    });
     return inShort(records);
   }
 
@@ -211,16 +207,15 @@ public final class Elections {
   public List<MetadataRecord> leadingAnew(int broker) {
     Causes trigger = Causes.of(Cause.Type.REPLICA_RETURNED, broker);
     List<MetadataRecord> records = new ArrayList<>();
-    forEach(
-        (topic, number, partition) -> {
-          if (partition.leader() == broker || partition.leader() == PartitionImage.NO_LEADER) {
-            PartitionChange change = new PartitionChange(this, topic, number, trigger);
-            if (partition.leader() == broker) {
-              change.leadingAnew();
-            }
-            change.record().ifPresent(records::add);
-          }
-        });
+    forEach((topic, number, partition) -> {
+      if (partition.leader() == broker || partition.leader() == PartitionImage.NO_LEADER) {
+        PartitionChange change = new PartitionChange(this, topic, number, trigger);
+        if (partition.leader() == broker) {
+          change.leadingAnew();
+        }
+        change.record().ifPresent(records::add);
+      }
+    });
     return inShort(records);
   }
 
@@ -242,20 +237,19 @@ public final class Elections {
     Elections elections = new Elections(before.apply(settings));
     Causes trigger = Causes.of(Cause.Type.CONFIG_CHANGED);
     List<MetadataRecord> records = new ArrayList<>();
-    elections.forEach(
-        (topic, number, partition) -> {
-          if (partition.leader() == PartitionImage.NO_LEADER
-              || !partition.elr().isEmpty()
-              || partition.isReassigning()) {
-            PartitionChange change = new PartitionChange(elections, topic, number, trigger);
-            if (!partition.elr().isEmpty()
-                && elections.rules(topic).minInsyncReplicas()
-                    > earlier.rules(topic).minInsyncReplicas()) {
-              change.asBarrier();
-            }
-            change.record().ifPresent(records::add);
-          }
-        });
+    elections.forEach((topic, number, partition) -> {
+      if (partition.leader() == PartitionImage.NO_LEADER
+          || !partition.elr().isEmpty()
+          || partition.isReassigning()) {
+        PartitionChange change = new PartitionChange(elections, topic, number, trigger);
+        if (!partition.elr().isEmpty()
+            && elections.rules(topic).minInsyncReplicas()
+                > earlier.rules(topic).minInsyncReplicas()) {
+          change.asBarrier();
+        }
+        change.record().ifPresent(records::add);
+      }
+    });
     return elections.inShort(records);
   }
 
@@ -290,10 +284,8 @@ public final class Elections {
         all.add(record);
       }
     }
-    led.forEach(
-        (group, partitions) ->
-            all.add(
-                new MetadataRecord.LeadersChanged(group.topicId(), partitions, group.causes())));
+    led.forEach((group, partitions) ->
+        all.add(new MetadataRecord.LeadersChanged(group.topicId(), partitions, group.causes())));
     return all;
   }
 
@@ -309,10 +301,9 @@ public final class Elections {
 
   public static boolean leadsAny(ClusterImage image, int broker) {
     return image.topics().values().stream()
-        .anyMatch(
-            topic ->
-                topic.partitions().values().stream()
-                    .anyMatch(partition -> partition.leader() == broker));
+        .anyMatch(topic ->
+            topic.partitions().values().stream()
+                .anyMatch(partition -> partition.leader() == broker));
   }
 
   /** A new partition, empty and so in sync on all brokers that are active; empty if none is. */

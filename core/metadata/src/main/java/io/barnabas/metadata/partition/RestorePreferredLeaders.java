@@ -31,14 +31,13 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
     for (TopicImage topic : image.topics().values()) {
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                if (canBeRestored(elections, state)) {
-                  found.add(
-                      new Candidate(
-                          topic.id(), number, state.partitionEpoch(), state.replicas().getFirst()));
-                }
-              });
+          .forEach((number, state) -> {
+            if (canBeRestored(elections, state)) {
+              found.add(
+                  new Candidate(
+                      topic.id(), number, state.partitionEpoch(), state.replicas().getFirst()));
+            }
+          });
     }
     return found;
   }
@@ -58,10 +57,8 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
           .filter(state -> state.partitionEpoch() == each.partitionEpoch())
           .filter(state -> canBeRestored(elections, state))
           .flatMap(_ -> image.topicById(each.topicId()))
-          .flatMap(
-              topic ->
-                  elect(
-                      elections, topic, each.partition(), Cause.of(Cause.Type.PREFERRED_AUTOMATIC)))
+          .flatMap(topic ->
+              elect(elections, topic, each.partition(), Cause.of(Cause.Type.PREFERRED_AUTOMATIC)))
           .ifPresent(records::add);
     }
     return new Decision<>(elections.inShort(records), records.size());
@@ -74,13 +71,11 @@ public record RestorePreferredLeaders(List<Candidate> candidates) implements Com
     for (TopicImage topic : image.topics().values()) {
       topic
           .partitions()
-          .forEach(
-              (number, partition) -> {
-                if (partition.replicas().getFirst() == broker
-                    && canBeRestored(elections, partition)) {
-                  elect(elections, topic, number, cause).ifPresent(records::add);
-                }
-              });
+          .forEach((number, partition) -> {
+            if (partition.replicas().getFirst() == broker && canBeRestored(elections, partition)) {
+              elect(elections, topic, number, cause).ifPresent(records::add);
+            }
+          });
     }
     return elections.inShort(records);
   }

@@ -26,12 +26,11 @@ public final class RestoredMetadata {
       List<MetadataRecord.LeaderAndIsr> waiting = new ArrayList<>();
       topic
           .partitions()
-          .forEach(
-              (number, state) -> {
-                if (state.replicas().size() > 1) {
-                  waiting.add(waiting(number, state));
-                }
-              });
+          .forEach((number, state) -> {
+            if (state.replicas().size() > 1) {
+              waiting.add(waiting(number, state));
+            }
+          });
       if (!waiting.isEmpty()) {
         records.add(
             new MetadataRecord.LeadersChanged(topic.id(), waiting, Causes.of(Cause.Type.RESTORE)));

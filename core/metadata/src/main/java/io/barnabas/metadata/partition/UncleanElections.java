@@ -43,14 +43,13 @@ public final class UncleanElections {
   private static long count(ClusterImage before, Uuid topic, Stream<Elected> elected) {
     return elected
         .filter(each -> each.leader() != PartitionImage.NO_LEADER)
-        .filter(
-            each -> {
-              Optional<PartitionImage> known = before.partition(topic, each.partition());
-              return known.isPresent()
-                  && known.get().leader() != each.leader()
-                  && !known.get().isr().contains(each.leader())
-                  && !known.get().elr().contains(each.leader());
-            })
+        .filter(each -> {
+          Optional<PartitionImage> known = before.partition(topic, each.partition());
+          return known.isPresent()
+              && known.get().leader() != each.leader()
+              && !known.get().isr().contains(each.leader())
+              && !known.get().elr().contains(each.leader());
+        })
         .count();
   }
 }

@@ -36,19 +36,16 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
         one -> byEntity.computeIfAbsent(one.entity(), e -> new ArrayList<>()).add(one));
     List<MetadataRecord> records = new ArrayList<>();
     List<EntityResult> results = new ArrayList<>();
-    byEntity.forEach(
-        (entity, several) -> {
-          try {
-            records.addAll(alter(image, entity, several));
-            results.add(new EntityResult(entity, Errors.NONE, Optional.empty()));
-          } catch (ApiException e) {
-            results.add(
-                new EntityResult(
-                    entity,
-                    Errors.forException(e),
-                    Optional.ofNullable(ErrorMessages.messageOf(e))));
-          }
-        });
+    byEntity.forEach((entity, several) -> {
+      try {
+        records.addAll(alter(image, entity, several));
+        results.add(new EntityResult(entity, Errors.NONE, Optional.empty()));
+      } catch (ApiException e) {
+        results.add(
+            new EntityResult(
+                entity, Errors.forException(e), Optional.ofNullable(ErrorMessages.messageOf(e))));
+      }
+    });
     return new Decision<>(validateOnly ? List.of() : records, results);
   }
 

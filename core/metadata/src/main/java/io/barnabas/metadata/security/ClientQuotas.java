@@ -90,12 +90,11 @@ public final class ClientQuotas {
         throw new InvalidRequestException("Unhandled client quota entity type: " + type);
       }
     }
-    entries.forEach(
-        (type, name) -> {
-          if (name != null && name.isEmpty()) {
-            throw new InvalidRequestException("Empty %s not supported".formatted(type));
-          }
-        });
+    entries.forEach((type, name) -> {
+      if (name != null && name.isEmpty()) {
+        throw new InvalidRequestException("Empty %s not supported".formatted(type));
+      }
+    });
     if (!entries.containsKey(ClientQuotaEntity.IP)) {
       return OF_CLIENTS;
     }
@@ -124,13 +123,12 @@ public final class ClientQuotas {
     Map<ClientQuotaEntity, Map<String, Double>> found = new LinkedHashMap<>();
     security
         .quotas()
-        .forEach(
-            (entity, quotas) -> {
-              if ((!strict || entity.entries().size() == components.size())
-                  && components.stream().allMatch(one -> matches(entity, one))) {
-                found.put(entity, quotas);
-              }
-            });
+        .forEach((entity, quotas) -> {
+          if ((!strict || entity.entries().size() == components.size())
+              && components.stream().allMatch(one -> matches(entity, one))) {
+            found.put(entity, quotas);
+          }
+        });
     return found;
   }
 

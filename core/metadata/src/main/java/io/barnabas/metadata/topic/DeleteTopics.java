@@ -77,19 +77,18 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
       }
     }
     List<MetadataRecord> records = new ArrayList<>();
-    mentions.forEach(
-        (topic, count) -> {
-          Optional<String> name = Optional.of(topic.name());
-          try {
-            checkMentions(count);
-            checkUnused(image, topic);
-            quota.take(topic.partitions().size());
-            records.add(new MetadataRecord.TopicDeleted(topic.id()));
-            results.add(new TopicResult(name, topic.id(), Errors.NONE, Optional.empty()));
-          } catch (ApiException e) {
-            results.add(refused(name, topic.id(), e));
-          }
-        });
+    mentions.forEach((topic, count) -> {
+      Optional<String> name = Optional.of(topic.name());
+      try {
+        checkMentions(count);
+        checkUnused(image, topic);
+        quota.take(topic.partitions().size());
+        records.add(new MetadataRecord.TopicDeleted(topic.id()));
+        results.add(new TopicResult(name, topic.id(), Errors.NONE, Optional.empty()));
+      } catch (ApiException e) {
+        results.add(refused(name, topic.id(), e));
+      }
+    });
     return new Decision<>(records, results);
   }
 
@@ -148,8 +147,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
     return topic
         .name()
         .flatMap(image::topicByName)
-        .orElseThrow(
-            () ->
-                new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message()));
+        .orElseThrow(() ->
+            new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message()));
   }
 }

@@ -77,11 +77,10 @@ public final class ManualAssignment {
   static PartitionImage newPartition(Elections elections, int number, List<Integer> brokers) {
     return elections
         .newPartition(brokers)
-        .orElseThrow(
-            () ->
-                new InvalidReplicaAssignmentException(
-                    ("All brokers specified in the manual partition assignment for partition %s"
-                            + " are fenced or in controlled shutdown.")
-                        .formatted(number)));
+        .orElseThrow(() ->
+            new InvalidReplicaAssignmentException(
+                ("All brokers specified in the manual partition assignment for partition %s"
+                        + " are fenced or in controlled shutdown.")
+                    .formatted(number)));
   }
 }

@@ -77,10 +77,8 @@ final class PartitionCreation {
     TopicImage topic =
         image
             .topicByName(growth.topic())
-            .orElseThrow(
-                () ->
-                    new UnknownTopicOrPartitionException(
-                        Errors.UNKNOWN_TOPIC_OR_PARTITION.message()));
+            .orElseThrow(() ->
+                new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message()));
     int existing = topic.partitions().size();
     if (growth.partitions() == existing) {
       throw new InvalidPartitionsException(

@@ -100,10 +100,9 @@ final class ReassignmentAlteration {
     TopicImage topic =
         image
             .topicByName(name.topic())
-            .orElseThrow(
-                () ->
-                    new UnknownTopicOrPartitionException(
-                        "Unable to find a topic named %s.".formatted(name.topic())));
+            .orElseThrow(() ->
+                new UnknownTopicOrPartitionException(
+                    "Unable to find a topic named %s.".formatted(name.topic())));
     PartitionImage partition = topic.partitions().get(name.partition());
     if (partition == null) {
       throw new UnknownTopicOrPartitionException(

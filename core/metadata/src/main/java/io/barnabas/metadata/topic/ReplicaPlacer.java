@@ -34,11 +34,10 @@ public final class ReplicaPlacer {
     spare =
         ring(
             brokers.stream()
-                .filter(
-                    broker ->
-                        !broker.isActive()
-                            && !broker.inControlledShutdown()
-                            && broker.hasOpenDirectory())
+                .filter(broker ->
+                    !broker.isActive()
+                        && !broker.inControlledShutdown()
+                        && broker.hasOpenDirectory())
                 .toList());
   }
 

@@ -142,9 +142,8 @@ final class TopicCreation {
               id, i, ManualAssignment.newPartition(elections, i, placed.get(i))));
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    configs.forEach(
-        (setting, value) ->
-            records.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
+    configs.forEach((setting, value) ->
+        records.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
   }
 
   private void checkName(String name) {
@@ -184,9 +183,8 @@ final class TopicCreation {
     Map<String, String> values = new TreeMap<>();
     List<String> nulls = new ArrayList<>();
     new TreeMap<>(topic.configs())
-        .forEach(
-            (name, value) ->
-                value.ifPresentOrElse(given -> values.put(name, given), () -> nulls.add(name)));
+        .forEach((name, value) ->
+            value.ifPresentOrElse(given -> values.put(name, given), () -> nulls.add(name)));
     if (!nulls.isEmpty()) {
       throw new InvalidConfigurationException(
           "Null value not supported for topic configs: " + String.join(",", nulls));

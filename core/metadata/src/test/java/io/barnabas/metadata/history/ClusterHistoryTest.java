@@ -59,10 +59,9 @@ class ClusterHistoryTest {
     int epoch = (int) nowMs;
     List<MetadataRecord.LeaderAndIsr> led =
         topic.partitions().keySet().stream()
-            .map(
-                n ->
-                    new MetadataRecord.LeaderAndIsr(
-                        n, isr.getFirst(), isr, List.of(), epoch, epoch, false))
+            .map(n ->
+                new MetadataRecord.LeaderAndIsr(
+                    n, isr.getFirst(), isr, List.of(), epoch, epoch, false))
             .toList();
     apply(List.of(new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(cause))));
   }

@@ -135,9 +135,8 @@ class DecisionEventsTest {
     ClusterImage allowed =
         cluster("aaaa", "12 isr 1 led by 1", Map.of("unclean.leader.election.enable", "true"));
     assertThat(lines(allowed, fence(Cause.of(Cause.Type.CONNECTION_LOST, 1))))
-        .anyMatch(
-            line ->
-                line.startsWith("Unclean election of new leader 2 (was 1), because broker 1 lost"));
+        .anyMatch(line ->
+            line.startsWith("Unclean election of new leader 2 (was 1), because broker 1 lost"));
     assertThat(lines(image("faaa", "12 isr 1 led by -"), elect(ElectionType.UNCLEAN)))
         .contains(
             "Unclean election of new leader 2 (was none), because a client requested an unclean"

@@ -40,11 +40,10 @@ class FullDirectoriesTest {
     List<MetadataRecord> records = new ArrayList<>();
     image
         .brokers()
-        .forEach(
-            (id, broker) ->
-                records.add(
-                    new MetadataRecord.BrokerRegistered(
-                        broker.in(List.of(directory(id), second(id)), List.of()))));
+        .forEach((id, broker) ->
+            records.add(
+                new MetadataRecord.BrokerRegistered(
+                    broker.in(List.of(directory(id), second(id)), List.of()))));
     ClusterImage next = image.apply(records);
     for (int broker : Partitions.of(next).replicas()) {
       next = isIn(next, broker, directory(broker));

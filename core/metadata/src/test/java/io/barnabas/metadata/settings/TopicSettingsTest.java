@@ -133,9 +133,7 @@ class TopicSettingsTest {
     assertThat(TopicSettings.effective(Map.of(), Map.of()))
         .extracting(TopicSetting::name)
         .isNotEmpty()
-        .allSatisfy(
-            name ->
-                assertThat(TopicSettings.definitions().toEnrichedRst())
-                    .contains("``" + name + "``"));
+        .allSatisfy(name ->
+            assertThat(TopicSettings.definitions().toEnrichedRst()).contains("``" + name + "``"));
   }
 }

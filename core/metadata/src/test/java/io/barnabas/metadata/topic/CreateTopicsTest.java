@@ -121,14 +121,10 @@ class CreateTopicsTest {
         create(false, topic("\uD83D\uDE00".repeat(8_000), 1, 1)).response().getFirst();
     assertThat(result.error()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
     assertThat(result.message())
-        .hasValueSatisfying(
-            text -> {
-              assertThat(text)
-                  .hasSizeBetween(990, 1_000)
-                  .startsWith("Topic name is")
-                  .endsWith("...");
-              assertThat(text.getBytes(UTF_8)).doesNotContain((byte) '?');
-            });
+        .hasValueSatisfying(text -> {
+          assertThat(text).hasSizeBetween(990, 1_000).startsWith("Topic name is").endsWith("...");
+          assertThat(text.getBytes(UTF_8)).doesNotContain((byte) '?');
+        });
   }
 
   @Test
@@ -196,13 +192,12 @@ class CreateTopicsTest {
   @Test
   void theBoundOfPartitionsIsOfTheWholeRequest() {
     assertThat(create(false, topic("a", 6_000, 1), topic("b", 6_000, 1), topic("c", 4_000, 1)))
-        .satisfies(
-            decision -> {
-              assertThat(decision.response())
-                  .extracting(TopicResult::error)
-                  .containsExactly(Errors.NONE, Errors.POLICY_VIOLATION, Errors.NONE);
-              assertThat(decision.records()).hasSize(10_002);
-            });
+        .satisfies(decision -> {
+          assertThat(decision.response())
+              .extracting(TopicResult::error)
+              .containsExactly(Errors.NONE, Errors.POLICY_VIOLATION, Errors.NONE);
+          assertThat(decision.records()).hasSize(10_002);
+        });
   }
 
   @Test

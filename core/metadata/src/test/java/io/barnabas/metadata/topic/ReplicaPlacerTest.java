@@ -42,11 +42,10 @@ class ReplicaPlacerTest {
     List<BrokerImage> brokers = brokers("a", "a", "a", "b", "b", "c");
     List<List<Integer>> placed = new ReplicaPlacer(brokers).place(5, 0, 60, 3);
     assertThat(placed)
-        .allSatisfy(
-            replicas ->
-                assertThat(replicas)
-                    .extracting(id -> brokers.get(id - 1).rack().orElseThrow())
-                    .containsExactlyInAnyOrder("a", "b", "c"));
+        .allSatisfy(replicas ->
+            assertThat(replicas)
+                .extracting(id -> brokers.get(id - 1).rack().orElseThrow())
+                .containsExactlyInAnyOrder("a", "b", "c"));
     assertThat(count(placed.stream().map(List::getFirst)).values()).containsOnly(10L);
   }
 

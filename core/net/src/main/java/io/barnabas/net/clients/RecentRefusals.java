@@ -114,16 +114,15 @@ final class RecentRefusals {
 
   List<Throttling> throttling(ClockReading now) {
     List<Throttling> all = new ArrayList<>();
-    pauses.forEach(
-        (quota, each) ->
-            all.add(
-                new Throttling(
-                    quota,
-                    each.limit(),
-                    each.times().count(),
-                    TimeUnit.NANOSECONDS.toMillis(each.nanos()),
-                    now.wallMsOf(each.times().firstNanos()),
-                    now.wallMsOf(each.times().lastNanos()))));
+    pauses.forEach((quota, each) ->
+        all.add(
+            new Throttling(
+                quota,
+                each.limit(),
+                each.times().count(),
+                TimeUnit.NANOSECONDS.toMillis(each.nanos()),
+                now.wallMsOf(each.times().firstNanos()),
+                now.wallMsOf(each.times().lastNanos()))));
     return all;
   }
 }

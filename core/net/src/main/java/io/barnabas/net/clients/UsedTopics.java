@@ -137,14 +137,13 @@ final class UsedTopics {
   /** The topics by name. */
   List<TopicTraffic> report(ClockReading now, boolean withPartitions) {
     List<TopicTraffic> all = new ArrayList<>();
-    topics.forEach(
-        (name, topic) ->
-            all.add(
-                new TopicTraffic(
-                    name,
-                    topic.traffic.perSecond(now.nanos(), 0),
-                    now.wallMsOf(topic.lastNanos),
-                    withPartitions ? topic.partitions(now) : List.of())));
+    topics.forEach((name, topic) ->
+        all.add(
+            new TopicTraffic(
+                name,
+                topic.traffic.perSecond(now.nanos(), 0),
+                now.wallMsOf(topic.lastNanos),
+                withPartitions ? topic.partitions(now) : List.of())));
     all.sort(Comparator.comparing(TopicTraffic::topic));
     return all;
   }

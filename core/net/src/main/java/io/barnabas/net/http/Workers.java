@@ -76,12 +76,11 @@ public final class Workers {
       }
       return isAdmitted;
     } finally {
-      monitor.update(
-          () -> {
-            running.remove(place);
-            waiting.remove(place);
-            fillWorkers();
-          });
+      monitor.update(() -> {
+        running.remove(place);
+        waiting.remove(place);
+        fillWorkers();
+      });
       place.slot().setAtWork(false);
     }
   }

@@ -111,10 +111,9 @@ public final class RequestMemory {
         };
     unauthenticatedShares =
         Arrays.stream(lanes)
-            .map(
-                lane ->
-                    new UnauthenticatedShare(
-                        world.threads().newMonitor(), lane.unauthenticatedPlaces()))
+            .map(lane ->
+                new UnauthenticatedShare(
+                    world.threads().newMonitor(), lane.unauthenticatedPlaces()))
             .toList();
   }
 

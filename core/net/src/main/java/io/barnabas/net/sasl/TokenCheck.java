@@ -181,11 +181,10 @@ final class TokenCheck implements AuthenticationCheck {
     // Avoids the exception's own message, which contains the whole token.
     return refusal.getErrorDetails().stream()
         .findFirst()
-        .map(
-            detail ->
-                "its token cannot be used: "
-                    + RefusedAuthenticationException.quoted("" + detail.getErrorMessage())
-                        .replaceFirst("\\.$", ""))
+        .map(detail ->
+            "its token cannot be used: "
+                + RefusedAuthenticationException.quoted("" + detail.getErrorMessage())
+                    .replaceFirst("\\.$", ""))
         .orElse("its token cannot be read");
   }
 

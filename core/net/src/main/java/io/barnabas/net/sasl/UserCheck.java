@@ -58,10 +58,9 @@ final class UserCheck implements AuthenticationCheck {
             found.isPresent()
                 ? "the password of the user %s is wrong".formatted(shown())
                 : elsewhere()
-                    .map(
-                        other ->
-                            "the user %s has a credential for %s, but none for %s"
-                                .formatted(shown(), other, mechanism.name()))
+                    .map(other ->
+                        "the user %s has a credential for %s, but none for %s"
+                            .formatted(shown(), other, mechanism.name()))
                     .orElseGet(() -> "there is no user " + shown()));
     return found;
   }

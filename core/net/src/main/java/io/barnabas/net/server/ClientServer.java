@@ -192,13 +192,11 @@ public final class ClientServer implements Closeable {
   }
 
   private void begin() {
-    serving.forEach(
-        (bound, each) ->
-            threads.add(
-                world
-                    .threads()
-                    .startVirtual(
-                        "net-accept-" + bound.name(), () -> acceptConnections(bound, each))));
+    serving.forEach((bound, each) ->
+        threads.add(
+            world
+                .threads()
+                .startVirtual("net-accept-" + bound.name(), () -> acceptConnections(bound, each))));
     threads.add(world.threads().startVirtual("net-sweep", this::sweep));
   }
 

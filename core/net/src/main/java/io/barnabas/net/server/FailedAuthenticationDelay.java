@@ -37,9 +37,8 @@ final class FailedAuthenticationDelay {
     }
     long nowNanos = world.clock().nanoTime();
     long dueNanos =
-        lastDueNanos.updateAndGet(
-            last ->
-                nowNanos + Math.clamp(last + BETWEEN_NANOS - nowNanos, LEAST_NANOS, MOST_NANOS));
+        lastDueNanos.updateAndGet(last ->
+            nowNanos + Math.clamp(last + BETWEEN_NANOS - nowNanos, LEAST_NANOS, MOST_NANOS));
     world.threads().sleep(dueNanos - nowNanos);
   }
 }

@@ -118,11 +118,10 @@ final class FrameReader {
     if (length < minFrameBytes || length > maxFrameBytes) {
       Optional<MalformedRequestException> other =
           frames == 1 ? OtherProtocols.recognise(length) : Optional.empty();
-      throw other.orElseGet(
-          () ->
-              new MalformedRequestException(
-                  "it sent a request of %s bytes, where %s to %s are allowed"
-                      .formatted(length, minFrameBytes, maxFrameBytes)));
+      throw other.orElseGet(() ->
+          new MalformedRequestException(
+              "it sent a request of %s bytes, where %s to %s are allowed"
+                  .formatted(length, minFrameBytes, maxFrameBytes)));
     }
     if (!fill(Integer.BYTES + length)) {
       return false;

@@ -53,9 +53,8 @@ final class ListenerApis {
 
   /** The authentication of a new connection; empty if the listener expects none. */
   Optional<Authentication> newAuthentication(ServerResources shared, Consumer<String> failed) {
-    return sasl.map(
-        servers ->
-            new Authentication(world, servers, shared.longTokens(), shared.refusals(), failed));
+    return sasl.map(servers ->
+        new Authentication(world, servers, shared.longTokens(), shared.refusals(), failed));
   }
 
   /** Serves all APIs from now on. */

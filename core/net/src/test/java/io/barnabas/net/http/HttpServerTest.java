@@ -38,17 +38,16 @@ class HttpServerTest {
   private static void run(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(
-            world.run(
-                () -> {
-                  Workers workers = new Workers(world, "worker", WORKERS, 0, Workers.Stalled.STAYS);
-                  try (HttpServer _ =
-                      new HttpServer(
-                          world,
-                          world.network().listen(ADDRESS),
-                          (request, reply) -> respond(request, reply, workers))) {
-                    body.run(world);
-                  }
-                }))
+            world.run(() -> {
+              Workers workers = new Workers(world, "worker", WORKERS, 0, Workers.Stalled.STAYS);
+              try (HttpServer _ =
+                  new HttpServer(
+                      world,
+                      world.network().listen(ADDRESS),
+                      (request, reply) -> respond(request, reply, workers))) {
+                body.run(world);
+              }
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
@@ -95,39 +94,34 @@ class HttpServerTest {
 
   @Test
   void whatProgramsAskForIsServed() {
-    run(
-        world -> {
-          assertThat(Page.get(world, ADDRESS, "/a?b=c")).isEqualTo(new Page(200, "It is /a"));
-          Page longPage = new Page(200, "a\r\n".repeat(LONG_PAGE_PARTS));
-          assertThat(Page.get(world, ADDRESS, "/long")).isEqualTo(longPage);
-          assertThat(sent(world, "GET /long HTTP/1.0\r\n\r\n")).isEqualTo(longPage);
-          assertThat(sent(world, "HEAD /a HTTP/1.1\r\nHost: a\r\n\r\n"))
-              .isEqualTo(new Page(200, ""));
-        });
+    run(world -> {
+      assertThat(Page.get(world, ADDRESS, "/a?b=c")).isEqualTo(new Page(200, "It is /a"));
+      Page longPage = new Page(200, "a\r\n".repeat(LONG_PAGE_PARTS));
+      assertThat(Page.get(world, ADDRESS, "/long")).isEqualTo(longPage);
+      assertThat(sent(world, "GET /long HTTP/1.0\r\n\r\n")).isEqualTo(longPage);
+      assertThat(sent(world, "HEAD /a HTTP/1.1\r\nHost: a\r\n\r\n")).isEqualTo(new Page(200, ""));
+    });
   }
 
   @Test
   void whatIsNoRequestIsRefused() {
-    run(
-        world -> {
-          assertThat(sent(world, "GET / HTTP/1.1\r\n" + "A: b\r\n".repeat(300)).status())
-              .isEqualTo(400);
-          assertThat(sent(world, "\u0016\u0003\u0001 TLS\r\n\r\n").status()).isEqualTo(400);
-          assertThat(sent(world, "GET / HTTP/1.1\r\nA: " + "b".repeat(20_000)).status())
-              .isEqualTo(400);
-          assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
-        });
+    run(world -> {
+      assertThat(sent(world, "GET / HTTP/1.1\r\n" + "A: b\r\n".repeat(300)).status())
+          .isEqualTo(400);
+      assertThat(sent(world, "\u0016\u0003\u0001 TLS\r\n\r\n").status()).isEqualTo(400);
+      assertThat(sent(world, "GET / HTTP/1.1\r\nA: " + "b".repeat(20_000)).status()).isEqualTo(400);
+      assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
+    });
   }
 
   /** Such as a body, or the rest of the request by which commands recognize a port. */
   @Test
   void bytesBehindTheHeadDoNotHoldUpTheResponse() {
-    run(
-        world -> {
-          assertThat(sent(world, "POST / HTTP/1.1\r\n\r\nbody").status()).isEqualTo(200);
-          assertThat(sent(world, "\0\0\0\26\0\22\0\0\r\n\r\n\0\14barnabas-cli").status())
-              .isEqualTo(400);
-        });
+    run(world -> {
+      assertThat(sent(world, "POST / HTTP/1.1\r\n\r\nbody").status()).isEqualTo(200);
+      assertThat(sent(world, "\0\0\0\26\0\22\0\0\r\n\r\n\0\14barnabas-cli").status())
+          .isEqualTo(400);
+    });
   }
 
   private static Connection connect(World world) throws IOException {
@@ -136,90 +130,86 @@ class HttpServerTest {
 
   @Test
   void silentConnectionsGiveWayToRequests() {
-    run(
-        world -> {
-          List<Connection> silent = new ArrayList<>();
-          for (int i = 0; i < HttpServer.MAX_CONNECTIONS; i++) {
-            silent.add(connect(world));
-          }
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(Page.exchange(world, ADDRESS, "GET /a HTTP/1.1\r\n\r\n")).endsWith("It is /a");
+    run(world -> {
+      List<Connection> silent = new ArrayList<>();
+      for (int i = 0; i < HttpServer.MAX_CONNECTIONS; i++) {
+        silent.add(connect(world));
+      }
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      assertThat(Page.exchange(world, ADDRESS, "GET /a HTTP/1.1\r\n\r\n")).endsWith("It is /a");
 
-          long before = world.clock().nanoTime();
-          for (Connection each : silent) {
-            assertThat(each.read(ByteBuffer.allocate(1))).isNegative();
-            each.close();
-          }
-          assertThat(world.clock().nanoTime() - before).isLessThan(HttpServer.LIMIT_NANOS);
-        });
+      long before = world.clock().nanoTime();
+      for (Connection each : silent) {
+        assertThat(each.read(ByteBuffer.allocate(1))).isNegative();
+        each.close();
+      }
+      assertThat(world.clock().nanoTime() - before).isLessThan(HttpServer.LIMIT_NANOS);
+    });
   }
 
   @Test
   void responsesThatAreNotReadHoldOnlyTheirWorkersAndNotForEver() {
-    run(
-        world -> {
-          List<Connection> stuck = new ArrayList<>();
-          for (int owner = 0; owner < WORKERS; owner++) {
-            stuck.add(connect(world));
-            stuck.getLast().write(UTF_8.encode("GET /endless?" + owner + " HTTP/1.1\r\n\r\n"));
-          }
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(503);
-          assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
+    run(world -> {
+      List<Connection> stuck = new ArrayList<>();
+      for (int owner = 0; owner < WORKERS; owner++) {
+        stuck.add(connect(world));
+        stuck.getLast().write(UTF_8.encode("GET /endless?" + owner + " HTTP/1.1\r\n\r\n"));
+      }
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(503);
+      assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
 
-          world.threads().sleep(HttpServer.LIMIT_NANOS);
-          assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(200);
-          stuck.forEach(Connection::close);
-        });
+      world.threads().sleep(HttpServer.LIMIT_NANOS);
+      assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(200);
+      stuck.forEach(Connection::close);
+    });
   }
 
   /** Each sends requests without end and reads nothing, so the server waits to write. */
   @Test
   void clientsThatDoNotReadGiveWayButRunningWorkGoesOn() {
-    run(
-        world -> {
-          Connection working = connect(world);
-          working.write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          List<Connection> deaf = new ArrayList<>();
-          for (int i = 0; i < 2 * HttpServer.MAX_CONNECTIONS; i++) {
-            deaf.add(connect(world));
-            deaf.getLast().write(UTF_8.encode("GET /open HTTP/1.1\r\n\r\n".repeat(100)));
-          }
-          assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
-          for (int bytes = 0; bytes < 4 << 20; ) {
-            int read = working.read(ByteBuffer.allocate(1 << 16));
-            assertThat(read).isPositive();
-            bytes += read;
-          }
-          working.close();
-          deaf.forEach(Connection::close);
-        });
+    run(world -> {
+      Connection working = connect(world);
+      working.write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      List<Connection> deaf = new ArrayList<>();
+      for (int i = 0; i < 2 * HttpServer.MAX_CONNECTIONS; i++) {
+        deaf.add(connect(world));
+        deaf.getLast().write(UTF_8.encode("GET /open HTTP/1.1\r\n\r\n".repeat(100)));
+      }
+      assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
+      for (int bytes = 0; bytes < 4 << 20; ) {
+        int read = working.read(ByteBuffer.allocate(1 << 16));
+        assertThat(read).isPositive();
+        bytes += read;
+      }
+      working.close();
+      deaf.forEach(Connection::close);
+    });
   }
 
   @Test
   void bodiesArriveWholeOrAreRefusedAtTheirLimitHoweverTheyAreCut() {
-    run(
-        world -> {
-          Random random = new Random(1);
-          for (int i = 0; i < 200; i++) {
-            int length = i < 4 ? MAX_BODY_BYTES + i / 2 : random.nextInt(2 * MAX_BODY_BYTES);
-            String body =
-                random.ints(length, '\n', 'z').mapToObj(Character::toString).collect(joining());
-            String request =
-                "POST /echo HTTP/1.1\r\n"
-                    + (i % 2 == 0
-                        ? "Content-Length: " + length + "\r\n\r\n" + body
-                        : "Transfer-Encoding: chunked\r\n\r\n" + inChunks(body, random));
-            if (length <= MAX_BODY_BYTES) {
-              assertThat(Page.exchange(world, ADDRESS, request + "GET /next HTTP/1.1\r\n\r\n"))
-                  .contains("Content-Length: " + length + "\r\n\r\n" + body + "HTTP/1.1 200 OK")
-                  .endsWith("It is /next");
-            } else {
-              assertThat(sent(world, request).status()).isEqualTo(413);
-            }
-          }
-        });
+    run(world -> {
+      Random random = new Random(1);
+      for (int i = 0; i < 200; i++) {
+        int length = i < 4 ? MAX_BODY_BYTES + i / 2 : random.nextInt(2 * MAX_BODY_BYTES);
+        String body =
+            random.ints(length, '\n', 'z').mapToObj(Character::toString).collect(joining());
+        String request =
+            "POST /echo HTTP/1.1\r\n"
+                + (i % 2 == 0
+                    ? "Content-Length: " + length + "\r\n\r\n" + body
+                    : "Transfer-Encoding: chunked\r\n\r\n" + inChunks(body, random));
+        if (length <= MAX_BODY_BYTES) {
+          assertThat(Page.exchange(world, ADDRESS, request + "GET /next HTTP/1.1\r\n\r\n"))
+              .contains("Content-Length: " + length + "\r\n\r\n" + body + "HTTP/1.1 200 OK")
+              .endsWith("It is /next");
+        } else {
+          assertThat(sent(world, request).status()).isEqualTo(413);
+        }
+      }
+    });
   }
 
   private static String inChunks(String body, Random random) {
@@ -246,23 +236,20 @@ class HttpServerTest {
       })
   void anUnclearEndOfTheBodyEndsTheConnection(String headers) {
     String requests = "POST /echo HTTP/1.1\r\n" + headers + "\r\n\r\nGET /next HTTP/1.1\r\n\r\n";
-    run(
-        world ->
-            assertThat(Page.exchange(world, ADDRESS, requests))
-                .contains("Connection: close")
-                .doesNotContain("/next"));
+    run(world ->
+        assertThat(Page.exchange(world, ADDRESS, requests))
+            .contains("Connection: close")
+            .doesNotContain("/next"));
   }
 
   @Test
   void aClientThatWaitsForConsentGetsItOnlyForABodyThatFits() {
     String head =
         "POST /echo HTTP/1.1\r\nExpect: 100-continue\r\nConnection: close\r\nContent-Length: ";
-    run(
-        world -> {
-          assertThat(Page.exchange(world, ADDRESS, head + "2\r\n\r\nab"))
-              .startsWith("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200");
-          assertThat(Page.exchange(world, ADDRESS, head + "9999\r\n\r\n"))
-              .startsWith("HTTP/1.1 413");
-        });
+    run(world -> {
+      assertThat(Page.exchange(world, ADDRESS, head + "2\r\n\r\nab"))
+          .startsWith("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200");
+      assertThat(Page.exchange(world, ADDRESS, head + "9999\r\n\r\n")).startsWith("HTTP/1.1 413");
+    });
   }
 }

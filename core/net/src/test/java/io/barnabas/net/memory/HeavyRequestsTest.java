@@ -22,13 +22,12 @@ class HeavyRequestsTest {
   @Test
   void clientsThatHaveNotAuthenticatedHoldUpNoOthers() {
     RunEnd end =
-        world.run(
-            () -> {
-              HeavyRequests heavy = new HeavyRequests(world);
-              HeavyRequests.Share ofStranger = heavy.take(longRequest(ApiKeys.SASL_AUTHENTICATE));
-              heavy.take(longRequest(ApiKeys.METADATA)).close();
-              ofStranger.close();
-            });
+        world.run(() -> {
+          HeavyRequests heavy = new HeavyRequests(world);
+          HeavyRequests.Share ofStranger = heavy.take(longRequest(ApiKeys.SASL_AUTHENTICATE));
+          heavy.take(longRequest(ApiKeys.METADATA)).close();
+          ofStranger.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -38,22 +37,21 @@ class HeavyRequestsTest {
     HeapAllowance heap = world.heap().of(HeapShare.REQUESTS);
     ByteBuffer frame = ByteBuffer.allocate(1 << 20).putShort(0, ApiKeys.METADATA.id);
     RunEnd end =
-        world.run(
-            () -> {
-              HeavyRequests heavy = new HeavyRequests(world);
-              try (HeavyRequests.Share share = heavy.take(frame)) {
-                assertThat(share.maxHeapBytes()).isEqualTo(8_000_000).isEqualTo(heap.usedBytes());
-                share.unparsed().run();
-                assertThat(heap.refusals()).as("too long for any node of this size").isZero();
-              }
-              Heaps.exhaust(world.heap());
-              try (HeavyRequests.Share share = heavy.take(frame)) {
-                assertThat(share.maxHeapBytes()).isEqualTo(2_000_000);
-                share.unparsed().run();
-                assertThat(heap.refusals()).isOne();
-              }
-              assertThat(heap.usedBytes()).isZero();
-            });
+        world.run(() -> {
+          HeavyRequests heavy = new HeavyRequests(world);
+          try (HeavyRequests.Share share = heavy.take(frame)) {
+            assertThat(share.maxHeapBytes()).isEqualTo(8_000_000).isEqualTo(heap.usedBytes());
+            share.unparsed().run();
+            assertThat(heap.refusals()).as("too long for any node of this size").isZero();
+          }
+          Heaps.exhaust(world.heap());
+          try (HeavyRequests.Share share = heavy.take(frame)) {
+            assertThat(share.maxHeapBytes()).isEqualTo(2_000_000);
+            share.unparsed().run();
+            assertThat(heap.refusals()).isOne();
+          }
+          assertThat(heap.usedBytes()).isZero();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

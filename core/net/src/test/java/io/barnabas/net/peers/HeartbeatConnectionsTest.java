@@ -25,27 +25,25 @@ class HeartbeatConnectionsTest {
   @Test
   void aLateReplyOpensAnotherConnectionAndTheOldOneStaysForTheSession() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          FakePeer peer =
-              FakePeer.start(
-                  world.machine("n1"),
-                  (self, connection, header, asked) -> {
-                    if (!asked.equals("lost")) {
-                      self.echo(connection, header, asked);
-                    }
-                  });
-          try (Peers peers = new Peers(world, "test", PeerLimits.forHeartbeats(SESSION_MS))) {
-            AtomicInteger ended = new AtomicInteger();
-            peers.onConnectionEnd(ended::incrementAndGet);
-            assertThatThrownBy(() -> ask(peers, peer, "lost"))
-                .hasCauseInstanceOf(IOException.class);
-            assertThat(ask(peers, peer, "next")).isEqualTo("next");
-            assertThat(peer.connections).isEqualTo(2);
-            assertThat(ended).hasValue(0);
-            world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(SESSION_MS / 2 + 100));
-            assertThat(ended).hasValue(1);
-          }
-        });
+    world.run(() -> {
+      FakePeer peer =
+          FakePeer.start(
+              world.machine("n1"),
+              (self, connection, header, asked) -> {
+                if (!asked.equals("lost")) {
+                  self.echo(connection, header, asked);
+                }
+              });
+      try (Peers peers = new Peers(world, "test", PeerLimits.forHeartbeats(SESSION_MS))) {
+        AtomicInteger ended = new AtomicInteger();
+        peers.onConnectionEnd(ended::incrementAndGet);
+        assertThatThrownBy(() -> ask(peers, peer, "lost")).hasCauseInstanceOf(IOException.class);
+        assertThat(ask(peers, peer, "next")).isEqualTo("next");
+        assertThat(peer.connections).isEqualTo(2);
+        assertThat(ended).hasValue(0);
+        world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(SESSION_MS / 2 + 100));
+        assertThat(ended).hasValue(1);
+      }
+    });
   }
 }

@@ -70,12 +70,11 @@ class PeerLineTest {
 
   private void simulate(World ofLine, PeerLimits limits, Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              try (PeerLine line = new PeerLine(ofLine, "test", limits)) {
-                body.run(line);
-              }
-            });
+        world.run(() -> {
+          try (PeerLine line = new PeerLine(ofLine, "test", limits)) {
+            body.run(line);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -91,15 +90,14 @@ class PeerLineTest {
 
   @Test
   void repliesOfAnyLengthComeOverOneConnection() {
-    simulate(
-        line -> {
-          FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
-          for (int length : List.of(1, 30_000, 10, 31_000, 20_000, 1)) {
-            String what = "x".repeat(length);
-            assertThat(ask(line, peer.address(), what)).isEqualTo(what);
-          }
-          assertThat(peer.connections).isEqualTo(1);
-        });
+    simulate(line -> {
+      FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
+      for (int length : List.of(1, 30_000, 10, 31_000, 20_000, 1)) {
+        String what = "x".repeat(length);
+        assertThat(ask(line, peer.address(), what)).isEqualTo(what);
+      }
+      assertThat(peer.connections).isEqualTo(1);
+    });
   }
 
   /** A follower that catches up gets its records in long replies, one after the other. */
@@ -151,122 +149,112 @@ class PeerLineTest {
           connection.close();
         };
     List<FakePeer.Script> scripts = List.of(wrongNumber, tooLong, negative, cutShort);
-    simulate(
-        line -> {
-          for (int i = 0; i < scripts.size(); i++) {
-            FakePeer peer = FakePeer.start(world.machine("bad-" + i), scripts.get(i));
-            for (int j = 0; j < 2; j++) {
-              assertThatThrownBy(() -> ask(line, peer.address(), "a"))
-                  .isInstanceOf(IOException.class);
-            }
-            assertThat(peer.connections).isEqualTo(2);
-          }
-        });
+    simulate(line -> {
+      for (int i = 0; i < scripts.size(); i++) {
+        FakePeer peer = FakePeer.start(world.machine("bad-" + i), scripts.get(i));
+        for (int j = 0; j < 2; j++) {
+          assertThatThrownBy(() -> ask(line, peer.address(), "a")).isInstanceOf(IOException.class);
+        }
+        assertThat(peer.connections).isEqualTo(2);
+      }
+    });
   }
 
   @Test
   void aReplyMayTakeAsLongAsThePeerMayWaitAndBeSilent() {
-    simulate(
-        line -> {
-          FakePeer peer =
-              FakePeer.start(
-                  world.machine("n1"),
-                  (self, connection, header, asked) -> {
-                    self.sleepMillis(Integer.parseInt(asked));
-                    self.echo(connection, header, asked);
-                  });
-          assertThat(ask(line, peer.address(), "3300")).isEqualTo("3300");
-          long begun = world.clock().nanoTime();
-          assertThatThrownBy(() -> ask(line, peer.address(), "9000"))
-              .isInstanceOf(IOException.class)
-              .hasMessageContaining("no response in time");
-          assertThat(TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - begun))
-              .isBetween(3_500L, 3_600L);
-          assertThat(ask(line, peer.address(), "1")).isEqualTo("1");
-        });
+    simulate(line -> {
+      FakePeer peer =
+          FakePeer.start(
+              world.machine("n1"),
+              (self, connection, header, asked) -> {
+                self.sleepMillis(Integer.parseInt(asked));
+                self.echo(connection, header, asked);
+              });
+      assertThat(ask(line, peer.address(), "3300")).isEqualTo("3300");
+      long begun = world.clock().nanoTime();
+      assertThatThrownBy(() -> ask(line, peer.address(), "9000"))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("no response in time");
+      assertThat(TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - begun))
+          .isBetween(3_500L, 3_600L);
+      assertThat(ask(line, peer.address(), "1")).isEqualTo("1");
+    });
   }
 
   @Test
   void aBreakInEndsOneRequest() {
-    simulate(
-        line -> {
-          FakePeer peer =
-              FakePeer.start(
-                  world.machine("n1"),
-                  (self, connection, header, asked) -> {
-                    self.sleepMillis(100);
-                    self.echo(connection, header, asked);
-                  });
-          assertThat(ask(line, peer.address(), "a")).isEqualTo("a");
-          later(50, line::breakIn);
-          assertThatThrownBy(() -> ask(line, peer.address(), "b")).isInstanceOf(IOException.class);
-          assertThat(ask(line, peer.address(), "c")).isEqualTo("c");
-          line.breakIn();
-          assertThatThrownBy(() -> ask(line, peer.address(), "d")).isInstanceOf(IOException.class);
-          assertThat(ask(line, peer.address(), "e")).isEqualTo("e");
-        });
+    simulate(line -> {
+      FakePeer peer =
+          FakePeer.start(
+              world.machine("n1"),
+              (self, connection, header, asked) -> {
+                self.sleepMillis(100);
+                self.echo(connection, header, asked);
+              });
+      assertThat(ask(line, peer.address(), "a")).isEqualTo("a");
+      later(50, line::breakIn);
+      assertThatThrownBy(() -> ask(line, peer.address(), "b")).isInstanceOf(IOException.class);
+      assertThat(ask(line, peer.address(), "c")).isEqualTo("c");
+      line.breakIn();
+      assertThatThrownBy(() -> ask(line, peer.address(), "d")).isInstanceOf(IOException.class);
+      assertThat(ask(line, peer.address(), "e")).isEqualTo("e");
+    });
   }
 
   @Test
   void aRequestThatIsGivenUpBeforeItIsSentLeavesTheConnectionOpen() {
-    simulateSlowAuthentications(
-        line -> {
-          FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
-          later(50, line::breakIn);
-          assertThatThrownBy(() -> ask(line, peer.address(), "a"))
-              .hasMessageEndingWith("the request was given up");
-          assertThat(ask(line, peer.address(), "b")).isEqualTo("b");
-          assertThat(peer.received).hasSize(1);
-          assertThat(peer.connections).isEqualTo(1);
-        });
+    simulateSlowAuthentications(line -> {
+      FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
+      later(50, line::breakIn);
+      assertThatThrownBy(() -> ask(line, peer.address(), "a"))
+          .hasMessageEndingWith("the request was given up");
+      assertThat(ask(line, peer.address(), "b")).isEqualTo("b");
+      assertThat(peer.received).hasSize(1);
+      assertThat(peer.connections).isEqualTo(1);
+    });
   }
 
   @Test
   void aReplyGetsAsMuchTimeAsTheConnectionTookToOpen() {
-    simulateSlowAuthentications(
-        line -> {
-          FakePeer peer =
-              FakePeer.start(
-                  world.machine("n1"),
-                  (self, connection, header, asked) -> {
-                    self.sleepMillis(asked.equals("late") ? WAIT_MS : 20);
-                    self.echo(connection, header, asked);
-                  });
-          assertThat(ask(line, peer.address(), "first")).isEqualTo("first");
-          later(1, line::breakIn);
-          assertThat(ask(line, peer.address(), "soon")).isEqualTo("soon");
-          assertThat(ask(line, peer.address(), "next")).isEqualTo("next");
-          assertThat(peer.connections).isEqualTo(1);
-          later(1, line::breakIn);
-          assertThatThrownBy(() -> ask(line, peer.address(), "late"))
-              .hasMessageEndingWith("the request was given up");
-        });
+    simulateSlowAuthentications(line -> {
+      FakePeer peer =
+          FakePeer.start(
+              world.machine("n1"),
+              (self, connection, header, asked) -> {
+                self.sleepMillis(asked.equals("late") ? WAIT_MS : 20);
+                self.echo(connection, header, asked);
+              });
+      assertThat(ask(line, peer.address(), "first")).isEqualTo("first");
+      later(1, line::breakIn);
+      assertThat(ask(line, peer.address(), "soon")).isEqualTo("soon");
+      assertThat(ask(line, peer.address(), "next")).isEqualTo("next");
+      assertThat(peer.connections).isEqualTo(1);
+      later(1, line::breakIn);
+      assertThatThrownBy(() -> ask(line, peer.address(), "late"))
+          .hasMessageEndingWith("the request was given up");
+    });
   }
 
   @Test
   void aClosedLineAsksNoMore() {
-    simulate(
-        line -> {
-          FakePeer peer =
-              FakePeer.start(world.machine("n1"), (self, connection, header, asked) -> {});
-          later(50, line::close);
-          for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> ask(line, peer.address(), "a"))
-                .isInstanceOf(IOException.class);
-          }
-          assertThat(peer.received).hasSize(1);
-        });
+    simulate(line -> {
+      FakePeer peer = FakePeer.start(world.machine("n1"), (self, connection, header, asked) -> {});
+      later(50, line::close);
+      for (int i = 0; i < 2; i++) {
+        assertThatThrownBy(() -> ask(line, peer.address(), "a")).isInstanceOf(IOException.class);
+      }
+      assertThat(peer.received).hasSize(1);
+    });
   }
 
   @Test
   void aConnectionThatWasIdleForLongIsNotTrusted() {
-    simulate(
-        line -> {
-          FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
-          assertThat(ask(line, peer.address(), "a")).isEqualTo("a");
-          world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(LIMITS.maxIdleMs()));
-          assertThat(ask(line, peer.address(), "b")).isEqualTo("b");
-          assertThat(peer.connections).isEqualTo(2);
-        });
+    simulate(line -> {
+      FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
+      assertThat(ask(line, peer.address(), "a")).isEqualTo("a");
+      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(LIMITS.maxIdleMs()));
+      assertThat(ask(line, peer.address(), "b")).isEqualTo("b");
+      assertThat(peer.connections).isEqualTo(2);
+    });
   }
 }

@@ -49,13 +49,12 @@ class PeersTest {
   private static void simulate(long seed, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     world.machine("n1");
-    world.run(
-        () -> {
-          Peers peers = new Peers(world, "test", LIMITS);
-          body.run(world, peers);
-          peers.close();
-          assertThat(peers.connectionCount()).isZero();
-        });
+    world.run(() -> {
+      Peers peers = new Peers(world, "test", LIMITS);
+      body.run(world, peers);
+      peers.close();
+      assertThat(peers.connectionCount()).isZero();
+    });
   }
 
   private static CompletableFuture<ApiMessage> send(
@@ -268,31 +267,30 @@ class PeersTest {
     for (long seed : Seeds.atLeast(60)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       int[] counts = new int[2];
-      world.run(
-          () -> {
-            FakePeer peer =
-                FakePeer.start(
-                    world.machine("n1"),
-                    (self, connection, header, asked) -> {
-                      self.sleepMillis(self.random(10));
-                      self.echo(connection, header, asked);
-                    });
-            Peers peers = new Peers(world, "test", LIMITS);
-            for (int i = 0; i < 40; i++) {
-              String asked = "r" + i;
-              CompletableFuture<ApiMessage> reply = send(peers, peer.address(), asked);
-              world.threads().sleep(world.randomness().nextInt(5_000_000));
-              if (world.randomness().nextInt(8) == 0) {
-                world.breakConnections("local", "n1");
-              }
-              if (world.randomness().nextInt(4) == 0) {
-                count(peer, reply, asked, counts);
-              }
-            }
-            assertThat(clusterId(eventually(peers, peer))).isEqualTo("last");
-            peers.close();
-            assertThat(peers.connectionCount()).isZero();
-          });
+      world.run(() -> {
+        FakePeer peer =
+            FakePeer.start(
+                world.machine("n1"),
+                (self, connection, header, asked) -> {
+                  self.sleepMillis(self.random(10));
+                  self.echo(connection, header, asked);
+                });
+        Peers peers = new Peers(world, "test", LIMITS);
+        for (int i = 0; i < 40; i++) {
+          String asked = "r" + i;
+          CompletableFuture<ApiMessage> reply = send(peers, peer.address(), asked);
+          world.threads().sleep(world.randomness().nextInt(5_000_000));
+          if (world.randomness().nextInt(8) == 0) {
+            world.breakConnections("local", "n1");
+          }
+          if (world.randomness().nextInt(4) == 0) {
+            count(peer, reply, asked, counts);
+          }
+        }
+        assertThat(clusterId(eventually(peers, peer))).isEqualTo("last");
+        peers.close();
+        assertThat(peers.connectionCount()).isZero();
+      });
       lost += counts[0];
       notSent += counts[1];
     }

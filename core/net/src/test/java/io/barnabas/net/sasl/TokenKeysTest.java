@@ -27,27 +27,25 @@ class TokenKeysTest {
   @Test
   void theRequestsOfWaitingAuthenticationsHaveABoundTogether() {
     RunEnd end =
-        world.run(
-            () -> {
-              TokenKeys keys =
-                  new TokenKeys(
-                      world,
-                      new TokenSettings.Keys(URI.create("file:///k"), 30_000, 100, 100, Map.of()),
-                      () -> "{\"keys\":[]}");
-              keys.start();
-              world.threads().sleep(SECOND_NANOS);
-              WorldThread first =
-                  world
-                      .threads()
-                      .startVirtual(
-                          "first", () -> keys.await(TokenKeys.MAX_WAITING_BYTES, _ -> false));
-              world.threads().sleep(SECOND_NANOS);
-              assertThat(seconds(keys, 10_000)).isLessThan(1);
-              assertThat(seconds(keys, 1_000)).isGreaterThan(1);
-              first.join();
-              assertThat(seconds(keys, 10_000)).isGreaterThan(1);
-              keys.close();
-            });
+        world.run(() -> {
+          TokenKeys keys =
+              new TokenKeys(
+                  world,
+                  new TokenSettings.Keys(URI.create("file:///k"), 30_000, 100, 100, Map.of()),
+                  () -> "{\"keys\":[]}");
+          keys.start();
+          world.threads().sleep(SECOND_NANOS);
+          WorldThread first =
+              world
+                  .threads()
+                  .startVirtual("first", () -> keys.await(TokenKeys.MAX_WAITING_BYTES, _ -> false));
+          world.threads().sleep(SECOND_NANOS);
+          assertThat(seconds(keys, 10_000)).isLessThan(1);
+          assertThat(seconds(keys, 1_000)).isGreaterThan(1);
+          first.join();
+          assertThat(seconds(keys, 10_000)).isGreaterThan(1);
+          keys.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -74,31 +74,30 @@ class AuthenticationTest {
 
   private void simulate(Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              ListenerBinding binding =
-                  new ListenerBinding(
-                      "SASL_PLAINTEXT",
-                      new InetSocketAddress(9092),
-                      Optional.empty(),
-                      Optional.of(servers()));
-              ClientServer server =
-                  ClientServer.early(
-                      world,
-                      new ConnectionLimits(5_000, 1 << 20, 64 << 20, 600_000),
-                      BoundListeners.bind(world, List.of(binding)),
-                      "SASL_PLAINTEXT",
-                      Admission.UNLIMITED,
-                      EarlyHandlers.always(
-                          List.of(
-                              versions(),
-                              groups(),
-                              unused(ApiKeys.SASL_HANDSHAKE, 1),
-                              unused(ApiKeys.SASL_AUTHENTICATE, 2))));
-              body.run(server);
-              server.close();
-              assertThat(server.usedBufferBytes()).isZero();
-            });
+        world.run(() -> {
+          ListenerBinding binding =
+              new ListenerBinding(
+                  "SASL_PLAINTEXT",
+                  new InetSocketAddress(9092),
+                  Optional.empty(),
+                  Optional.of(servers()));
+          ClientServer server =
+              ClientServer.early(
+                  world,
+                  new ConnectionLimits(5_000, 1 << 20, 64 << 20, 600_000),
+                  BoundListeners.bind(world, List.of(binding)),
+                  "SASL_PLAINTEXT",
+                  Admission.UNLIMITED,
+                  EarlyHandlers.always(
+                      List.of(
+                          versions(),
+                          groups(),
+                          unused(ApiKeys.SASL_HANDSHAKE, 1),
+                          unused(ApiKeys.SASL_AUTHENTICATE, 2))));
+          body.run(server);
+          server.close();
+          assertThat(server.usedBufferBytes()).isZero();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -183,55 +182,50 @@ class AuthenticationTest {
   @ParameterizedTest
   @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
   void requestsHaveTheIdentityThatTheClientHasProved(String mechanism) {
-    simulate(
-        server -> {
-          try (Connection connection = authenticate(mechanism, "alice", PASSWORD.value())) {
-            connection.write(listGroups(7));
-            assertThat(responded(connection)).isEqualTo(7);
-          }
-        });
+    simulate(server -> {
+      try (Connection connection = authenticate(mechanism, "alice", PASSWORD.value())) {
+        connection.write(listGroups(7));
+        assertThat(responded(connection)).isEqualTo(7);
+      }
+    });
     assertThat(served).containsExactly("User:alice");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
   void wrongPasswordsAndUnknownUsersLookTheSameToAClientAndTakeAMoment(String mechanism) {
-    simulate(
-        server -> {
-          List<String> messages = new ArrayList<>();
-          for (String user : List.of("alice", "nobody")) {
-            long began = world.clock().nanoTime();
-            assertThatThrownBy(() -> authenticate(mechanism, user, "guess"))
-                .isInstanceOfSatisfying(
-                    SaslException.class, e -> messages.add(String.valueOf(e.getMessage())));
-            assertThat(world.clock().nanoTime() - began).isGreaterThan(SECOND_NANOS / 10);
-          }
-          assertThat(messages).hasSize(2);
-          assertThat(messages.getFirst()).isEqualTo(messages.getLast());
-        });
+    simulate(server -> {
+      List<String> messages = new ArrayList<>();
+      for (String user : List.of("alice", "nobody")) {
+        long began = world.clock().nanoTime();
+        assertThatThrownBy(() -> authenticate(mechanism, user, "guess"))
+            .isInstanceOfSatisfying(
+                SaslException.class, e -> messages.add(String.valueOf(e.getMessage())));
+        assertThat(world.clock().nanoTime() - began).isGreaterThan(SECOND_NANOS / 10);
+      }
+      assertThat(messages).hasSize(2);
+      assertThat(messages.getFirst()).isEqualTo(messages.getLast());
+    });
   }
 
   @Test
   void manyRefusalsAtOnceTakeUpToASecondAndDelayNoOtherAuthentication() {
     List<Long> refusedAfterMs = new ArrayList<>();
-    simulate(
-        server -> {
-          long began = world.clock().nanoTime();
-          Runnable guess =
-              () -> {
-                assertThatThrownBy(() -> authenticate("PLAIN", "alice", "guess"))
-                    .isInstanceOf(SaslException.class);
-                refusedAfterMs.add((world.clock().nanoTime() - began) / 1_000_000);
-              };
-          var guessers =
-              Stream.generate(() -> world.threads().startVirtual("guess", guess))
-                  .limit(60)
-                  .toList();
-          world.threads().sleep(SECOND_NANOS / 5);
-          authenticate("PLAIN", "alice", PASSWORD.value()).close();
-          assertThat(refusedAfterMs).as("refusals before the right login").hasSizeBetween(1, 9);
-          guessers.forEach(WorldThread::join);
-        });
+    simulate(server -> {
+      long began = world.clock().nanoTime();
+      Runnable guess =
+          () -> {
+            assertThatThrownBy(() -> authenticate("PLAIN", "alice", "guess"))
+                .isInstanceOf(SaslException.class);
+            refusedAfterMs.add((world.clock().nanoTime() - began) / 1_000_000);
+          };
+      var guessers =
+          Stream.generate(() -> world.threads().startVirtual("guess", guess)).limit(60).toList();
+      world.threads().sleep(SECOND_NANOS / 5);
+      authenticate("PLAIN", "alice", PASSWORD.value()).close();
+      assertThat(refusedAfterMs).as("refusals before the right login").hasSizeBetween(1, 9);
+      guessers.forEach(WorldThread::join);
+    });
     assertThat(refusedAfterMs).hasSize(60);
     assertThat(refusedAfterMs.getLast()).isBetween(1_000L, 1_100L);
   }
@@ -239,27 +233,25 @@ class AuthenticationTest {
   /** The library runs out of stack, which is no defect of this node that its log must explain. */
   @Test
   void aNameThatIsTooLongToBeReadIsRefusedAsAWrongOneIs() {
-    simulate(
-        server ->
-            assertThatThrownBy(() -> authenticate("SCRAM-SHA-256", "a".repeat(60_000), "guess"))
-                .isInstanceOf(SaslException.class)
-                .hasMessageContaining("invalid credentials with SASL mechanism SCRAM-SHA-256"));
+    simulate(server ->
+        assertThatThrownBy(() -> authenticate("SCRAM-SHA-256", "a".repeat(60_000), "guess"))
+            .isInstanceOf(SaslException.class)
+            .hasMessageContaining("invalid credentials with SASL mechanism SCRAM-SHA-256"));
   }
 
   @Test
   void aMechanismThatIsNotEnabledIsRefusedWithThoseThatAre() {
-    simulate(
-        server -> {
-          try (TestClient client = new TestClient(world, SERVER)) {
-            client.send(handshake("GSSAPI", 1));
-            ByteBuffer response = client.receive().position(Integer.BYTES);
-            SaslHandshakeResponseData refusal =
-                new SaslHandshakeResponseData(TestClient.body(response), (short) 1);
-            assertThat(refusal.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
-            assertThat(refusal.mechanisms()).contains("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
-            assertThat(client.isClosedByServer()).isTrue();
-          }
-        });
+    simulate(server -> {
+      try (TestClient client = new TestClient(world, SERVER)) {
+        client.send(handshake("GSSAPI", 1));
+        ByteBuffer response = client.receive().position(Integer.BYTES);
+        SaslHandshakeResponseData refusal =
+            new SaslHandshakeResponseData(TestClient.body(response), (short) 1);
+        assertThat(refusal.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+        assertThat(refusal.mechanisms()).contains("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
+        assertThat(client.isClosedByServer()).isTrue();
+      }
+    });
   }
 
   private static ByteBuffer handshake(String mechanism, int version) {
@@ -272,124 +264,118 @@ class AuthenticationTest {
 
   @Test
   void nothingElseIsServedBeforeAuthentication() {
-    simulate(
-        server -> {
-          try (TestClient client = new TestClient(world, SERVER)) {
-            client.send(
-                TestClient.frame(ApiKeys.API_VERSIONS, (short) 0, 1, new ApiVersionsRequestData()));
-            client.receive();
-            client.send(listGroups(2));
-            assertThat(client.isClosedByServer()).isTrue();
-          }
-          try (TestClient client = new TestClient(world, SERVER)) {
-            client.send(ByteBuffer.allocate(Integer.BYTES).putInt(0, 1 << 17));
-            assertThat(client.isClosedByServer()).isTrue();
-          }
-        });
+    simulate(server -> {
+      try (TestClient client = new TestClient(world, SERVER)) {
+        client.send(
+            TestClient.frame(ApiKeys.API_VERSIONS, (short) 0, 1, new ApiVersionsRequestData()));
+        client.receive();
+        client.send(listGroups(2));
+        assertThat(client.isClosedByServer()).isTrue();
+      }
+      try (TestClient client = new TestClient(world, SERVER)) {
+        client.send(ByteBuffer.allocate(Integer.BYTES).putInt(0, 1 << 17));
+        assertThat(client.isClosedByServer()).isTrue();
+      }
+    });
     assertThat(served).isEmpty();
   }
 
   @Test
   void clientsThatBeginToAuthenticateAndStopAreDisconnectedAfterHalfAMinute() {
-    simulate(
-        server -> {
-          List<TestClient> clients = new ArrayList<>();
-          for (int i = 0; i < 50; i++) {
-            TestClient client = new TestClient(world, SERVER);
-            clients.add(client);
-            client.send(handshake("SCRAM-SHA-256", 1));
-            client.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 1 << 13));
-          }
-          world.threads().sleep(20 * SECOND_NANOS);
-          assertThat(server.connectionCount()).isEqualTo(clients.size());
-          try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
-            world.threads().sleep(20 * SECOND_NANOS);
-            assertThat(server.connectionCount()).isEqualTo(1);
-            connection.write(listGroups(1));
-            assertThat(responded(connection)).isEqualTo(1);
-          }
-          clients.forEach(TestClient::close);
-        });
+    simulate(server -> {
+      List<TestClient> clients = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        TestClient client = new TestClient(world, SERVER);
+        clients.add(client);
+        client.send(handshake("SCRAM-SHA-256", 1));
+        client.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 1 << 13));
+      }
+      world.threads().sleep(20 * SECOND_NANOS);
+      assertThat(server.connectionCount()).isEqualTo(clients.size());
+      try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
+        world.threads().sleep(20 * SECOND_NANOS);
+        assertThat(server.connectionCount()).isEqualTo(1);
+        connection.write(listGroups(1));
+        assertThat(responded(connection)).isEqualTo(1);
+      }
+      clients.forEach(TestClient::close);
+    });
   }
 
   @Test
   void strangersDoNotHoldTheMemoryThatOthersNeed() {
-    simulate(
-        server -> {
-          List<TestClient> strangers = new ArrayList<>();
-          for (int i = 0; i < 200; i++) {
-            TestClient stranger = new TestClient(world, SERVER);
-            strangers.add(stranger);
-            stranger.send(ByteBuffer.allocate(Integer.BYTES + 50_000).putInt(0, 60_000));
-          }
-          world.threads().sleep(SECOND_NANOS);
-          try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
-            ByteBuffer request = listGroups(1);
-            ByteBuffer padded = ByteBuffer.allocate(40_000).put(request).clear();
-            long began = world.clock().nanoTime();
-            connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES));
-            assertThat(responded(connection)).isEqualTo(1);
-            assertThat(world.clock().nanoTime() - began).isLessThan(SECOND_NANOS / 10);
-          }
-          strangers.forEach(TestClient::close);
-        });
+    simulate(server -> {
+      List<TestClient> strangers = new ArrayList<>();
+      for (int i = 0; i < 200; i++) {
+        TestClient stranger = new TestClient(world, SERVER);
+        strangers.add(stranger);
+        stranger.send(ByteBuffer.allocate(Integer.BYTES + 50_000).putInt(0, 60_000));
+      }
+      world.threads().sleep(SECOND_NANOS);
+      try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
+        ByteBuffer request = listGroups(1);
+        ByteBuffer padded = ByteBuffer.allocate(40_000).put(request).clear();
+        long began = world.clock().nanoTime();
+        connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES));
+        assertThat(responded(connection)).isEqualTo(1);
+        assertThat(world.clock().nanoTime() - began).isLessThan(SECOND_NANOS / 10);
+      }
+      strangers.forEach(TestClient::close);
+    });
   }
 
   @Test
   void strangersThatWaitForPlacesDoNotEndTheSlowRequestOfAUser() {
-    simulate(
-        server -> {
-          List<TestClient> strangers = new ArrayList<>();
-          try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
-            ByteBuffer padded = ByteBuffer.allocate(40_000).put(listGroups(1)).clear();
-            connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES).limit(30_000));
-            for (int i = 0; i < 600; i++) {
-              TestClient stranger = new TestClient(world, SERVER);
-              strangers.add(stranger);
-              stranger.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 60_000));
-            }
-            world.threads().sleep(15 * SECOND_NANOS);
-            connection.write(padded.limit(padded.capacity()));
-            assertThat(responded(connection)).isEqualTo(1);
-          }
-          strangers.forEach(TestClient::close);
-        });
+    simulate(server -> {
+      List<TestClient> strangers = new ArrayList<>();
+      try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
+        ByteBuffer padded = ByteBuffer.allocate(40_000).put(listGroups(1)).clear();
+        connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES).limit(30_000));
+        for (int i = 0; i < 600; i++) {
+          TestClient stranger = new TestClient(world, SERVER);
+          strangers.add(stranger);
+          stranger.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 60_000));
+        }
+        world.threads().sleep(15 * SECOND_NANOS);
+        connection.write(padded.limit(padded.capacity()));
+        assertThat(responded(connection)).isEqualTo(1);
+      }
+      strangers.forEach(TestClient::close);
+    });
   }
 
   /** More of them than there are places before authentication, so each must give its place back. */
   @Test
   void longRequestsBeforeAuthenticationGetResponsesOnConnectionsThatStay() {
-    simulate(
-        server -> {
-          List<TestClient> clients = new ArrayList<>();
-          for (int i = 0; i < 40; i++) {
-            TestClient client = new TestClient(world, SERVER);
-            clients.add(client);
-            ByteBuffer padded = ByteBuffer.allocate(40_000).put(handshake("PLAIN", 1)).clear();
-            client.send(padded.putInt(0, padded.capacity() - Integer.BYTES));
-            client.receive();
-          }
-          assertThat(server.connectionCount()).isEqualTo(clients.size());
-          clients.forEach(TestClient::close);
-        });
+    simulate(server -> {
+      List<TestClient> clients = new ArrayList<>();
+      for (int i = 0; i < 40; i++) {
+        TestClient client = new TestClient(world, SERVER);
+        clients.add(client);
+        ByteBuffer padded = ByteBuffer.allocate(40_000).put(handshake("PLAIN", 1)).clear();
+        client.send(padded.putInt(0, padded.capacity() - Integer.BYTES));
+        client.receive();
+      }
+      assertThat(server.connectionCount()).isEqualTo(clients.size());
+      clients.forEach(TestClient::close);
+    });
   }
 
   /** Clients of the time before Kafka 1.0 do that, and some libraries still. */
   @Test
   void tokensMayComeWithoutRequestsAroundThem() {
-    simulate(
-        server -> {
-          try (TestClient client = new TestClient(world, SERVER)) {
-            client.send(handshake("PLAIN", 0));
-            client.receive();
-            byte[] token = ("\0alice\0" + PASSWORD.value()).getBytes(StandardCharsets.UTF_8);
-            ByteBuffer sized = ByteBuffer.allocate(Integer.BYTES + token.length);
-            client.send(sized.putInt(token.length).put(token).flip());
-            assertThat(client.receive().remaining()).isZero();
-            client.send(listGroups(3));
-            assertThat(client.receive().getInt()).isEqualTo(3);
-          }
-        });
+    simulate(server -> {
+      try (TestClient client = new TestClient(world, SERVER)) {
+        client.send(handshake("PLAIN", 0));
+        client.receive();
+        byte[] token = ("\0alice\0" + PASSWORD.value()).getBytes(StandardCharsets.UTF_8);
+        ByteBuffer sized = ByteBuffer.allocate(Integer.BYTES + token.length);
+        client.send(sized.putInt(token.length).put(token).flip());
+        assertThat(client.receive().remaining()).isZero();
+        client.send(listGroups(3));
+        assertThat(client.receive().getInt()).isEqualTo(3);
+      }
+    });
     assertThat(served).containsExactly("User:alice");
   }
 
@@ -409,53 +395,50 @@ class AuthenticationTest {
 
   @Test
   void aSecondAuthenticationKeepsTheResponsesThatWait() {
-    simulate(
-        server -> {
-          try (TestClient client = new TestClient(world, SERVER)) {
-            client.send(handshake("PLAIN", 1));
-            client.receive();
-            assertThat(authenticate(client, "alice").errorCode()).isZero();
-            goOn = new CompletableFuture<>();
-            client.send(listGroups(5), handshake("PLAIN", 1));
-            world.threads().sleep(SECOND_NANOS);
-            goOn.complete(null);
-            assertThat(client.receive().getInt()).isEqualTo(5);
-            assertThat(client.receive().getInt()).isEqualTo(1);
-            assertThat(authenticate(client, "alice").errorCode()).isZero();
-            client.send(listGroups(6));
-            assertThat(client.receive().getInt()).isEqualTo(6);
-          }
-        });
+    simulate(server -> {
+      try (TestClient client = new TestClient(world, SERVER)) {
+        client.send(handshake("PLAIN", 1));
+        client.receive();
+        assertThat(authenticate(client, "alice").errorCode()).isZero();
+        goOn = new CompletableFuture<>();
+        client.send(listGroups(5), handshake("PLAIN", 1));
+        world.threads().sleep(SECOND_NANOS);
+        goOn.complete(null);
+        assertThat(client.receive().getInt()).isEqualTo(5);
+        assertThat(client.receive().getInt()).isEqualTo(1);
+        assertThat(authenticate(client, "alice").errorCode()).isZero();
+        client.send(listGroups(6));
+        assertThat(client.receive().getInt()).isEqualTo(6);
+      }
+    });
   }
 
   @Test
   void anAuthenticationThatHasExpiredServesNothing() {
-    simulate(
-        server -> {
-          try (Connection connection = authenticate("SCRAM-SHA-512", "alice", PASSWORD.value())) {
-            world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(SESSION_MS) + SECOND_NANOS);
-            connection.write(listGroups(1));
-            assertThat(connection.read(ByteBuffer.allocate(1))).isNegative();
-          }
-        });
+    simulate(server -> {
+      try (Connection connection = authenticate("SCRAM-SHA-512", "alice", PASSWORD.value())) {
+        world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(SESSION_MS) + SECOND_NANOS);
+        connection.write(listGroups(1));
+        assertThat(connection.read(ByteBuffer.allocate(1))).isNegative();
+      }
+    });
     assertThat(served).isEmpty();
   }
 
   @Test
   void nodesAuthenticateAgainBeforeTheirAuthenticationEnds() {
-    simulate(
-        server -> {
-          SaslUser bob = new SaslUser("SCRAM-SHA-512", "bob", PASSWORD);
-          World asBob = new OtherNetwork(world, new SaslNetwork(world, world.network(), bob));
-          try (Peers peers = new Peers(asBob, "test", PeerLimits.forControl())) {
-            for (int i = 0; i < 50; i++) {
-              peers
-                  .send(SERVER, ApiKeys.LIST_GROUPS, (short) 0, new ListGroupsRequestData(), 5_000)
-                  .join();
-              world.threads().sleep(SECOND_NANOS / 2);
-            }
-          }
-        });
+    simulate(server -> {
+      SaslUser bob = new SaslUser("SCRAM-SHA-512", "bob", PASSWORD);
+      World asBob = new OtherNetwork(world, new SaslNetwork(world, world.network(), bob));
+      try (Peers peers = new Peers(asBob, "test", PeerLimits.forControl())) {
+        for (int i = 0; i < 50; i++) {
+          peers
+              .send(SERVER, ApiKeys.LIST_GROUPS, (short) 0, new ListGroupsRequestData(), 5_000)
+              .join();
+          world.threads().sleep(SECOND_NANOS / 2);
+        }
+      }
+    });
     assertThat(served).hasSize(50).containsOnly("User:bob");
   }
 }

@@ -55,20 +55,19 @@ class BurstTest {
 
   private void run(Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              CompletableFuture<ClientServer> started = new CompletableFuture<>();
-              machine.threads().startVirtual("start", () -> start(started));
-              started.join();
-              try (TestClient client =
-                  new TestClient(world, InetSocketAddress.createUnresolved("n1", PORT))) {
-                // The connection's first buffer has no space for a burst.
-                send(client, times(8, BurstTest::metadata));
-                sleepMs(100);
-                events.setLength(0);
-                body.run(client);
-              }
-            });
+        world.run(() -> {
+          CompletableFuture<ClientServer> started = new CompletableFuture<>();
+          machine.threads().startVirtual("start", () -> start(started));
+          started.join();
+          try (TestClient client =
+              new TestClient(world, InetSocketAddress.createUnresolved("n1", PORT))) {
+            // The connection's first buffer has no space for a burst.
+            send(client, times(8, BurstTest::metadata));
+            sleepMs(100);
+            events.setLength(0);
+            body.run(client);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -91,14 +90,12 @@ class BurstTest {
 
   private void handleProduce(ProduceRequestData unused, Call call) {
     events.append('P');
-    call.afterBurst(
-        () -> {
-          events.append('!');
-          machine
-              .clock()
-              .schedule(
-                  ROUND_MS * MILLISECOND_NANOS, () -> call.respond(new ProduceResponseData()));
-        });
+    call.afterBurst(() -> {
+      events.append('!');
+      machine
+          .clock()
+          .schedule(ROUND_MS * MILLISECOND_NANOS, () -> call.respond(new ProduceResponseData()));
+    });
     inHandler.accept(call);
   }
 
@@ -141,11 +138,10 @@ class BurstTest {
 
   /** The events that some bytes cause before any response. */
   private String eventsOf(ByteBuffer bytes) {
-    run(
-        client -> {
-          send(client, bytes);
-          sleepMs(ROUND_MS / 2);
-        });
+    run(client -> {
+      send(client, bytes);
+      sleepMs(ROUND_MS / 2);
+    });
     return events.toString();
   }
 
@@ -156,35 +152,33 @@ class BurstTest {
 
   @Test
   void aRequestDoesNotWaitForTheResponsesToEarlierOnes() {
-    run(
-        client -> {
-          send(client, produces(4));
-          sleepMs(1);
-          send(client, produce());
-          sleepMs(1);
-          assertThat(events).hasToString("PPPP!!!!P!");
-        });
+    run(client -> {
+      send(client, produces(4));
+      sleepMs(1);
+      send(client, produce());
+      sleepMs(1);
+      assertThat(events).hasToString("PPPP!!!!P!");
+    });
   }
 
   /** Sends so many requests twice, then one during their round and one just after it. */
   private void fillWindowTwice(int window, Runnable duringRound, Runnable duringPause) {
-    run(
-        client -> {
-          send(client, produces(window));
-          sleepMs(2 * ROUND_MS);
-          events.setLength(0);
-          send(client, produces(window));
-          sleepMs(1);
-          events.setLength(0);
-          send(client, produce());
-          sleepMs(1);
-          duringRound.run();
-          sleepMs(ROUND_MS);
-          send(client, produce());
-          sleepMs(1);
-          duringPause.run();
-          sleepMs(ROUND_MS / 2);
-        });
+    run(client -> {
+      send(client, produces(window));
+      sleepMs(2 * ROUND_MS);
+      events.setLength(0);
+      send(client, produces(window));
+      sleepMs(1);
+      events.setLength(0);
+      send(client, produce());
+      sleepMs(1);
+      duringRound.run();
+      sleepMs(ROUND_MS);
+      send(client, produce());
+      sleepMs(1);
+      duringPause.run();
+      sleepMs(ROUND_MS / 2);
+    });
   }
 
   @Test
@@ -238,15 +232,14 @@ class BurstTest {
 
   @Test
   void actionsRunBeforeAWaitForSpaceInTheQueue() {
-    run(
-        client -> {
-          send(client, produce());
-          sleepMs(1);
-          send(client, produces(ResponseQueue.MAX_WAITING));
-          sleepMs(1);
-          int fitting = ResponseQueue.MAX_WAITING - 1;
-          assertThat(events).hasToString("P!" + "P".repeat(fitting) + "!".repeat(fitting));
-        });
+    run(client -> {
+      send(client, produce());
+      sleepMs(1);
+      send(client, produces(ResponseQueue.MAX_WAITING));
+      sleepMs(1);
+      int fitting = ResponseQueue.MAX_WAITING - 1;
+      assertThat(events).hasToString("P!" + "P".repeat(fitting) + "!".repeat(fitting));
+    });
   }
 
   @Test

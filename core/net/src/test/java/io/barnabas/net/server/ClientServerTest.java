@@ -65,11 +65,10 @@ class ClientServerTest {
     MetadataResponseData response = new MetadataResponseData().setClusterId(call.clientId());
     request
         .topics()
-        .forEach(
-            topic ->
-                response
-                    .topics()
-                    .add(new MetadataResponseData.MetadataResponseTopic().setName(topic.name())));
+        .forEach(topic ->
+            response
+                .topics()
+                .add(new MetadataResponseData.MetadataResponseTopic().setName(topic.name())));
     call.respond(response);
   }
 
@@ -118,13 +117,12 @@ class ClientServerTest {
     }
     try (ClientServer server =
             start(
-                metadata(
-                    (request, call) -> {
-                      String topic = request.topics().getFirst().name();
-                      Objects.requireNonNull(begun.get(topic)).complete(null);
-                      goOn.join();
-                      echo(request, call);
-                    }));
+                metadata((request, call) -> {
+                  String topic = request.topics().getFirst().name();
+                  Objects.requireNonNull(begun.get(topic)).complete(null);
+                  goOn.join();
+                  echo(request, call);
+                }));
         TestClient stuck = connect(server);
         TestClient other = connect(server);
         TestClient later = connect(server)) {
@@ -174,14 +172,13 @@ class ClientServerTest {
         Map.of("deep", new StackOverflowError(), "library", new UnsatisfiedLinkError());
     try (ClientServer server =
             start(
-                metadata(
-                    (request, call) -> {
-                      Error error = errors.get(request.topics().getFirst().name());
-                      if (error != null) {
-                        throw error;
-                      }
-                      echo(request, call);
-                    }));
+                metadata((request, call) -> {
+                  Error error = errors.get(request.topics().getFirst().name());
+                  if (error != null) {
+                    throw error;
+                  }
+                  echo(request, call);
+                }));
         TestClient other = connect(server)) {
       for (String topic : errors.keySet()) {
         try (TestClient client = connect(server)) {
@@ -286,13 +283,12 @@ class ClientServerTest {
   void aTakenPortIsSaidClearly() throws IOException {
     try (ClientServer server = start(metadata(ClientServerTest::echo))) {
       InetSocketAddress taken = server.addresses().getFirst();
-      assertThatThrownBy(
-              () ->
-                  ClientServer.start(
-                      world,
-                      new ConnectionLimits(1, 1_000, 1_000, 1_000),
-                      List.of(new ListenerBinding("INTERNAL", taken)),
-                      Map.<ApiKeys, ApiHandler<?>>of()))
+      assertThatThrownBy(() ->
+              ClientServer.start(
+                  world,
+                  new ConnectionLimits(1, 1_000, 1_000, 1_000),
+                  List.of(new ListenerBinding("INTERNAL", taken)),
+                  Map.<ApiKeys, ApiHandler<?>>of()))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("The listener INTERNAL cannot have the address")
           .hasMessageContaining(":" + taken.getPort());

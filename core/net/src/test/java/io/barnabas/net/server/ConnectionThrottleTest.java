@@ -57,13 +57,12 @@ class ConnectionThrottleTest {
 
   private void run(Start start, ConnectionRateLimits limits, Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              ClientServer server = start.server();
-              server.limitArrivals(limits);
-              body.run(server);
-              server.close();
-            });
+        world.run(() -> {
+          ClientServer server = start.server();
+          server.limitArrivals(limits);
+          body.run(server);
+          server.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

@@ -78,26 +78,25 @@ class FailedAuthenticationTest {
             Optional.empty(),
             Optional.of(new SaslServers(sasl, (_, _) -> Optional.empty())));
     RunEnd end =
-        world.run(
-            () -> {
-              ClientServer server =
-                  ClientServer.early(
-                      world,
-                      new ConnectionLimits(10, 1 << 20, 64 << 20, 600_000),
-                      BoundListeners.bind(world, List.of(binding)),
-                      "CLIENTS",
-                      new Recording(),
-                      EarlyHandlers.always(
-                          List.of(
-                              neverResponding(ApiKeys.LIST_GROUPS),
-                              neverResponding(ApiKeys.SASL_HANDSHAKE),
-                              neverResponding(ApiKeys.SASL_AUTHENTICATE))));
-              try (TestClient client = new TestClient(world, SERVER)) {
-                body.run(client);
-                world.threads().sleep(TimeUnit.SECONDS.toNanos(5));
-              }
-              server.close();
-            });
+        world.run(() -> {
+          ClientServer server =
+              ClientServer.early(
+                  world,
+                  new ConnectionLimits(10, 1 << 20, 64 << 20, 600_000),
+                  BoundListeners.bind(world, List.of(binding)),
+                  "CLIENTS",
+                  new Recording(),
+                  EarlyHandlers.always(
+                      List.of(
+                          neverResponding(ApiKeys.LIST_GROUPS),
+                          neverResponding(ApiKeys.SASL_HANDSHAKE),
+                          neverResponding(ApiKeys.SASL_AUTHENTICATE))));
+          try (TestClient client = new TestClient(world, SERVER)) {
+            body.run(client);
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(5));
+          }
+          server.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -127,14 +126,12 @@ class FailedAuthenticationTest {
   /** The refusal waits behind the earlier request, so the client never reads it. */
   @Test
   void aFailedReauthenticationIsReportedAndIsTheLastTry() {
-    simulate(
-        client -> {
-          authenticate(client, "PLAIN", "\0alice\0right");
-          client.send(
-              TestClient.frame(ApiKeys.LIST_GROUPS, (short) 0, 3, new ListGroupsRequestData()));
-          authenticate(client, "PLAIN", "\0alice\0guess");
-          authenticate(client, "PLAIN", "\0alice\0another guess");
-        });
+    simulate(client -> {
+      authenticate(client, "PLAIN", "\0alice\0right");
+      client.send(TestClient.frame(ApiKeys.LIST_GROUPS, (short) 0, 3, new ListGroupsRequestData()));
+      authenticate(client, "PLAIN", "\0alice\0guess");
+      authenticate(client, "PLAIN", "\0alice\0another guess");
+    });
 
     assertThat(failures)
         .singleElement()

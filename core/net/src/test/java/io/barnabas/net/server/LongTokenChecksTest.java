@@ -63,24 +63,22 @@ class LongTokenChecksTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     List<String> events = new ArrayList<>();
     RunEnd end =
-        world.run(
-            () -> {
-              LongTokenChecks tokens = new LongTokenChecks(world);
-              List<WorldThread> clients = new ArrayList<>();
-              for (int bytes : List.of(500_000, 500_001, 1)) {
-                LongTokenChecks.Check check =
-                    () -> {
-                      events.add("begins " + bytes);
-                      world.threads().sleep(bytes == 1 ? 0 : longCheckMs * 1_000_000);
-                      events.add("ends " + bytes);
-                      return new byte[0];
-                    };
-                clients.add(
-                    world.threads().startVirtual("client", () -> pass(tokens, bytes, check)));
-                world.threads().sleep(50_000_000);
-              }
-              clients.forEach(WorldThread::join);
-            });
+        world.run(() -> {
+          LongTokenChecks tokens = new LongTokenChecks(world);
+          List<WorldThread> clients = new ArrayList<>();
+          for (int bytes : List.of(500_000, 500_001, 1)) {
+            LongTokenChecks.Check check =
+                () -> {
+                  events.add("begins " + bytes);
+                  world.threads().sleep(bytes == 1 ? 0 : longCheckMs * 1_000_000);
+                  events.add("ends " + bytes);
+                  return new byte[0];
+                };
+            clients.add(world.threads().startVirtual("client", () -> pass(tokens, bytes, check)));
+            world.threads().sleep(50_000_000);
+          }
+          clients.forEach(WorldThread::join);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     return events;
   }

@@ -48,24 +48,22 @@ class PipelineTest {
 
   private void simulate(Admission admission, Body body, ApiHandler<?>... handlers) {
     RunEnd end =
-        world.run(
-            () -> {
-              BoundListeners listeners =
-                  BoundListeners.bind(
-                      world,
-                      List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(9092))));
-              ClientServer server =
-                  ClientServer.early(
-                      world,
-                      new ConnectionLimits(10, 1 << 20, 64 << 20, 60_000),
-                      listeners,
-                      "PLAINTEXT",
-                      admission,
-                      EarlyHandlers.always(List.of(handlers)));
-              body.run(server);
-              server.close();
-              assertThat(server.usedBufferBytes()).isZero();
-            });
+        world.run(() -> {
+          BoundListeners listeners =
+              BoundListeners.bind(
+                  world, List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(9092))));
+          ClientServer server =
+              ClientServer.early(
+                  world,
+                  new ConnectionLimits(10, 1 << 20, 64 << 20, 60_000),
+                  listeners,
+                  "PLAINTEXT",
+                  admission,
+                  EarlyHandlers.always(List.of(handlers)));
+          body.run(server);
+          server.close();
+          assertThat(server.usedBufferBytes()).isZero();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -110,14 +108,13 @@ class PipelineTest {
           noteHandled();
           int content = handledNanos.size();
           call.holdUntil(
-              other.thenRun(
-                  () ->
-                      call.respond(
-                          new EnvelopeResponseData()
-                              .setErrorCode(
-                                  consistsOf(request.requestData(), content)
-                                      ? Errors.NONE.code()
-                                      : Errors.CORRUPT_MESSAGE.code()))));
+              other.thenRun(() ->
+                  call.respond(
+                      new EnvelopeResponseData()
+                          .setErrorCode(
+                              consistsOf(request.requestData(), content)
+                                  ? Errors.NONE.code()
+                                  : Errors.CORRUPT_MESSAGE.code()))));
         });
   }
 

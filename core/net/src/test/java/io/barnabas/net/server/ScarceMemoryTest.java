@@ -56,21 +56,18 @@ class ScarceMemoryTest {
       RequestMemory memory = new RequestMemory(world, pool, LIMITS);
       Random random = new Random(seed);
       long[] most = new long[1];
-      world.run(
-          () -> {
-            List<WorldThread> threads = new ArrayList<>();
-            for (int i = 0; i < 12; i++) {
-              threads.add(
-                  world
-                      .threads()
-                      .startVirtual("taker-" + i, () -> takeAndGive(world, memory, random)));
-            }
-            for (int i = 0; i < 20; i++) {
-              most[0] = Math.max(most[0], pool.usedBytes());
-              world.threads().sleep(SECOND_NANOS / 1_000);
-            }
-            threads.forEach(WorldThread::join);
-          });
+      world.run(() -> {
+        List<WorldThread> threads = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+          threads.add(
+              world.threads().startVirtual("taker-" + i, () -> takeAndGive(world, memory, random)));
+        }
+        for (int i = 0; i < 20; i++) {
+          most[0] = Math.max(most[0], pool.usedBytes());
+          world.threads().sleep(SECOND_NANOS / 1_000);
+        }
+        threads.forEach(WorldThread::join);
+      });
       assertThat(pool.usedBytes()).isZero();
       assertThat(memory.isScarce()).isFalse();
       assertThat(most[0]).isBetween((long) MIB, 6L * RequestMemory.LARGE_BYTES + MAX_REQUEST_BYTES);
@@ -117,44 +114,43 @@ class ScarceMemoryTest {
   void whoGivesUpLetsTheNextOneGo() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RequestMemory memory = new RequestMemory(world, new SlabPool(/* processors= */ 2), LIMITS);
-    world.run(
-        () -> {
-          int filled = RequestMemory.LARGE_BYTES;
-          Slab all = memory.take(filled, MAX_REQUEST_BYTES, ScarceMemoryTest::never);
-          boolean[] over = new boolean[1];
-          AtomicReference<Slab> second = new AtomicReference<>();
-          WorldThread first =
-              world
-                  .threads()
-                  .startVirtual(
-                      "first",
-                      () ->
-                          assertThatThrownBy(
-                                  () -> memory.take(filled, MAX_REQUEST_BYTES, () -> over[0]))
-                              .isInstanceOf(ClosedChannelException.class));
-          world.threads().sleep(SECOND_NANOS);
-          WorldThread next =
-              world
-                  .threads()
-                  .startVirtual(
-                      "next",
-                      () -> {
-                        try {
-                          second.set(memory.take(filled, 2 * MIB, ScarceMemoryTest::never));
-                        } catch (IOException e) {
-                          throw new AssertionError(e);
-                        }
-                      });
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(memory.isScarce()).isTrue();
-          over[0] = true;
-          memory.wakeWaiters();
-          first.join();
-          assertThat(second.get()).isNull();
-          memory.give(all);
-          next.join();
-          memory.give(second.get());
-        });
+    world.run(() -> {
+      int filled = RequestMemory.LARGE_BYTES;
+      Slab all = memory.take(filled, MAX_REQUEST_BYTES, ScarceMemoryTest::never);
+      boolean[] over = new boolean[1];
+      AtomicReference<Slab> second = new AtomicReference<>();
+      WorldThread first =
+          world
+              .threads()
+              .startVirtual(
+                  "first",
+                  () ->
+                      assertThatThrownBy(
+                              () -> memory.take(filled, MAX_REQUEST_BYTES, () -> over[0]))
+                          .isInstanceOf(ClosedChannelException.class));
+      world.threads().sleep(SECOND_NANOS);
+      WorldThread next =
+          world
+              .threads()
+              .startVirtual(
+                  "next",
+                  () -> {
+                    try {
+                      second.set(memory.take(filled, 2 * MIB, ScarceMemoryTest::never));
+                    } catch (IOException e) {
+                      throw new AssertionError(e);
+                    }
+                  });
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(memory.isScarce()).isTrue();
+      over[0] = true;
+      memory.wakeWaiters();
+      first.join();
+      assertThat(second.get()).isNull();
+      memory.give(all);
+      next.join();
+      memory.give(second.get());
+    });
   }
 
   /** A server on a machine of its own, whose clients are on the first machine. */
@@ -163,16 +159,15 @@ class ScarceMemoryTest {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       SimulatedMachine machine = world.machine("n1");
       AtomicReference<ClientServer> server = new AtomicReference<>();
-      world.run(
-          () -> {
-            machine.threads().startVirtual("starter", () -> server.set(start(machine, limits)));
-            while (server.get() == null) {
-              world.threads().sleep(SECOND_NANOS / 1_000);
-            }
-            test.run(world, server.get());
-            machine.threads().startVirtual("closer", () -> server.get().close()).join();
-            assertThat(server.get().usedBufferBytes()).isZero();
-          });
+      world.run(() -> {
+        machine.threads().startVirtual("starter", () -> server.set(start(machine, limits)));
+        while (server.get() == null) {
+          world.threads().sleep(SECOND_NANOS / 1_000);
+        }
+        test.run(world, server.get());
+        machine.threads().startVirtual("closer", () -> server.get().close()).join();
+        assertThat(server.get().usedBufferBytes()).isZero();
+      });
     }
   }
 

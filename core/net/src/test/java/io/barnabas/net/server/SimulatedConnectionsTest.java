@@ -118,27 +118,25 @@ class SimulatedConnectionsTest {
     }
 
     private DiskFile write() {
-      return world.call(
-          () -> {
-            DiskFile written = world.disk().openForAppend(Path.of("/records"));
-            written.append(ByteBuffer.wrap(numbers(FILE_BYTES)));
-            return written;
-          });
+      return world.call(() -> {
+        DiskFile written = world.disk().openForAppend(Path.of("/records"));
+        written.append(ByteBuffer.wrap(numbers(FILE_BYTES)));
+        return written;
+      });
     }
 
     void body() throws Exception {
       ClientServer server =
-          machineCall(
-              () ->
-                  ClientServer.start(
-                      machine,
-                      new ConnectionLimits(100, MAX_REQUEST_BYTES, 400_000, 60_000),
-                      List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(PORT))),
-                      Map.of(
-                          ApiKeys.METADATA,
-                          new TestHandler<>(ApiKeys.METADATA, 4, 12, this::metadata),
-                          ApiKeys.FETCH,
-                          new TestHandler<>(ApiKeys.FETCH, 4, 12, this::fetch))));
+          machineCall(() ->
+              ClientServer.start(
+                  machine,
+                  new ConnectionLimits(100, MAX_REQUEST_BYTES, 400_000, 60_000),
+                  List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(PORT))),
+                  Map.of(
+                      ApiKeys.METADATA,
+                      new TestHandler<>(ApiKeys.METADATA, 4, 12, this::metadata),
+                      ApiKeys.FETCH,
+                      new TestHandler<>(ApiKeys.FETCH, 4, 12, this::fetch))));
       List<WorldThread> clients = new ArrayList<>();
       for (int i = 0; i < 1 + random.nextInt(4); i++) {
         clients.add(world.threads().startVirtual("client-" + i, new ClientRun(this)::run));
@@ -179,11 +177,10 @@ class SimulatedConnectionsTest {
       MetadataResponseData response = new MetadataResponseData();
       request
           .topics()
-          .forEach(
-              topic ->
-                  response
-                      .topics()
-                      .add(new MetadataResponseData.MetadataResponseTopic().setName(topic.name())));
+          .forEach(topic ->
+              response
+                  .topics()
+                  .add(new MetadataResponseData.MetadataResponseTopic().setName(topic.name())));
       respond(call, response);
     }
 

@@ -58,37 +58,36 @@ class TokenAuthenticationTest {
 
   private void simulate(Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              TokenKeys keys = new TokenKeys(world, SETTINGS.keys());
-              keys.start();
-              SaslSettings sasl =
-                  new SaslSettings(
-                      List.of(new Mechanism("OAUTHBEARER", Map.of(), Optional.of(SETTINGS), 0)),
-                      1 << 16);
-              ListenerBinding binding =
-                  new ListenerBinding(
-                      "SASL_PLAINTEXT",
-                      new InetSocketAddress(9092),
-                      Optional.empty(),
-                      Optional.of(
-                          new SaslServers(sasl, (mechanism, user) -> Optional.empty(), _ -> keys)));
-              ClientServer server =
-                  ClientServer.early(
-                      world,
-                      new ConnectionLimits(5_000, 1 << 20, 64 << 20, 600_000),
-                      BoundListeners.bind(world, List.of(binding)),
-                      "SASL_PLAINTEXT",
-                      Admission.UNLIMITED,
-                      EarlyHandlers.always(
-                          List.of(
-                              groups(),
-                              unused(ApiKeys.SASL_HANDSHAKE),
-                              unused(ApiKeys.SASL_AUTHENTICATE))));
-              body.run();
-              keys.close();
-              server.close();
-            });
+        world.run(() -> {
+          TokenKeys keys = new TokenKeys(world, SETTINGS.keys());
+          keys.start();
+          SaslSettings sasl =
+              new SaslSettings(
+                  List.of(new Mechanism("OAUTHBEARER", Map.of(), Optional.of(SETTINGS), 0)),
+                  1 << 16);
+          ListenerBinding binding =
+              new ListenerBinding(
+                  "SASL_PLAINTEXT",
+                  new InetSocketAddress(9092),
+                  Optional.empty(),
+                  Optional.of(
+                      new SaslServers(sasl, (mechanism, user) -> Optional.empty(), _ -> keys)));
+          ClientServer server =
+              ClientServer.early(
+                  world,
+                  new ConnectionLimits(5_000, 1 << 20, 64 << 20, 600_000),
+                  BoundListeners.bind(world, List.of(binding)),
+                  "SASL_PLAINTEXT",
+                  Admission.UNLIMITED,
+                  EarlyHandlers.always(
+                      List.of(
+                          groups(),
+                          unused(ApiKeys.SASL_HANDSHAKE),
+                          unused(ApiKeys.SASL_AUTHENTICATE))));
+          body.run();
+          keys.close();
+          server.close();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -147,66 +146,62 @@ class TokenAuthenticationTest {
 
   @Test
   void aTokenWithAnEmptyScopeAuthenticates() {
-    simulate(
-        () -> {
-          issuer.publish(world, KEYS);
-          for (Object scope : List.of("", List.of(""), List.of("a", "a"))) {
-            Map<String, Object> claims = claims();
-            claims.put("scope", scope);
-            assertThat(result(issuer.token(claims))).isEqualTo(Errors.NONE);
-          }
-        });
+    simulate(() -> {
+      issuer.publish(world, KEYS);
+      for (Object scope : List.of("", List.of(""), List.of("a", "a"))) {
+        Map<String, Object> claims = claims();
+        claims.put("scope", scope);
+        assertThat(result(issuer.token(claims))).isEqualTo(Errors.NONE);
+      }
+    });
   }
 
   @Test
   void anAuthenticationLastsAsLongAsItsToken() {
-    simulate(
-        () -> {
-          issuer.publish(world, KEYS);
-          try (TestClient client = new TestClient(world, SERVER)) {
-            SaslAuthenticateResponseData response = authenticate(client, issuer.token(claims()));
-            assertThat(response.errorCode()).isZero();
-            assertThat(response.sessionLifetimeMs()).isBetween(50_000L, 61_000L);
-            client.send(listGroups());
-            client.receive();
-            world.threads().sleep(40 * SECOND_NANOS);
-            assertThat(authenticate(client, issuer.token(claims())).errorCode()).isZero();
-            world.threads().sleep(40 * SECOND_NANOS);
-            client.send(listGroups());
-            client.receive();
-            world.threads().sleep(40 * SECOND_NANOS);
-            client.send(listGroups());
-            assertThat(client.isClosedByServer()).isTrue();
-          }
-        });
+    simulate(() -> {
+      issuer.publish(world, KEYS);
+      try (TestClient client = new TestClient(world, SERVER)) {
+        SaslAuthenticateResponseData response = authenticate(client, issuer.token(claims()));
+        assertThat(response.errorCode()).isZero();
+        assertThat(response.sessionLifetimeMs()).isBetween(50_000L, 61_000L);
+        client.send(listGroups());
+        client.receive();
+        world.threads().sleep(40 * SECOND_NANOS);
+        assertThat(authenticate(client, issuer.token(claims())).errorCode()).isZero();
+        world.threads().sleep(40 * SECOND_NANOS);
+        client.send(listGroups());
+        client.receive();
+        world.threads().sleep(40 * SECOND_NANOS);
+        client.send(listGroups());
+        assertThat(client.isClosedByServer()).isTrue();
+      }
+    });
     assertThat(served).containsExactly("User:alice", "User:alice");
   }
 
   @Test
   void onlySignedTokensOfTheIssuerForThisAudienceCount() {
-    simulate(
-        () -> {
-          issuer.publish(world, KEYS);
-          assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
-          Map<String, Object> wrong =
-              Map.of("iss", "https://other", "aud", "other", "sub", " ", "exp", 1_000, "iat", "x");
-          wrong.forEach(
-              (claim, value) -> {
-                Map<String, Object> claims = claims();
-                claims.put(claim, value);
-                assertRefused(claim, issuer.token(claims));
-                claims.remove(claim);
-                assertRefused("without " + claim, issuer.token(claims));
-              });
-          assertRefused("another one's key", new Issuer("first").token(claims()));
-          String[] parts = issuer.token(claims()).split("\\.", -1);
-          String unsigned =
-              Base64.getUrlEncoder()
-                  .withoutPadding()
-                  .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.UTF_8));
-          assertRefused("no signature", "%s.%s.".formatted(unsigned, parts[1]));
-          assertRefused("no token", "abc");
-        });
+    simulate(() -> {
+      issuer.publish(world, KEYS);
+      assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
+      Map<String, Object> wrong =
+          Map.of("iss", "https://other", "aud", "other", "sub", " ", "exp", 1_000, "iat", "x");
+      wrong.forEach((claim, value) -> {
+        Map<String, Object> claims = claims();
+        claims.put(claim, value);
+        assertRefused(claim, issuer.token(claims));
+        claims.remove(claim);
+        assertRefused("without " + claim, issuer.token(claims));
+      });
+      assertRefused("another one's key", new Issuer("first").token(claims()));
+      String[] parts = issuer.token(claims()).split("\\.", -1);
+      String unsigned =
+          Base64.getUrlEncoder()
+              .withoutPadding()
+              .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.UTF_8));
+      assertRefused("no signature", "%s.%s.".formatted(unsigned, parts[1]));
+      assertRefused("no token", "abc");
+    });
   }
 
   private void assertRefused(String what, String token) {
@@ -220,44 +215,41 @@ class TokenAuthenticationTest {
   /** Its clients would give up for good, although the key is there. */
   @Test
   void theFirstTokenWithANewKeyWaitsForTheKey() {
-    simulate(
-        () -> {
-          issuer.publish(world, KEYS);
-          assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
-          Issuer renewed = new Issuer("second");
-          renewed.publish(world, KEYS);
-          assertThat(result(renewed.token(claims()))).isEqualTo(Errors.NONE);
-          assertThat(result(issuer.token(claims()))).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED);
-        });
+    simulate(() -> {
+      issuer.publish(world, KEYS);
+      assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
+      Issuer renewed = new Issuer("second");
+      renewed.publish(world, KEYS);
+      assertThat(result(renewed.token(claims()))).isEqualTo(Errors.NONE);
+      assertThat(result(issuer.token(claims()))).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED);
+    });
   }
 
   /** Others need the memory that its request takes. */
   @Test
   void anAuthenticationWithALongRequestWaitsForNoKey() {
-    simulate(
-        () -> {
-          issuer.publish(world, KEYS);
-          assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
-          long begin = world.clock().nanoTime();
-          try (TestClient client = new TestClient(world, SERVER)) {
-            String token = new Issuer("unknown").token(claims());
-            assertThat(authenticate(client, token, "x".repeat(Short.MAX_VALUE)).errorCode())
-                .isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
-          }
-          assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS);
-        });
+    simulate(() -> {
+      issuer.publish(world, KEYS);
+      assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
+      long begin = world.clock().nanoTime();
+      try (TestClient client = new TestClient(world, SERVER)) {
+        String token = new Issuer("unknown").token(claims());
+        assertThat(authenticate(client, token, "x".repeat(Short.MAX_VALUE)).errorCode())
+            .isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+      }
+      assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS);
+    });
   }
 
   @Test
   void keysThatComeLateOrAreDamagedDoNotStopTheAuthentications() {
-    simulate(
-        () -> {
-          world.threads().sleep(10 * SECOND_NANOS);
-          issuer.publish(world, KEYS);
-          assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
-          world.disk().delete(KEYS);
-          world.threads().sleep(60 * SECOND_NANOS);
-          assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
-        });
+    simulate(() -> {
+      world.threads().sleep(10 * SECOND_NANOS);
+      issuer.publish(world, KEYS);
+      assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
+      world.disk().delete(KEYS);
+      world.threads().sleep(60 * SECOND_NANOS);
+      assertThat(result(issuer.token(claims()))).isEqualTo(Errors.NONE);
+    });
   }
 }

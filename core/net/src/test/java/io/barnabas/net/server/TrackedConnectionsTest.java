@@ -64,59 +64,56 @@ class TrackedConnectionsTest {
         new ListenerBinding(
             "CLIENTS", new InetSocketAddress(9092), Optional.empty(), Optional.empty());
     RunEnd end =
-        world.run(
-            () -> {
-              try (ClientServer server =
-                      ClientServer.early(
-                          world,
-                          new ConnectionLimits(1, 1 << 20, 64 << 20, 600_000),
-                          BoundListeners.bind(world, List.of(binding)),
-                          "CLIENTS",
-                          Admission.UNLIMITED,
-                          EarlyHandlers.always(
-                              List.of(
-                                  new TestHandler<>(
-                                      ApiKeys.FETCH, 12, 12, (_, call) -> fetch(call)))));
-                  TestClient client = new TestClient(world, SERVER)) {
-                body.run(server, client);
-              }
-            });
+        world.run(() -> {
+          try (ClientServer server =
+                  ClientServer.early(
+                      world,
+                      new ConnectionLimits(1, 1 << 20, 64 << 20, 600_000),
+                      BoundListeners.bind(world, List.of(binding)),
+                      "CLIENTS",
+                      Admission.UNLIMITED,
+                      EarlyHandlers.always(
+                          List.of(
+                              new TestHandler<>(
+                                  ApiKeys.FETCH, 12, 12, (_, call) -> fetch(call)))));
+              TestClient client = new TestClient(world, SERVER)) {
+            body.run(server, client);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void theTimeOfARequestIsDividedIntoItsParts() {
-    simulate(
-        (server, client) -> {
-          client.send(fetchFrame());
-          sleepMs(2_500);
-          client.receive();
-          client.close();
-          sleepMs(1_000);
-          var report = server.table().clients(_ -> true, false).getFirst();
-          RequestTimes times = report.fetchTimes().orElseThrow();
-          assertThat(times.localMs()).isBetween(100.0, 110.0);
-          assertThat(times.recordsMs()).isBetween(390.0, 410.0);
-          assertThat(times.sendMs()).isBetween(1_980.0, 2_020.0);
-          assertThat(times.throttleMs()).isEqualTo(700);
-          assertThat(report.connections()).isZero();
-        });
+    simulate((server, client) -> {
+      client.send(fetchFrame());
+      sleepMs(2_500);
+      client.receive();
+      client.close();
+      sleepMs(1_000);
+      var report = server.table().clients(_ -> true, false).getFirst();
+      RequestTimes times = report.fetchTimes().orElseThrow();
+      assertThat(times.localMs()).isBetween(100.0, 110.0);
+      assertThat(times.recordsMs()).isBetween(390.0, 410.0);
+      assertThat(times.sendMs()).isBetween(1_980.0, 2_020.0);
+      assertThat(times.throttleMs()).isEqualTo(700);
+      assertThat(report.connections()).isZero();
+    });
   }
 
   @Test
   void aFullNodeAndAnotherProtocolAreFailures() {
-    simulate(
-        (server, first) -> {
-          sleepMs(10);
-          try (TestClient second = new TestClient(world, SERVER)) {
-            second.send(fetchFrame());
-            assertThat(second.isClosedByServer()).isTrue();
-          }
-          first.send(ByteBuffer.wrap("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII)));
-          assertThat(first.isClosedByServer()).isTrue();
-          assertThat(server.table().failedConnections())
-              .extracting(FailedConnection::cause)
-              .containsExactly(Cause.INVALID_REQUEST, Cause.CONNECTION_LIMIT);
-        });
+    simulate((server, first) -> {
+      sleepMs(10);
+      try (TestClient second = new TestClient(world, SERVER)) {
+        second.send(fetchFrame());
+        assertThat(second.isClosedByServer()).isTrue();
+      }
+      first.send(ByteBuffer.wrap("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII)));
+      assertThat(first.isClosedByServer()).isTrue();
+      assertThat(server.table().failedConnections())
+          .extracting(FailedConnection::cause)
+          .containsExactly(Cause.INVALID_REQUEST, Cause.CONNECTION_LIMIT);
+    });
   }
 }

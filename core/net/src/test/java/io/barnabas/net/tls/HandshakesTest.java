@@ -32,18 +32,17 @@ class HandshakesTest {
 
   private static void run(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          try (Listener _ = world.machine("n1").network().listen(new InetSocketAddress(PORT));
-              Connection stream =
-                  world
-                      .network()
-                      .connect(
-                          InetSocketAddress.createUnresolved("n1", PORT),
-                          TimeUnit.SECONDS.toNanos(1))) {
-            body.run(world, stream);
-          }
-        });
+    world.run(() -> {
+      try (Listener _ = world.machine("n1").network().listen(new InetSocketAddress(PORT));
+          Connection stream =
+              world
+                  .network()
+                  .connect(
+                      InetSocketAddress.createUnresolved("n1", PORT),
+                      TimeUnit.SECONDS.toNanos(1))) {
+        body.run(world, stream);
+      }
+    });
   }
 
   private static void assertClosed(Connection stream) {
@@ -53,37 +52,34 @@ class HandshakesTest {
 
   @Test
   void aTimerThatFiresBeforeItIsThereStillEndsIt() {
-    run(
-        (world, stream) -> {
-          Handshakes handshakes = new Handshakes(new Hasty(world), 10);
-          handshakes.begin(stream, 0);
-          assertThat(handshakes.end(stream)).as("ended in time").isFalse();
-          assertClosed(stream);
-        });
+    run((world, stream) -> {
+      Handshakes handshakes = new Handshakes(new Hasty(world), 10);
+      handshakes.begin(stream, 0);
+      assertThat(handshakes.end(stream)).as("ended in time").isFalse();
+      assertClosed(stream);
+    });
   }
 
   @Test
   void oneThatTakesTooLongEnds() {
-    run(
-        (world, stream) -> {
-          Handshakes handshakes = new Handshakes(world, 10);
-          handshakes.begin(stream, 1_000_000);
-          world.threads().sleep(2_000_000);
-          assertThat(handshakes.end(stream)).as("ended in time").isFalse();
-          assertClosed(stream);
-        });
+    run((world, stream) -> {
+      Handshakes handshakes = new Handshakes(world, 10);
+      handshakes.begin(stream, 1_000_000);
+      world.threads().sleep(2_000_000);
+      assertThat(handshakes.end(stream)).as("ended in time").isFalse();
+      assertClosed(stream);
+    });
   }
 
   @Test
   void oneThatEndsInTimeIsLeftAlone() {
-    run(
-        (world, stream) -> {
-          Handshakes handshakes = new Handshakes(world, 10);
-          handshakes.begin(stream, 1_000_000);
-          assertThat(handshakes.end(stream)).as("ended in time").isTrue();
-          world.threads().sleep(2_000_000);
-          stream.write(ByteBuffer.allocate(1));
-        });
+    run((world, stream) -> {
+      Handshakes handshakes = new Handshakes(world, 10);
+      handshakes.begin(stream, 1_000_000);
+      assertThat(handshakes.end(stream)).as("ended in time").isTrue();
+      world.threads().sleep(2_000_000);
+      stream.write(ByteBuffer.allocate(1));
+    });
   }
 
   /** A world whose timers fire before their caller has the timer object. */

@@ -144,16 +144,13 @@ final class Bootstrap {
     return options
         .heritage()
         .orphans()
-        .map(
-            directory ->
-                ("node %s has partitions of the cluster %s in %s, and no controller that responds"
-                     + " has that cluster's metadata. Start a controller with its metadata"
-                     + " directory, mounted or restored from a backup. A new cluster begins only if"
-                     + " all data directories are empty")
-                    .formatted(
-                        self.nodeId(),
-                        ClusterIds.text(options.clusterId().orElseThrow()),
-                        directory))
+        .map(directory ->
+            ("node %s has partitions of the cluster %s in %s, and no controller that responds"
+                    + " has that cluster's metadata. Start a controller with its metadata"
+                    + " directory, mounted or restored from a backup. A new cluster begins only if"
+                    + " all data directories are empty")
+                .formatted(
+                    self.nodeId(), ClusterIds.text(options.clusterId().orElseThrow()), directory))
         .or(this::planObjection)
         .orElse("");
   }
@@ -163,11 +160,10 @@ final class Bootstrap {
     return options
         .heritage()
         .plan()
-        .map(
-            plan ->
-                ("another voter was taken over from Kafka with the plan %s, and this node was not."
-                        + " Run 'barnabas takeover apply' with one plan on all nodes")
-                    .formatted(plan.name()));
+        .map(plan ->
+            ("another voter was taken over from Kafka with the plan %s, and this node was not."
+                    + " Run 'barnabas takeover apply' with one plan on all nodes")
+                .formatted(plan.name()));
   }
 
   private Optional<String> objection(Map<Voter, Response> responses) {
@@ -401,10 +397,9 @@ final class Bootstrap {
         Stream.concat(there.stream().map(Response::self), more.stream()).toList();
     return there.stream()
         .map(Response::voters)
-        .anyMatch(
-            voters ->
-                2 * voters.stream().filter(voter -> PeerNames.isIn(members, voter)).count()
-                    > voters.size());
+        .anyMatch(voters ->
+            2 * voters.stream().filter(voter -> PeerNames.isIn(members, voter)).count()
+                > voters.size());
   }
 
   /**
@@ -415,12 +410,11 @@ final class Bootstrap {
     return responses.stream()
         .filter(response -> response.clusterId().equals(Optional.of(own.clusterId())))
         .filter(Response::isSettled)
-        .filter(
-            response -> {
-              Generation other = response.standing().orElseThrow().generation();
-              return own.generation().isLaterThan(other)
-                  && isServed(other, responses, Optional.empty());
-            })
+        .filter(response -> {
+          Generation other = response.standing().orElseThrow().generation();
+          return own.generation().isLaterThan(other)
+              && isServed(other, responses, Optional.empty());
+        })
         .findFirst();
   }
 
@@ -461,9 +455,8 @@ final class Bootstrap {
 
   private static String describe(Map<Voter, Response> responses) {
     List<String> texts = new ArrayList<>();
-    responses.forEach(
-        (voter, response) ->
-            texts.add(voter + " to " + response.clusterId().map(ClusterIds::text).orElse("none")));
+    responses.forEach((voter, response) ->
+        texts.add(voter + " to " + response.clusterId().map(ClusterIds::text).orElse("none")));
     return String.join(", ", texts);
   }
 }

@@ -54,23 +54,20 @@ final class EarlierCluster {
   Optional<String> objection() {
     long nowNanos = clock.nanoTime();
     return last.filter(heard -> nowNanos - heard.atNanos() < REMEMBER_NANOS)
-        .map(
-            heard ->
-                ("node %s belongs to the cluster %s, and no controller has that cluster's metadata."
-                        + " Mount or restore the controllers' metadata directories, or name the"
-                        + " voters that still have it in %s. To begin a new cluster, stop node %s"
-                        + " or empty its data directories")
-                    .formatted(
-                        heard.nodeId(),
-                        ClusterIds.text(heard.clusterId()),
-                        options.votersSetting(),
-                        heard.nodeId()))
-        .or(
-            () ->
-                Optional.of(
-                        "node %s listens for brokers of an earlier cluster"
-                            .formatted(options.nodeId()))
-                    .filter(_ -> isListening(nowNanos)));
+        .map(heard ->
+            ("node %s belongs to the cluster %s, and no controller has that cluster's metadata."
+                    + " Mount or restore the controllers' metadata directories, or name the"
+                    + " voters that still have it in %s. To begin a new cluster, stop node %s"
+                    + " or empty its data directories")
+                .formatted(
+                    heard.nodeId(),
+                    ClusterIds.text(heard.clusterId()),
+                    options.votersSetting(),
+                    heard.nodeId()))
+        .or(() ->
+            Optional.of(
+                    "node %s listens for brokers of an earlier cluster".formatted(options.nodeId()))
+                .filter(_ -> isListening(nowNanos)));
   }
 
   /**

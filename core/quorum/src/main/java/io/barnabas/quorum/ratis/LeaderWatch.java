@@ -153,18 +153,17 @@ final class LeaderWatch {
   private void checkReachable(RatisGroup kept, Watched broken, QuorumMember member, int attempt) {
     var _ =
         rpc.ask(member.host(), member.port(), greeting(kept), REACHABLE_TIMEOUT_MS)
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    ended(kept, broken, End.BROKEN);
-                  } else if (MembershipRpc.isRefusedConnection(failure)) {
-                    ended(kept, broken, End.GONE);
-                  } else if (attempt < MAX_ATTEMPTS && !MembershipRpc.isLate(failure)) {
-                    checkReachable(kept, broken, member, attempt + 1);
-                  } else {
-                    ended(kept, broken, End.BROKEN);
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (failure == null) {
+                ended(kept, broken, End.BROKEN);
+              } else if (MembershipRpc.isRefusedConnection(failure)) {
+                ended(kept, broken, End.GONE);
+              } else if (attempt < MAX_ATTEMPTS && !MembershipRpc.isLate(failure)) {
+                checkReachable(kept, broken, member, attempt + 1);
+              } else {
+                ended(kept, broken, End.BROKEN);
+              }
+            });
   }
 
   /** Whether no other voter goes before this node; not as long as that is not known. */

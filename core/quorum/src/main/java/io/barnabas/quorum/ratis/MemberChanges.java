@@ -147,10 +147,9 @@ final class MemberChanges {
   private void checkNotRunning(Configuration now, QuorumMember member) throws MembershipException {
     Stream<QuorumMember> sameNode =
         Stream.concat(now.voters().stream(), now.listeners().stream())
-            .filter(
-                other ->
-                    other.nodeId() == member.nodeId()
-                        && (other.port() != member.port() || !other.host().equals(member.host())));
+            .filter(other ->
+                other.nodeId() == member.nodeId()
+                    && (other.port() != member.port() || !other.host().equals(member.host())));
     Optional<QuorumMember> running = sameNode.filter(progress::isReachable).findFirst();
     if (running.isPresent() && PeerNames.same(running.get(), member)) {
       throw new MembershipException(
@@ -242,11 +241,10 @@ final class MemberChanges {
     QuorumMember voter =
         now.voter(nodeId)
             .filter(found -> found.directoryId().equals(directoryId))
-            .orElseThrow(
-                () ->
-                    new MembershipException(
-                        Reason.VOTER_NOT_FOUND,
-                        "Node %s with directory id %s is no voter".formatted(nodeId, directoryId)));
+            .orElseThrow(() ->
+                new MembershipException(
+                    Reason.VOTER_NOT_FOUND,
+                    "Node %s with directory id %s is no voter".formatted(nodeId, directoryId)));
     if (now.voters().size() == 1) {
       throw new MembershipException(Reason.BOUNDS, "Node %s is the only voter".formatted(nodeId));
     }

@@ -240,10 +240,9 @@ final class MembershipTasks {
     if (leader.isPresent()) {
       return leader
           .filter(response -> PeerNames.isIn(response.voters(), self))
-          .map(
-              response ->
-                  "Node %s leads the controllers, but does not reach this node at %s:%s"
-                      .formatted(response.self().nodeId(), self.host(), self.port()));
+          .map(response ->
+              "Node %s leads the controllers, but does not reach this node at %s:%s"
+                  .formatted(response.self().nodeId(), self.host(), self.port()));
     }
     return Bootstrap.isServed(generation, responses, Optional.of(self))
         ? Optional.of("Most controllers run, but elect no leader")
@@ -267,19 +266,17 @@ final class MembershipTasks {
     }
     for (CompletableFuture<Optional<Response>> pending : asked.values()) {
       var _ =
-          pending.thenAccept(
-              response -> {
-                if (response.isPresent() && response.get().refusal().isEmpty()) {
-                  outcome.complete("");
-                }
-              });
+          pending.thenAccept(response -> {
+            if (response.isPresent() && response.get().refusal().isEmpty()) {
+              outcome.complete("");
+            }
+          });
     }
     var _ =
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-            .thenRun(
-                () ->
-                    outcome.complete(
-                        refusal(asked.values()).orElseGet(() -> noneCanBeReached(voters))));
+            .thenRun(() ->
+                outcome.complete(
+                    refusal(asked.values()).orElseGet(() -> noneCanBeReached(voters))));
     return outcome;
   }
 

@@ -398,11 +398,10 @@ final class QuorumSupervisor {
   /** A member without a vote that hears no leader asks to join instead. */
   private boolean hangs(RatisGroup kept, RaftServer.Division division, boolean votes) {
     Optional<String> reason =
-        hangCheck.find(
-            () ->
-                votes
-                    ? tasks.askForLeader(kept.cluster(), division.getRaftConf())
-                    : CompletableFuture.completedFuture(Optional.empty()));
+        hangCheck.find(() ->
+            votes
+                ? tasks.askForLeader(kept.cluster(), division.getRaftConf())
+                : CompletableFuture.completedFuture(Optional.empty()));
     reason.ifPresent(text -> LOG.warn("{}. Raft restarts on this node", text));
     return reason.isPresent();
   }

@@ -48,12 +48,11 @@ final class ReadIndex {
             asked.port(),
             MembershipQuery.of(Kind.GREET, group.cluster(), self),
             ASK_TIMEOUT_MS)
-        .exceptionallyCompose(
-            failure ->
-                // Release 0.1 has only Ratis's own response.
-                MembershipRpc.isUnknownCall(failure)
-                    ? group.appliedIndex()
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            // Release 0.1 has only Ratis's own response.
+            MembershipRpc.isUnknownCall(failure)
+                ? group.appliedIndex()
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** On the leader; fails on any other member. */

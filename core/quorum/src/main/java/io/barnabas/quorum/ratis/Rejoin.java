@@ -229,10 +229,9 @@ final class Rejoin {
     return responses.stream()
         .map(Response::self)
         .filter(member -> member.nodeId() == each.nodeId())
-        .anyMatch(
-            member ->
-                PeerNames.isIn(voters, member)
-                    || voters.stream().noneMatch(voter -> voter.nodeId() == each.nodeId()));
+        .anyMatch(member ->
+            PeerNames.isIn(voters, member)
+                || voters.stream().noneMatch(voter -> voter.nodeId() == each.nodeId()));
   }
 
   private static Round missing(List<Voter> silent, boolean restored) {
@@ -263,11 +262,10 @@ final class Rejoin {
             .max(Comparator.comparing(Response::logEnd));
     if (newer.isEmpty()) {
       StoredGroup newest =
-          stored.orElseThrow(
-              () ->
-                  new IOException(
-                      "None of the controllers has metadata that it can read; restore a backup, or"
-                          + " empty their data directories, so that they found a cluster"));
+          stored.orElseThrow(() ->
+              new IOException(
+                  "None of the controllers has metadata that it can read; restore a backup, or"
+                      + " empty their data directories, so that they found a cluster"));
       return new Round(Optional.of(NewGroup.rebootstrap(options, own, newest)), "");
     }
     return waiting(
@@ -317,9 +315,8 @@ final class Rejoin {
                 member.self().port(),
                 MembershipQuery.of(Kind.REMOVE, own, self).as(generation),
                 ASK_TIMEOUT_MS)
-            .handle(
-                (response, failure) ->
-                    failure == null ? response.refusal() : String.valueOf(failure.getMessage()))
+            .handle((response, failure) ->
+                failure == null ? response.refusal() : String.valueOf(failure.getMessage()))
             .join();
     return waiting(
         refusal.isEmpty()

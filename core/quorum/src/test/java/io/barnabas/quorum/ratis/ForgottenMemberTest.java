@@ -29,10 +29,9 @@ class ForgottenMemberTest {
       // No process listens at port 1, so node 3 cannot become a member.
       nodes.advertise(3, 1);
       nodes.start(3);
-      voter.await(
-          seen ->
-              !seen.failures().isEmpty()
-                  || (seen.active() && seen.leaderships().getLast().epoch() > epoch));
+      voter.await(seen ->
+          !seen.failures().isEmpty()
+              || (seen.active() && seen.leaderships().getLast().epoch() > epoch));
       assertThat(voter.seen().failures()).isEmpty();
       nodes.stop(3);
       nodes.commit("after");

@@ -314,11 +314,10 @@ class HungRaftTest {
       nodes.start(1);
       nodes.commit("first");
       RatisGroup group = nodes.get(1).quorum().existingGroup();
-      group.call(
-          () -> {
-            held.countDown();
-            await(enough);
-          });
+      group.call(() -> {
+        held.countDown();
+        await(enough);
+      });
       await(held);
       group.restartSoon();
       nodes.commit("second");

@@ -211,12 +211,10 @@ class RatisBootstrapTest {
           .isEmpty();
       assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(2, 2), options))))
           .hasValueSatisfying(text -> assertThat(text).contains(ClusterIds.text(new UUID(2, 2))));
-      assertThatThrownBy(
-              () ->
-                  bootstrap.disagreement(
-                      own,
-                      Map.of(
-                          second, of(new UUID(2, 2), options), third, of(new UUID(2, 2), options))))
+      assertThatThrownBy(() ->
+              bootstrap.disagreement(
+                  own,
+                  Map.of(second, of(new UUID(2, 2), options), third, of(new UUID(2, 2), options))))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("empty as a whole");
     }

@@ -34,9 +34,8 @@ class WaitingForVotersTest {
     }
     assertThat(lines)
         .hasSizeGreaterThan(1)
-        .allSatisfy(
-            line ->
-                assertThat(line).startsWith("INFO").contains("2@127.0.0.1").doesNotContain("lost"));
+        .allSatisfy(line ->
+            assertThat(line).startsWith("INFO").contains("2@127.0.0.1").doesNotContain("lost"));
     obstacles.tell("Waiting", round);
     assertThat(lines.getLast()).startsWith("WARN").contains("2@127.0.0.1", "disks are lost");
   }

@@ -29,29 +29,27 @@ public final class Witness implements CommitListener {
 
   @Override
   public void loadSnapshot(long index, byte[] snapshot) {
-    change(
-        () -> {
-          List<String> loaded = new String(snapshot, StandardCharsets.UTF_8).lines().toList();
-          if (loaded.size() != index || !loaded.subList(0, entries.size()).equals(entries)) {
-            throw new IllegalStateException(
-                "Snapshot up to %s contradicts what was told".formatted(index));
-          }
-          snapshotsLoaded++;
-          entries.clear();
-          entries.addAll(loaded);
-        });
+    change(() -> {
+      List<String> loaded = new String(snapshot, StandardCharsets.UTF_8).lines().toList();
+      if (loaded.size() != index || !loaded.subList(0, entries.size()).equals(entries)) {
+        throw new IllegalStateException(
+            "Snapshot up to %s contradicts what was told".formatted(index));
+      }
+      snapshotsLoaded++;
+      entries.clear();
+      entries.addAll(loaded);
+    });
   }
 
   @Override
   public void committed(long index, byte[] entry) {
-    change(
-        () -> {
-          if (index != entries.size() + 1) {
-            throw new IllegalStateException(
-                "Entry %s was told after %s".formatted(index, entries.size()));
-          }
-          entries.add(new String(entry, StandardCharsets.UTF_8));
-        });
+    change(() -> {
+      if (index != entries.size() + 1) {
+        throw new IllegalStateException(
+            "Entry %s was told after %s".formatted(index, entries.size()));
+      }
+      entries.add(new String(entry, StandardCharsets.UTF_8));
+    });
   }
 
   @Override
@@ -66,13 +64,12 @@ public final class Witness implements CommitListener {
 
   @Override
   public void led(Leadership leadership) {
-    change(
-        () -> {
-          if (!leaderships.isEmpty() && leadership.epoch() < leaderships.getLast().epoch()) {
-            throw new IllegalStateException("Epochs go back: " + leaderships + leadership);
-          }
-          leaderships.add(leadership);
-        });
+    change(() -> {
+      if (!leaderships.isEmpty() && leadership.epoch() < leaderships.getLast().epoch()) {
+        throw new IllegalStateException("Epochs go back: " + leaderships + leadership);
+      }
+      leaderships.add(leadership);
+    });
   }
 
   @Override

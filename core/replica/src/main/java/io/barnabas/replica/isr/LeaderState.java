@@ -95,12 +95,11 @@ public final class LeaderState {
   /** Takes a newer state of the same leadership. */
   public void changed(Role.Leader newer, long nowNanos) {
     boolean decided = newer.partitionEpoch() > role.partitionEpoch();
-    followers.forEach(
-        (replica, follower) -> {
-          if (newer.isr().contains(replica) && !role.isr().contains(replica)) {
-            follower.joinedIsr(nowNanos);
-          }
-        });
+    followers.forEach((replica, follower) -> {
+      if (newer.isr().contains(replica) && !role.isr().contains(replica)) {
+        follower.joinedIsr(nowNanos);
+      }
+    });
     role = newer;
     if (decided) {
       // A proposal for an earlier state is refused from now on, unless this state contains it.
@@ -184,10 +183,9 @@ public final class LeaderState {
   public OptionalInt furthestFollower(Set<Integer> among, long offset) {
     return role.isr().stream()
         .filter(among::contains)
-        .filter(
-            replica ->
-                Optional.ofNullable(followers.get(replica)).stream()
-                    .anyMatch(follower -> follower.has(offset)))
+        .filter(replica ->
+            Optional.ofNullable(followers.get(replica)).stream()
+                .anyMatch(follower -> follower.has(offset)))
         .max(Comparator.comparingLong(replica -> endOf(replica, -1)))
         .stream()
         .mapToInt(Integer::intValue)

@@ -94,11 +94,10 @@ final class DirectoryReconciler {
             "Partitions in %s cannot be opened, changed or deleted".formatted(directory.path()),
             RETRY_NANOS,
             this::carryOut);
-    directory.onCorruption(
-        (id, cause) -> {
-          corruptions.put(id, cause);
-          passes.repeat();
-        });
+    directory.onCorruption((id, cause) -> {
+      corruptions.put(id, cause);
+      passes.repeat();
+    });
     directory.onFailure(cause -> passes.repeat());
   }
 
@@ -133,17 +132,16 @@ final class DirectoryReconciler {
    * replica's log.
    */
   CompletableFuture<Optional<PartitionLog>> release(LogMove move) {
-    return worker.submit(
-        () -> {
-          // Copying the missing records would take too long without the replica, so copying
-          // continues first if there are many.
-          Optional<Replica> replica = own(move.id()).filter(r -> move.isFollowing(r.log()));
-          if (replica.isEmpty() || !node.moves().end(move)) {
-            return Optional.empty();
-          }
-          roles.takeOut(replica.get());
-          return Optional.of(replica.get().log());
-        });
+    return worker.submit(() -> {
+      // Copying the missing records would take too long without the replica, so copying
+      // continues first if there are many.
+      Optional<Replica> replica = own(move.id()).filter(r -> move.isFollowing(r.log()));
+      if (replica.isEmpty() || !node.moves().end(move)) {
+        return Optional.empty();
+      }
+      roles.takeOut(replica.get());
+      return Optional.of(replica.get().log());
+    });
   }
 
   /** Opens or deletes a replica after the end of its move. */
@@ -187,11 +185,10 @@ final class DirectoryReconciler {
     Map<PartitionLog, LogDirectory> targets = new HashMap<>();
     for (TopicIdPartition id : node.strays().unfinishedMoves()) {
       own(id)
-          .ifPresent(
-              replica ->
-                  node.strays()
-                      .takeUnfinishedMove(id)
-                      .ifPresent(target -> targets.put(replica.log(), target)));
+          .ifPresent(replica ->
+              node.strays()
+                  .takeUnfinishedMove(id)
+                  .ifPresent(target -> targets.put(replica.log(), target)));
     }
     if (!targets.isEmpty()) {
       var _ = node.moves().begin(targets);

@@ -86,11 +86,10 @@ final class ImageApplier {
     CompletableFuture<Void> queued = waiting;
     if (queued == null) {
       queued =
-          worker.submit(
-              () -> {
-                carryOut();
-                return null;
-              });
+          worker.submit(() -> {
+            carryOut();
+            return null;
+          });
       waiting = queued;
     }
     return queued;

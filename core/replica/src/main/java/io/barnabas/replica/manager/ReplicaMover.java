@@ -90,18 +90,17 @@ final class ReplicaMover {
   CompletableFuture<Map<TopicIdPartition, Errors>> begin(Map<PartitionLog, LogDirectory> targets) {
     Map<TopicIdPartition, Errors> results = new ConcurrentHashMap<>();
     Map<Way, Map<PartitionLog, LogDirectory>> byWay = new HashMap<>();
-    targets.forEach(
-        (log, target) -> {
-          Move before = underWay.get(log.id());
-          if (before != null && before.log().target() != target) {
-            cancel(log.id());
-          }
-          if (log.directory() == target || (before != null && before.log().target() == target)) {
-            results.put(log.id(), Errors.NONE);
-          } else {
-            byWay.computeIfAbsent(way(log, target), _ -> new HashMap<>()).put(log, target);
-          }
-        });
+    targets.forEach((log, target) -> {
+      Move before = underWay.get(log.id());
+      if (before != null && before.log().target() != target) {
+        cancel(log.id());
+      }
+      if (log.directory() == target || (before != null && before.log().target() == target)) {
+        results.put(log.id(), Errors.NONE);
+      } else {
+        byWay.computeIfAbsent(way(log, target), _ -> new HashMap<>()).put(log, target);
+      }
+    });
     List<CompletableFuture<Boolean>> begun = new ArrayList<>();
     byWay.forEach((way, logs) -> begun.add(way.begin(logs, results)));
     return CompletableFuture.allOf(begun.toArray(CompletableFuture<?>[]::new))
@@ -185,13 +184,12 @@ final class ReplicaMover {
 
     CompletableFuture<Boolean> begin(
         Map<PartitionLog, LogDirectory> logs, Map<TopicIdPartition, Errors> results) {
-      return worker.offer(
-          () -> {
-            removeCancelled();
-            logs.forEach((log, target) -> results.put(log.id(), begin(log, target)));
-            worker.later(0, this::copySome);
-            return true;
-          });
+      return worker.offer(() -> {
+        removeCancelled();
+        logs.forEach((log, target) -> results.put(log.id(), begin(log, target)));
+        worker.later(0, this::copySome);
+        return true;
+      });
     }
 
     private Errors begin(PartitionLog log, LogDirectory target) {

@@ -110,12 +110,11 @@ final class ReplicaReconciler {
     Map<TopicPartition, String> reasons = new HashMap<>();
     for (DirectoryReconciler each : byDirectory.values()) {
       each.offline()
-          .forEach(
-              (id, reason) -> {
-                if (node.roles().replica(id).isEmpty()) {
-                  reasons.put(id.topicPartition(), reason);
-                }
-              });
+          .forEach((id, reason) -> {
+            if (node.roles().replica(id).isEmpty()) {
+              reasons.put(id.topicPartition(), reason);
+            }
+          });
     }
     return reasons;
   }
@@ -175,15 +174,14 @@ final class ReplicaReconciler {
     if (!failed.isEmpty()) {
       directories
           .moved()
-          .forEach(
-              (id, directory) -> {
-                if (directory.failure().isEmpty()) {
-                  known
-                      .partition(id.topicId(), id.partition())
-                      .ifPresent(
-                          partition -> failed.remove(partition.directoryOf(node.self().nodeId())));
-                }
-              });
+          .forEach((id, directory) -> {
+            if (directory.failure().isEmpty()) {
+              known
+                  .partition(id.topicId(), id.partition())
+                  .ifPresent(
+                      partition -> failed.remove(partition.directoryOf(node.self().nodeId())));
+            }
+          });
     }
     return failed;
   }

@@ -122,19 +122,17 @@ public final class Replicas implements AutoCloseable {
       Map<TopicPartition, LogDirectory> targets) {
     Map<TopicPartition, Errors> results = new HashMap<>();
     Map<Replica, LogDirectory> open = new LinkedHashMap<>();
-    targets.forEach(
-        (partition, target) ->
-            get(partition)
-                .ifPresentOrElse(
-                    replica -> open.put(replica, target),
-                    () -> results.put(partition, whyNotMoved(partition))));
+    targets.forEach((partition, target) ->
+        get(partition)
+            .ifPresentOrElse(
+                replica -> open.put(replica, target),
+                () -> results.put(partition, whyNotMoved(partition))));
     return reconciler
         .move(open)
-        .thenApply(
-            begun -> {
-              begun.forEach((id, error) -> results.put(id.topicPartition(), error));
-              return results;
-            });
+        .thenApply(begun -> {
+          begun.forEach((id, error) -> results.put(id.topicPartition(), error));
+          return results;
+        });
   }
 
   private Errors whyNotMoved(TopicPartition partition) {
@@ -351,10 +349,9 @@ public final class Replicas implements AutoCloseable {
       context.throttles().update(wanted);
       traffic.accept(wanted);
       waits.retain(this::isOpening);
-      matching.replaceAll(
-          (directory, _) ->
-              CompletableFuture.allOf(
-                  roles.accept(wanted, directory), reconciler.accept(wanted, directory)));
+      matching.replaceAll((directory, _) ->
+          CompletableFuture.allOf(
+              roles.accept(wanted, directory), reconciler.accept(wanted, directory)));
       return CompletableFuture.allOf(matching.values().toArray(CompletableFuture<?>[]::new));
     } finally {
       lock.unlock();
@@ -366,13 +363,12 @@ public final class Replicas implements AutoCloseable {
    * that have not responded for this long.
    */
   public CompletableFuture<Void> reconciled(long hungNanos) {
-    return lock.locked(
-        () ->
-            CompletableFuture.allOf(
-                matching.entrySet().stream()
-                    .filter(each -> each.getKey().busyNanos() < hungNanos)
-                    .map(Map.Entry::getValue)
-                    .toArray(CompletableFuture<?>[]::new)));
+    return lock.locked(() ->
+        CompletableFuture.allOf(
+            matching.entrySet().stream()
+                .filter(each -> each.getKey().busyNanos() < hungNanos)
+                .map(Map.Entry::getValue)
+                .toArray(CompletableFuture<?>[]::new)));
   }
 
   /**

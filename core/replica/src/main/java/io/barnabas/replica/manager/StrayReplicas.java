@@ -196,10 +196,9 @@ final class StrayReplicas {
   private boolean wasAway(Uuid directory, ClusterImage wanted) {
     return wanted
         .broker(nodeId)
-        .filter(
-            broker ->
-                !broker.directories().contains(directory)
-                    || broker.former().stream().anyMatch(each -> each.id().equals(directory)))
+        .filter(broker ->
+            !broker.directories().contains(directory)
+                || broker.former().stream().anyMatch(each -> each.id().equals(directory)))
         .isPresent();
   }
 

@@ -21,12 +21,11 @@ final class TopicChanges {
   static List<Integer> partitions(@Nullable TopicImage before, TopicImage now) {
     List<Integer> changed = new ArrayList<>();
     now.partitions()
-        .forEach(
-            (number, partition) -> {
-              if (before == null || !partition.equals(before.partitions().get(number))) {
-                changed.add(number);
-              }
-            });
+        .forEach((number, partition) -> {
+          if (before == null || !partition.equals(before.partitions().get(number))) {
+            changed.add(number);
+          }
+        });
     changed.sort(null);
     return changed;
   }

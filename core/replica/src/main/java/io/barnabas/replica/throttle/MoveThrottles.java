@@ -30,22 +30,19 @@ public final class MoveThrottles {
     Map<Key, Copy> copies = copies(image);
     Map<Integer, Integer> sent = new HashMap<>();
     Map<Integer, Integer> received = new HashMap<>();
-    copies.forEach(
-        (key, copy) -> {
-          sent.merge(copy.leader(), 1, Integer::sum);
-          received.merge(key.follower(), 1, Integer::sum);
-        });
+    copies.forEach((key, copy) -> {
+      sent.merge(copy.leader(), 1, Integer::sum);
+      received.merge(key.follower(), 1, Integer::sum);
+    });
     Map<Key, MoveThrottle> next = new HashMap<>();
-    copies.forEach(
-        (key, copy) -> {
-          int shares =
-              Math.max(
-                  sent.getOrDefault(copy.leader(), 1), received.getOrDefault(key.follower(), 1));
-          MoveThrottle known = throttles.get(key);
-          MoveThrottle throttle = known == null ? new MoveThrottle(clock) : known;
-          throttle.limit(Math.max(1, copy.bytesPerSecond() / shares));
-          next.put(key, throttle);
-        });
+    copies.forEach((key, copy) -> {
+      int shares =
+          Math.max(sent.getOrDefault(copy.leader(), 1), received.getOrDefault(key.follower(), 1));
+      MoveThrottle known = throttles.get(key);
+      MoveThrottle throttle = known == null ? new MoveThrottle(clock) : known;
+      throttle.limit(Math.max(1, copy.bytesPerSecond() / shares));
+      next.put(key, throttle);
+    });
     throttles = next;
   }
 

@@ -35,27 +35,25 @@ class FetchFailuresTest extends FollowerFixture {
         "INCONSISTENT_TOPIC_ID"
       })
   void anErrorThatAnElectionExplainsIsReportedOnlyIfItLasts(Errors error) {
-    run(
-        (replicas, image) -> {
-          FollowedPartition partition = followed(replicas, 1);
-          partition.take(failure(1, error), 10 * SECOND_NANOS);
-          partition.take(failure(1, error), 14 * SECOND_NANOS);
-          assertThat(reported(replicas)).isEmpty();
-          partition.take(failure(1, error), 15 * SECOND_NANOS);
-          assertThat(reported(replicas)).contains(error.message());
-          partition.take(record(1, 0), 16 * SECOND_NANOS);
-          partition.take(failure(1, error), 17 * SECOND_NANOS);
-          assertThat(reported(replicas)).isEmpty();
-        });
+    run((replicas, image) -> {
+      FollowedPartition partition = followed(replicas, 1);
+      partition.take(failure(1, error), 10 * SECOND_NANOS);
+      partition.take(failure(1, error), 14 * SECOND_NANOS);
+      assertThat(reported(replicas)).isEmpty();
+      partition.take(failure(1, error), 15 * SECOND_NANOS);
+      assertThat(reported(replicas)).contains(error.message());
+      partition.take(record(1, 0), 16 * SECOND_NANOS);
+      partition.take(failure(1, error), 17 * SECOND_NANOS);
+      assertThat(reported(replicas)).isEmpty();
+    });
   }
 
   @Test
   void anotherErrorIsReportedAtOnce() {
-    run(
-        (replicas, image) -> {
-          afterResponse(failure(1, Errors.KAFKA_STORAGE_ERROR));
-          assertThat(reported(replicas)).contains(Errors.KAFKA_STORAGE_ERROR.message());
-        });
+    run((replicas, image) -> {
+      afterResponse(failure(1, Errors.KAFKA_STORAGE_ERROR));
+      assertThat(reported(replicas)).contains(Errors.KAFKA_STORAGE_ERROR.message());
+    });
   }
 
   private static Optional<String> reported(Replicas replicas) {
@@ -64,46 +62,43 @@ class FetchFailuresTest extends FollowerFixture {
 
   @Test
   void whatFailsIsLeftOutForAWhile() {
-    run(
-        (replicas, image) -> {
-          FetchOrder without = afterResponse(failure(3), failure(8));
-          assertThat(without.unwanted()).containsExactly(id(3), id(8));
-          assertThat(without.changed()).isEmpty();
-          assertThat(without.maxWaitMs()).isLessThan(100);
-          world.threads().sleep(SECOND_NANOS / 10);
-          assertThat(afterResponse().changed())
-              .extracting(Wanted::id)
-              .containsExactlyInAnyOrder(id(3), id(8));
-          assertThat(wanted()).hasSize(PARTITIONS);
-        });
+    run((replicas, image) -> {
+      FetchOrder without = afterResponse(failure(3), failure(8));
+      assertThat(without.unwanted()).containsExactly(id(3), id(8));
+      assertThat(without.changed()).isEmpty();
+      assertThat(without.maxWaitMs()).isLessThan(100);
+      world.threads().sleep(SECOND_NANOS / 10);
+      assertThat(afterResponse().changed())
+          .extracting(Wanted::id)
+          .containsExactlyInAnyOrder(id(3), id(8));
+      assertThat(wanted()).hasSize(PARTITIONS);
+    });
   }
 
   @Test
   void failuresAreToldWhenTheyLastAndAllAtOnce() {
-    run(
-        (replicas, image) -> {
-          FetchFailureLog failureLog = new FetchFailureLog(2);
-          FollowedPartition first = followed(replicas, 1);
-          FollowedPartition second = followed(replicas, 2);
-          FollowedPartition gone = followed(replicas, 3);
-          FollowedPartition recovered = followed(replicas, 4);
-          for (FollowedPartition each : List.of(first, second, gone, recovered)) {
-            each.take(failure(each.id().partition()), 0);
-            failureLog.note(each);
-          }
-          recovered.take(record(4, 0), SECOND_NANOS);
-          failureLog.note(recovered);
-          assertThat(failureLog.lasting(each -> true, SECOND_NANOS)).isEmpty();
-          assertThat(failureLog.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
-              .hasValueSatisfying(
-                  text ->
-                      assertThat(text)
-                          .startsWith("2 partitions of node 2 cannot be followed, such as ")
-                          .contains("t-1: "));
-          first.take(failure(1), 7 * SECOND_NANOS);
-          failureLog.note(first);
-          assertThat(failureLog.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
-        });
+    run((replicas, image) -> {
+      FetchFailureLog failureLog = new FetchFailureLog(2);
+      FollowedPartition first = followed(replicas, 1);
+      FollowedPartition second = followed(replicas, 2);
+      FollowedPartition gone = followed(replicas, 3);
+      FollowedPartition recovered = followed(replicas, 4);
+      for (FollowedPartition each : List.of(first, second, gone, recovered)) {
+        each.take(failure(each.id().partition()), 0);
+        failureLog.note(each);
+      }
+      recovered.take(record(4, 0), SECOND_NANOS);
+      failureLog.note(recovered);
+      assertThat(failureLog.lasting(each -> true, SECOND_NANOS)).isEmpty();
+      assertThat(failureLog.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
+          .hasValueSatisfying(text ->
+              assertThat(text)
+                  .startsWith("2 partitions of node 2 cannot be followed, such as ")
+                  .contains("t-1: "));
+      first.take(failure(1), 7 * SECOND_NANOS);
+      failureLog.note(first);
+      assertThat(failureLog.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
+    });
   }
 
   private static FollowedPartition followed(Replicas replicas, int partition) {

@@ -90,28 +90,26 @@ abstract class FollowerFixture {
 
   void run(LeaderConnector leaders, Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              ReplicaLinks links =
-                  new ReplicaLinks(
-                      Optional.empty(),
-                      leaders,
-                      (epoch, proposals) -> new CompletableFuture<>(),
-                      DirectoryReporter.none(),
-                      LogEnds.none(),
-                      30_000,
-                      500,
-                      ThrottleSettings.none());
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(
-                          world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
-                ClusterImage image = image();
-                replicas.reconcile(image).join();
-                body.run(replicas, image);
-              }
-            });
+        world.run(() -> {
+          ReplicaLinks links =
+              new ReplicaLinks(
+                  Optional.empty(),
+                  leaders,
+                  (epoch, proposals) -> new CompletableFuture<>(),
+                  DirectoryReporter.none(),
+                  LogEnds.none(),
+                  30_000,
+                  500,
+                  ThrottleSettings.none());
+          try (LogDirectory directory =
+                  LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+              Replicas replicas =
+                  new Replicas(world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
+            ClusterImage image = image();
+            replicas.reconcile(image).join();
+            body.run(replicas, image);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

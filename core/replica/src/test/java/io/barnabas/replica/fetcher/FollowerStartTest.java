@@ -113,47 +113,43 @@ class FollowerStartTest extends FollowerFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aNewOrOutrunFollowerStartsAtTheTieredEndWithItsProducers(boolean isOutrun) {
-    run(
-        (replicas, image) -> {
-          PartitionLog log = tier(replicas, image);
-          Fetched response =
-              isOutrun
-                  ? new Fetched(
-                      id(0), Errors.OFFSET_OUT_OF_RANGE, NOTHING, -1, 50, Optional.empty(), -1)
-                  : record(0, 0);
-          afterCheckpoint(response, record(1, 0));
-          assertThat(wanted()).doesNotContain(id(0));
-          assertThat(replicas.require(TOPIC, 1).view().logEndOffset()).as("in sync").isOne();
-          end.complete(Optional.of(new TieredEnd(80, snapshotOf(5))));
-          afterResponse();
-          afterResponse(response);
-          assertThat(log.view()).isEqualTo(new LogView(80, 80, 80));
-          assertThat(log.knowsProducer(5)).isTrue();
-        });
+    run((replicas, image) -> {
+      PartitionLog log = tier(replicas, image);
+      Fetched response =
+          isOutrun
+              ? new Fetched(
+                  id(0), Errors.OFFSET_OUT_OF_RANGE, NOTHING, -1, 50, Optional.empty(), -1)
+              : record(0, 0);
+      afterCheckpoint(response, record(1, 0));
+      assertThat(wanted()).doesNotContain(id(0));
+      assertThat(replicas.require(TOPIC, 1).view().logEndOffset()).as("in sync").isOne();
+      end.complete(Optional.of(new TieredEnd(80, snapshotOf(5))));
+      afterResponse();
+      afterResponse(response);
+      assertThat(log.view()).isEqualTo(new LogView(80, 80, 80));
+      assertThat(log.knowsProducer(5)).isTrue();
+    });
   }
 
   @Test
   void aNewFollowerCopiesEverythingWhileTheStoreIsDown() {
-    run(
-        (replicas, image) -> {
-          PartitionLog log = tier(replicas, image);
-          end.completeExceptionally(new IOException("down"));
-          afterCheckpoint(record(0, 0));
-          afterResponse(record(0, 0));
-          assertThat(log.view().logEndOffset()).isOne();
-        });
+    run((replicas, image) -> {
+      PartitionLog log = tier(replicas, image);
+      end.completeExceptionally(new IOException("down"));
+      afterCheckpoint(record(0, 0));
+      afterResponse(record(0, 0));
+      assertThat(log.view().logEndOffset()).isOne();
+    });
   }
 
   @Test
   void batchesWithoutAnEpochAreComparedWithTheLeaders() {
-    run(
-        (replicas, _) -> {
-          afterResponse(record(0, 0, -1));
-          assertThat(afterResponse(record(0, 1, -1)).changed().getFirst().lastFetchedEpoch())
-              .isZero();
-          afterResponse(
-              new Fetched(id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
-          assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
-        });
+    run((replicas, _) -> {
+      afterResponse(record(0, 0, -1));
+      assertThat(afterResponse(record(0, 1, -1)).changed().getFirst().lastFetchedEpoch()).isZero();
+      afterResponse(
+          new Fetched(id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
+      assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
+    });
   }
 }

@@ -79,72 +79,67 @@ public class LeaderFetcherTest extends FollowerFixture {
 
   @Test
   void aRoundSaysOnlyWhatChanged() {
-    run(
-        (replicas, image) -> {
-          assertThat(afterResponse().changed()).isEmpty();
-          FetchOrder one = afterResponse(record(7, 0));
-          assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1, -1));
-          assertThat(one.unwanted()).isEmpty();
-          FetchOrder two = afterResponse(record(7, 1), record(3, 0));
-          assertThat(two.changed()).extracting(Wanted::id).containsExactly(id(7), id(3));
-          assertThat(afterResponse().changed()).isEmpty();
-        });
+    run((replicas, image) -> {
+      assertThat(afterResponse().changed()).isEmpty();
+      FetchOrder one = afterResponse(record(7, 0));
+      assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1, -1));
+      assertThat(one.unwanted()).isEmpty();
+      FetchOrder two = afterResponse(record(7, 1), record(3, 0));
+      assertThat(two.changed()).extracting(Wanted::id).containsExactly(id(7), id(3));
+      assertThat(afterResponse().changed()).isEmpty();
+    });
   }
 
   /** The leader knows no epochs before its log start, so the logs may part anywhere below it. */
   @Test
   void nothingIsKeptThatTheLeaderMayNotHave() {
-    run(
-        (replicas, image) -> {
-          for (int offset = 0; offset < 6; offset++) {
-            afterResponse(record(7, offset));
-          }
-          Fetched parting =
-              new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
-          assertThat(afterResponse(parting).changed())
-              .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4, -1));
-          // The leader's log starts within this batch.
-          SimpleRecord record = new SimpleRecord(new byte[1]);
-          ByteBuffer batch =
-              MemoryRecords.withRecords(3, Compression.NONE, 0, record, record, record).buffer();
-          assertThat(
-                  afterCheckpoint(
-                          new Fetched(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
-                      .changed())
-              .containsExactly(new Wanted(id(7), 0, 6, 0, 4, 6, -1));
-        });
+    run((replicas, image) -> {
+      for (int offset = 0; offset < 6; offset++) {
+        afterResponse(record(7, offset));
+      }
+      Fetched parting =
+          new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
+      assertThat(afterResponse(parting).changed())
+          .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4, -1));
+      // The leader's log starts within this batch.
+      SimpleRecord record = new SimpleRecord(new byte[1]);
+      ByteBuffer batch =
+          MemoryRecords.withRecords(3, Compression.NONE, 0, record, record, record).buffer();
+      assertThat(
+              afterCheckpoint(new Fetched(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
+                  .changed())
+          .containsExactly(new Wanted(id(7), 0, 6, 0, 4, 6, -1));
+    });
   }
 
   /** An older leader's records may end where this one's log begins. No epoch shows them then. */
   @Test
   void aLeaderMayStartWithinABatchThatReplacesWhatTheFollowerHas() {
-    run(
-        (replicas, image) -> {
-          for (int offset = 0; offset < 3; offset++) {
-            afterResponse(record(7, offset));
-          }
-          SimpleRecord record = new SimpleRecord(new byte[1]);
-          ByteBuffer batch =
-              MemoryRecords.withRecords(1, Compression.NONE, 0, record, record, record, record)
-                  .buffer();
-          Fetched within = new Fetched(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
-          assertThat(afterCheckpoint(within).changed())
-              .containsExactly(new Wanted(id(7), 0, 5, 0, 3, 5, -1));
-        });
+    run((replicas, image) -> {
+      for (int offset = 0; offset < 3; offset++) {
+        afterResponse(record(7, offset));
+      }
+      SimpleRecord record = new SimpleRecord(new byte[1]);
+      ByteBuffer batch =
+          MemoryRecords.withRecords(1, Compression.NONE, 0, record, record, record, record)
+              .buffer();
+      Fetched within = new Fetched(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
+      assertThat(afterCheckpoint(within).changed())
+          .containsExactly(new Wanted(id(7), 0, 5, 0, 3, 5, -1));
+    });
   }
 
   @Test
   void whoIsTruncatedHearsWithThatWhereTheLogBegins() {
-    run(
-        (replicas, image) -> {
-          for (int offset = 0; offset < 6; offset++) {
-            afterResponse(record(7, offset));
-          }
-          Fetched parting =
-              new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
-          assertThat(afterCheckpoint(parting).changed())
-              .containsExactly(new Wanted(id(7), 0, 4, 0, 2, 4, -1));
-        });
+    run((replicas, image) -> {
+      for (int offset = 0; offset < 6; offset++) {
+        afterResponse(record(7, offset));
+      }
+      Fetched parting =
+          new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
+      assertThat(afterCheckpoint(parting).changed())
+          .containsExactly(new Wanted(id(7), 0, 4, 0, 2, 4, -1));
+    });
   }
 
   /**
@@ -152,20 +147,19 @@ public class LeaderFetcherTest extends FollowerFixture {
    */
   @Test
   void aLogIsTruncatedWhereItsOwnRecordsOfTheCommonEpochEnd() {
-    run(
-        (replicas, image) -> {
-          for (int offset = 0; offset < 3; offset++) {
-            afterResponse(record(7, offset));
-          }
-          replicas.reconcile(inNextEpoch(image, List.of(7))).join();
-          world.threads().sleep(SECOND_NANOS);
-          afterResponse(record(7, 3, 1));
-          afterResponse(record(7, 4, 1));
-          Fetched parting =
-              new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
-          assertThat(afterResponse(parting).changed())
-              .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3, -1));
-        });
+    run((replicas, image) -> {
+      for (int offset = 0; offset < 3; offset++) {
+        afterResponse(record(7, offset));
+      }
+      replicas.reconcile(inNextEpoch(image, List.of(7))).join();
+      world.threads().sleep(SECOND_NANOS);
+      afterResponse(record(7, 3, 1));
+      afterResponse(record(7, 4, 1));
+      Fetched parting =
+          new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
+      assertThat(afterResponse(parting).changed())
+          .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3, -1));
+    });
   }
 
   private static Fetched startsAt(long offset) {
@@ -178,108 +172,94 @@ public class LeaderFetcherTest extends FollowerFixture {
    */
   @Test
   void theLeaderHearsWhereALogBeginsOnceThatIsOnDisk() {
-    run(
-        (replicas, image) -> {
-          for (int offset = 0; offset < 3; offset++) {
-            afterResponse(record(7, offset));
-          }
-          world
-              .disk()
-              .refuseAlways(
-                  DiskOperation.APPEND, path -> path.toString().contains("log-start-offset"));
-          assertThat(afterResponse(startsAt(2)).changed()).isEmpty();
-          assertThat(afterCheckpoint().changed()).isEmpty();
-          assertThat(replicas.require(new TopicPartition("t", 7)).log().view().logStartOffset())
-              .isEqualTo(2);
-          world.disk().heal();
-          world
-              .threads()
-              .sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
-          assertThat(afterResponse().changed())
-              .containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
-        });
+    run((replicas, image) -> {
+      for (int offset = 0; offset < 3; offset++) {
+        afterResponse(record(7, offset));
+      }
+      world
+          .disk()
+          .refuseAlways(DiskOperation.APPEND, path -> path.toString().contains("log-start-offset"));
+      assertThat(afterResponse(startsAt(2)).changed()).isEmpty();
+      assertThat(afterCheckpoint().changed()).isEmpty();
+      assertThat(replicas.require(new TopicPartition("t", 7)).log().view().logStartOffset())
+          .isEqualTo(2);
+      world.disk().heal();
+      world.threads().sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
+      assertThat(afterResponse().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
+    });
   }
 
   /** Retention raises starts all the time, and must not delay consumers that wait for records. */
   @Test
   void noFetchWaitsUntilItIsWrittenWhereALogBegins() {
-    run(
-        (replicas, image) -> {
-          for (int offset = 0; offset < 3; offset++) {
-            afterResponse(record(7, offset));
-          }
-          world.disk().slowDown(new DelayRange(SECOND_NANOS / 20, SECOND_NANOS / 20));
-          long began = world.clock().nanoTime();
-          afterResponse(startsAt(2));
-          long tookNanos = world.clock().nanoTime() - began;
-          world.disk().heal();
-          assertThat(tookNanos).isLessThan(SECOND_NANOS / 20);
-        });
+    run((replicas, image) -> {
+      for (int offset = 0; offset < 3; offset++) {
+        afterResponse(record(7, offset));
+      }
+      world.disk().slowDown(new DelayRange(SECOND_NANOS / 20, SECOND_NANOS / 20));
+      long began = world.clock().nanoTime();
+      afterResponse(startsAt(2));
+      long tookNanos = world.clock().nanoTime() - began;
+      world.disk().heal();
+      assertThat(tookNanos).isLessThan(SECOND_NANOS / 20);
+    });
   }
 
   @Test
   void whatIsNoLongerFollowedIsNoLongerAskedFor() {
-    run(
-        (replicas, image) -> {
-          ClusterImage next =
-              image.apply(
-                  List.of(
-                      new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1), Causes.UNRECORDED),
-                      new MetadataRecord.PartitionChanged(
-                          TOPIC, 5, ledBy(2, 1), Causes.UNRECORDED)));
-          int before = line.orders().size();
-          replicas.reconcile(next).join();
-          // The new epoch interrupts the fetch.
-          world.threads().sleep(SECOND_NANOS / 10);
-          FetchOrder order = line.orders().get(before);
-          assertThat(order.unwanted()).containsExactly(id(4));
-          assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
-        });
+    run((replicas, image) -> {
+      ClusterImage next =
+          image.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1), Causes.UNRECORDED),
+                  new MetadataRecord.PartitionChanged(TOPIC, 5, ledBy(2, 1), Causes.UNRECORDED)));
+      int before = line.orders().size();
+      replicas.reconcile(next).join();
+      // The new epoch interrupts the fetch.
+      world.threads().sleep(SECOND_NANOS / 10);
+      FetchOrder order = line.orders().get(before);
+      assertThat(order.unwanted()).containsExactly(id(4));
+      assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
+    });
   }
 
   private static ClusterImage inNextEpoch(ClusterImage image, List<Integer> partitions) {
     return image.apply(
         partitions.stream()
-            .<MetadataRecord>map(
-                each ->
-                    new MetadataRecord.PartitionChanged(
-                        TOPIC, each, ledBy(2, 1), Causes.UNRECORDED))
+            .<MetadataRecord>map(each ->
+                new MetadataRecord.PartitionChanged(TOPIC, each, ledBy(2, 1), Causes.UNRECORDED))
             .toList());
   }
 
   @Test
   void newcomersBreakIntoAFetchTogether() {
-    run(
-        (replicas, image) -> {
-          world.threads().sleep(SECOND_NANOS);
-          int before = line.orders().size();
-          List<Integer> all = IntStream.range(0, PARTITIONS).boxed().toList();
-          replicas.reconcile(inNextEpoch(image, all)).join();
-          world.threads().sleep(SECOND_NANOS / 20);
-          assertThat(line.orders()).hasSize(before + 1);
-          assertThat(line.orders().getLast().changed())
-              .hasSize(PARTITIONS)
-              .allMatch(wanted -> wanted.leaderEpoch() == 1);
-        });
+    run((replicas, image) -> {
+      world.threads().sleep(SECOND_NANOS);
+      int before = line.orders().size();
+      List<Integer> all = IntStream.range(0, PARTITIONS).boxed().toList();
+      replicas.reconcile(inNextEpoch(image, all)).join();
+      world.threads().sleep(SECOND_NANOS / 20);
+      assertThat(line.orders()).hasSize(before + 1);
+      assertThat(line.orders().getLast().changed())
+          .hasSize(PARTITIONS)
+          .allMatch(wanted -> wanted.leaderEpoch() == 1);
+    });
   }
 
   @Test
   void oneThatComesJustAfterOthersBreaksInALittleLater() {
-    run(
-        (replicas, image) -> {
-          world.threads().sleep(SECOND_NANOS);
-          int before = line.orders().size();
-          ClusterImage first = inNextEpoch(image, List.of(3));
-          replicas.reconcile(first).join();
-          world.threads().sleep(SECOND_NANOS / 20);
-          replicas.reconcile(inNextEpoch(first, List.of(4))).join();
-          world.threads().sleep(SECOND_NANOS / 20);
-          assertThat(line.orders()).as("connections made").hasSize(before + 1);
-          world.threads().sleep(SECOND_NANOS / 5);
-          assertThat(line.orders()).hasSize(before + 2);
-          assertThat(line.orders().getLast().changed())
-              .extracting(Wanted::id)
-              .containsExactly(id(4));
-        });
+    run((replicas, image) -> {
+      world.threads().sleep(SECOND_NANOS);
+      int before = line.orders().size();
+      ClusterImage first = inNextEpoch(image, List.of(3));
+      replicas.reconcile(first).join();
+      world.threads().sleep(SECOND_NANOS / 20);
+      replicas.reconcile(inNextEpoch(first, List.of(4))).join();
+      world.threads().sleep(SECOND_NANOS / 20);
+      assertThat(line.orders()).as("connections made").hasSize(before + 1);
+      world.threads().sleep(SECOND_NANOS / 5);
+      assertThat(line.orders()).hasSize(before + 2);
+      assertThat(line.orders().getLast().changed()).extracting(Wanted::id).containsExactly(id(4));
+    });
   }
 }

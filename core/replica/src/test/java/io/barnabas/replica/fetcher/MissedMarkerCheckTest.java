@@ -55,21 +55,20 @@ class MissedMarkerCheckTest {
                     new MetadataRecord.TopicCreated("t", TOPIC),
                     new MetadataRecord.PartitionAdded(TOPIC, 0, partition)));
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(
-                          world,
-                          LogDirectories.of(directory),
-                          1,
-                          _ -> Map.of("delete.retention.ms", "60000"),
-                          ReplicaLinks.none())) {
-                replicas.reconcile(image).join();
-                body.accept(replicas.require(new TopicPartition("t", 0)));
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory directory =
+                  LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+              Replicas replicas =
+                  new Replicas(
+                      world,
+                      LogDirectories.of(directory),
+                      1,
+                      _ -> Map.of("delete.retention.ms", "60000"),
+                      ReplicaLinks.none())) {
+            replicas.reconcile(image).join();
+            body.accept(replicas.require(new TopicPartition("t", 0)));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -120,86 +119,79 @@ class MissedMarkerCheckTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void itBeginsAgainIfCompactionMayHaveTakenAMarkerThatItLacks(boolean isEmptied) {
-    run(
-        replica -> {
-          assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
-          assertThat(endAfter(replica, isEmptied ? emptiedMarker(1) : plain(2), 9)).isZero();
-          assertThat(replica.log().producers()).isEmpty();
-        });
+    run(replica -> {
+      assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+      assertThat(endAfter(replica, isEmptied ? emptiedMarker(1) : plain(2), 9)).isZero();
+      assertThat(replica.log().producers()).isEmpty();
+    });
   }
 
   @Test
   void aCopyOfACompactedLogBeginsAgainOnlyAfterALongPauseAndOnlyOnce() {
-    run(
-        replica -> {
-          assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
-          assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
-          assertThat(endAfter(replica, ofTransaction(9), 20)).isZero();
-          assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
-          world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
-          assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
-        });
+    run(replica -> {
+      assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
+      assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
+      assertThat(endAfter(replica, ofTransaction(9), 20)).isZero();
+      assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
+      assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
+    });
   }
 
   @Test
   void aLogThatCouldNotBeEmptiedIsEmptiedAtTheNextResponse() {
-    run(
-        replica -> {
-          assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
-          replica.log().beginToFollow(1);
-          Fetched gap =
-              new Fetched(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty(), -1);
-          FollowedPartition deposed = new FollowedPartition(replica, 0, 0);
-          deposed.take(gap, 0);
-          assertThat(deposed.isGood()).isFalse();
-          new FollowedPartition(replica, 1, 0).take(gap, 0);
-          assertThat(replica.view().logEndOffset()).isZero();
-        });
+    run(replica -> {
+      assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+      replica.log().beginToFollow(1);
+      Fetched gap = new Fetched(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty(), -1);
+      FollowedPartition deposed = new FollowedPartition(replica, 0, 0);
+      deposed.take(gap, 0);
+      assertThat(deposed.isGood()).isFalse();
+      new FollowedPartition(replica, 1, 0).take(gap, 0);
+      assertThat(replica.view().logEndOffset()).isZero();
+    });
   }
 
   @ParameterizedTest
   @CsvSource({"0, 1, true", "1, 1, false", "0, 0, false"})
   void itBeginsAgainIfItsLeaderStartsJustBehindARecordThatMayDiffer(
       long highWatermark, int nextEpoch, boolean beginsAgain) {
-    run(
-        replica -> {
-          assertThat(endAfter(replica, ofTransaction(0), 0)).isOne();
-          replica.log().flush();
-          assertThat(endAfter(replica, ByteBuffer.allocate(0), highWatermark)).isOne();
-          ByteBuffer next = plain(1).putInt(BatchFormat.LEADER_EPOCH, nextEpoch);
-          replica.log().beginToFollow(1);
-          new FollowedPartition(replica, 1, 0)
-              .take(new Fetched(replica.id(), Errors.NONE, next, 2, 1, Optional.empty(), -1), 0);
-          assertThat(replica.log().knowsProducer(PRODUCER)).isEqualTo(!beginsAgain);
-          assertThat(replica.view().logEndOffset()).isEqualTo(beginsAgain ? 1 : 2);
-        });
+    run(replica -> {
+      assertThat(endAfter(replica, ofTransaction(0), 0)).isOne();
+      replica.log().flush();
+      assertThat(endAfter(replica, ByteBuffer.allocate(0), highWatermark)).isOne();
+      ByteBuffer next = plain(1).putInt(BatchFormat.LEADER_EPOCH, nextEpoch);
+      replica.log().beginToFollow(1);
+      new FollowedPartition(replica, 1, 0)
+          .take(new Fetched(replica.id(), Errors.NONE, next, 2, 1, Optional.empty(), -1), 0);
+      assertThat(replica.log().knowsProducer(PRODUCER)).isEqualTo(!beginsAgain);
+      assertThat(replica.view().logEndOffset()).isEqualTo(beginsAgain ? 1 : 2);
+    });
   }
 
   @Test
   void itGoesOnIfTheMarkerComesBeforeTheFirstGap() {
-    run(
-        replica -> {
-          assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
-          EndTransactionMarker abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
-          ByteBuffer batches =
-              ByteBuffer.allocate(1_000)
-                  .put(
-                      MemoryRecords.withEndTransactionMarker(1, 0, 0, PRODUCER, (short) 0, abort)
-                          .buffer())
-                  .put(plain(5));
-          assertThat(endAfter(replica, batches.flip(), 9)).isEqualTo(6);
-        });
+    run(replica -> {
+      assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+      EndTransactionMarker abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
+      ByteBuffer batches =
+          ByteBuffer.allocate(1_000)
+              .put(
+                  MemoryRecords.withEndTransactionMarker(1, 0, 0, PRODUCER, (short) 0, abort)
+                      .buffer())
+              .put(plain(5));
+      assertThat(endAfter(replica, batches.flip(), 9)).isEqualTo(6);
+    });
   }
 
   @Test
   void itGoesOnWithoutAGapOrAnOpenTransactionAndWhileItIsInSync() {
-    run(
-        replica -> {
-          assertThat(endAfter(replica, plain(0), 1)).isOne();
-          assertThat(endAfter(replica, ofTransaction(3), 4)).as("none is open").isEqualTo(4);
-          assertThat(endAfter(replica, ofTransaction(4), 5)).as("no gap").isEqualTo(5);
-          assertThat(endAfter(replica, ofTransaction(7), 5)).as("in sync").isEqualTo(8);
-        });
+    run(replica -> {
+      assertThat(endAfter(replica, plain(0), 1)).isOne();
+      assertThat(endAfter(replica, ofTransaction(3), 4)).as("none is open").isEqualTo(4);
+      assertThat(endAfter(replica, ofTransaction(4), 5)).as("no gap").isEqualTo(5);
+      assertThat(endAfter(replica, ofTransaction(7), 5)).as("in sync").isEqualTo(8);
+    });
   }
 }

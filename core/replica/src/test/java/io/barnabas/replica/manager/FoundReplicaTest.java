@@ -95,22 +95,21 @@ class FoundReplicaTest {
             false,
             false);
     RunEnd end =
-        world.run(
-            () -> {
-              for (String path : List.of("/a", "/b")) {
-                try (LogDirectory each =
-                    LogDirectory.open(world, Path.of(path), LogDirectoryOptions.defaults())) {
-                  each.openOrCreate(
-                      new TopicIdPartition(TOPIC, PARTITION),
-                      TopicConfig.of("t", Map.of(), Map.of()).log());
-                }
-              }
-              ClusterImage image =
-                  in(known).apply(List.of(new MetadataRecord.BrokerRegistered(broker)));
-              withReplicas((first, replicas) -> replicas.reconcile(image).join());
-              assertThat(world.disk().exists(Path.of("/a/t-0"))).isFalse();
-              assertThat(world.disk().exists(Path.of("/b/t-0"))).isTrue();
-            });
+        world.run(() -> {
+          for (String path : List.of("/a", "/b")) {
+            try (LogDirectory each =
+                LogDirectory.open(world, Path.of(path), LogDirectoryOptions.defaults())) {
+              each.openOrCreate(
+                  new TopicIdPartition(TOPIC, PARTITION),
+                  TopicConfig.of("t", Map.of(), Map.of()).log());
+            }
+          }
+          ClusterImage image =
+              in(known).apply(List.of(new MetadataRecord.BrokerRegistered(broker)));
+          withReplicas((first, replicas) -> replicas.reconcile(image).join());
+          assertThat(world.disk().exists(Path.of("/a/t-0"))).isFalse();
+          assertThat(world.disk().exists(Path.of("/b/t-0"))).isTrue();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -126,20 +125,18 @@ class FoundReplicaTest {
   @Test
   void theClusterHearsWhereItIsBeforeItHearsThatTheOtherDirectoryHasFailed() {
     RunEnd end =
-        world.run(
-            () -> {
-              withReplicas((first, replicas) -> replicas.reconcile(in(SECOND)).join());
-              withReplicas(
-                  (first, replicas) -> {
-                    replicas.reconcile(in(FIRST)).join();
-                    assertThat(replicas.require(PARTITION).log().directory()).isNotEqualTo(first);
-                    world.disk().failAlways(DiskOperation.FSYNC, path -> path.startsWith("/a"));
-                    assertThatThrownBy(() -> first.useWithEpoch(1))
-                        .isInstanceOf(KafkaStorageException.class);
-                    assertThat(replicas.failedDirectories(in(FIRST))).isEmpty();
-                    assertThat(replicas.failedDirectories(in(SECOND))).containsExactly(FIRST);
-                  });
-            });
+        world.run(() -> {
+          withReplicas((first, replicas) -> replicas.reconcile(in(SECOND)).join());
+          withReplicas((first, replicas) -> {
+            replicas.reconcile(in(FIRST)).join();
+            assertThat(replicas.require(PARTITION).log().directory()).isNotEqualTo(first);
+            world.disk().failAlways(DiskOperation.FSYNC, path -> path.startsWith("/a"));
+            assertThatThrownBy(() -> first.useWithEpoch(1))
+                .isInstanceOf(KafkaStorageException.class);
+            assertThat(replicas.failedDirectories(in(FIRST))).isEmpty();
+            assertThat(replicas.failedDirectories(in(SECOND))).containsExactly(FIRST);
+          });
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 }

@@ -49,21 +49,20 @@ class HungDirectoryTest {
 
   private void run(Body body) {
     RunEnd end =
-        world.run(
-            () -> {
-              try (LogDirectory first = open(FIRST);
-                  LogDirectory hung = open(HUNG);
-                  LogDirectory third = open(THIRD)) {
-                Map<Uuid, LogDirectory> all = new LinkedHashMap<>();
-                all.put(IDS.get(FIRST), first);
-                all.put(IDS.get(HUNG), hung);
-                all.put(IDS.get(THIRD), third);
-                try (Replicas replicas =
-                    new Replicas(world, new LogDirectories(all, List.of()), 1, Map.of())) {
-                  body.run(List.of(first, hung, third), replicas);
-                }
-              }
-            });
+        world.run(() -> {
+          try (LogDirectory first = open(FIRST);
+              LogDirectory hung = open(HUNG);
+              LogDirectory third = open(THIRD)) {
+            Map<Uuid, LogDirectory> all = new LinkedHashMap<>();
+            all.put(IDS.get(FIRST), first);
+            all.put(IDS.get(HUNG), hung);
+            all.put(IDS.get(THIRD), third);
+            try (Replicas replicas =
+                new Replicas(world, new LogDirectories(all, List.of()), 1, Map.of())) {
+              body.run(List.of(first, hung, third), replicas);
+            }
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -118,119 +117,115 @@ class HungDirectoryTest {
 
   @Test
   void topicsComeAndGoInTheOtherDirectories() {
-    run(
-        (directories, replicas) -> {
-          Uuid old = new Uuid(1, 1);
-          replicas.reconcile(create("old", old, FIRST, HUNG, THIRD)).join();
-          hang();
-          CompletableFuture<Void> created =
-              replicas.reconcile(create("new", new Uuid(1, 2), HUNG, FIRST, THIRD));
-          soon();
-          assertThat(replicas.get(new TopicPartition("new", 0))).isEmpty();
-          assertThat(replicas.require(new TopicPartition("new", 1)).isLeader()).isTrue();
-          assertThat(replicas.require(new TopicPartition("new", 2)).isLeader()).isTrue();
-          var _ = replicas.reconcile(delete(old));
-          CompletableFuture<Void> last =
-              replicas.reconcile(create("last", new Uuid(1, 3), FIRST, THIRD));
-          soon();
-          assertThat(has(FIRST, "old-0")).isFalse();
-          assertThat(has(THIRD, "old-2")).isFalse();
-          assertThat(replicas.require(new TopicPartition("last", 0)).isLeader()).isTrue();
-          assertThat(List.of(created, last)).noneMatch(CompletableFuture::isDone);
-          world.disk().heal();
-          last.join();
-          assertThat(has(HUNG, "old-1")).isFalse();
-          assertThat(replicas.all()).hasSize(5);
-        });
+    run((directories, replicas) -> {
+      Uuid old = new Uuid(1, 1);
+      replicas.reconcile(create("old", old, FIRST, HUNG, THIRD)).join();
+      hang();
+      CompletableFuture<Void> created =
+          replicas.reconcile(create("new", new Uuid(1, 2), HUNG, FIRST, THIRD));
+      soon();
+      assertThat(replicas.get(new TopicPartition("new", 0))).isEmpty();
+      assertThat(replicas.require(new TopicPartition("new", 1)).isLeader()).isTrue();
+      assertThat(replicas.require(new TopicPartition("new", 2)).isLeader()).isTrue();
+      var _ = replicas.reconcile(delete(old));
+      CompletableFuture<Void> last =
+          replicas.reconcile(create("last", new Uuid(1, 3), FIRST, THIRD));
+      soon();
+      assertThat(has(FIRST, "old-0")).isFalse();
+      assertThat(has(THIRD, "old-2")).isFalse();
+      assertThat(replicas.require(new TopicPartition("last", 0)).isLeader()).isTrue();
+      assertThat(List.of(created, last)).noneMatch(CompletableFuture::isDone);
+      world.disk().heal();
+      last.join();
+      assertThat(has(HUNG, "old-1")).isFalse();
+      assertThat(replicas.all()).hasSize(5);
+    });
   }
 
   /** The old topic of that name stays on the hung disk until that responds. */
   @Test
   void aTopicThatIsCreatedAgainDoesNotWaitForTheOldOne() {
-    run(
-        (directories, replicas) -> {
-          TopicPartition name = new TopicPartition("t", 0);
-          Uuid second = new Uuid(1, 2);
-          replicas.reconcile(create("t", new Uuid(1, 1), HUNG)).join();
-          Replica old = replicas.require(name);
-          hang();
-          var _ = replicas.reconcile(delete(new Uuid(1, 1)));
-          CompletableFuture<Void> done = replicas.reconcile(create("t", second, FIRST));
-          soon();
-          Replica fresh = replicas.require(name);
-          assertThat(fresh.id().topicId()).isEqualTo(second);
-          assertThat(fresh.isLeader()).isTrue();
-          assertThat(done).isNotDone();
-          world.disk().heal();
-          done.join();
-          assertThat(old.isLeader()).isFalse();
-          assertThat(replicas.require(name)).isSameAs(fresh);
-          assertThat(has(HUNG, "t-0")).isFalse();
-          assertThat(has(FIRST, "t-0")).isTrue();
-        });
+    run((directories, replicas) -> {
+      TopicPartition name = new TopicPartition("t", 0);
+      Uuid second = new Uuid(1, 2);
+      replicas.reconcile(create("t", new Uuid(1, 1), HUNG)).join();
+      Replica old = replicas.require(name);
+      hang();
+      var _ = replicas.reconcile(delete(new Uuid(1, 1)));
+      CompletableFuture<Void> done = replicas.reconcile(create("t", second, FIRST));
+      soon();
+      Replica fresh = replicas.require(name);
+      assertThat(fresh.id().topicId()).isEqualTo(second);
+      assertThat(fresh.isLeader()).isTrue();
+      assertThat(done).isNotDone();
+      world.disk().heal();
+      done.join();
+      assertThat(old.isLeader()).isFalse();
+      assertThat(replicas.require(name)).isSameAs(fresh);
+      assertThat(has(HUNG, "t-0")).isFalse();
+      assertThat(has(FIRST, "t-0")).isTrue();
+    });
   }
 
   @Test
   void replicasMoveBetweenTheOtherDirectories() {
-    run(
-        (directories, replicas) -> {
-          replicas.reconcile(create("t", new Uuid(1, 1), FIRST, FIRST, HUNG)).join();
-          replicas.all().forEach(HungDirectoryTest::append);
-          LogDirectory third = directories.get(THIRD);
-          hang();
-          TopicPartition toHung = new TopicPartition("t", 0);
-          TopicPartition healthy = new TopicPartition("t", 1);
-          TopicPartition fromHung = new TopicPartition("t", 2);
-          CompletableFuture<Map<TopicPartition, Errors>> stuck =
-              replicas.move(Map.of(toHung, directories.get(HUNG), fromHung, third));
-          assertThat(replicas.move(Map.of(healthy, third)).join())
-              .containsExactly(Map.entry(healthy, Errors.NONE));
-          soon();
-          Replica moved = replicas.require(healthy);
-          assertThat(moved.log().directory()).isSameAs(third);
-          assertThat(moved.view().logEndOffset()).isEqualTo(1);
-          append(moved);
-          assertThat(replicas.require(toHung).isLeader()).isTrue();
-          assertThat(stuck).isNotDone();
-          world.disk().heal();
-          assertThat(stuck.join())
-              .containsOnlyKeys(toHung, fromHung)
-              .doesNotContainValue(Errors.KAFKA_STORAGE_ERROR);
-          while (!replicas.moves().isEmpty() || replicas.all().size() < 3) {
-            soon();
-          }
-          assertThat(replicas.require(toHung).log().directory()).isSameAs(directories.get(HUNG));
-          assertThat(replicas.require(fromHung).log().directory()).isSameAs(third);
-          assertThat(replicas.all()).allMatch(each -> each.view().logEndOffset() >= 1);
-        });
+    run((directories, replicas) -> {
+      replicas.reconcile(create("t", new Uuid(1, 1), FIRST, FIRST, HUNG)).join();
+      replicas.all().forEach(HungDirectoryTest::append);
+      LogDirectory third = directories.get(THIRD);
+      hang();
+      TopicPartition toHung = new TopicPartition("t", 0);
+      TopicPartition healthy = new TopicPartition("t", 1);
+      TopicPartition fromHung = new TopicPartition("t", 2);
+      CompletableFuture<Map<TopicPartition, Errors>> stuck =
+          replicas.move(Map.of(toHung, directories.get(HUNG), fromHung, third));
+      assertThat(replicas.move(Map.of(healthy, third)).join())
+          .containsExactly(Map.entry(healthy, Errors.NONE));
+      soon();
+      Replica moved = replicas.require(healthy);
+      assertThat(moved.log().directory()).isSameAs(third);
+      assertThat(moved.view().logEndOffset()).isEqualTo(1);
+      append(moved);
+      assertThat(replicas.require(toHung).isLeader()).isTrue();
+      assertThat(stuck).isNotDone();
+      world.disk().heal();
+      assertThat(stuck.join())
+          .containsOnlyKeys(toHung, fromHung)
+          .doesNotContainValue(Errors.KAFKA_STORAGE_ERROR);
+      while (!replicas.moves().isEmpty() || replicas.all().size() < 3) {
+        soon();
+      }
+      assertThat(replicas.require(toHung).log().directory()).isSameAs(directories.get(HUNG));
+      assertThat(replicas.require(fromHung).log().directory()).isSameAs(third);
+      assertThat(replicas.all()).allMatch(each -> each.view().logEndOffset() >= 1);
+    });
   }
 
   /** The move ends while the disk hangs, and by then the topic is gone. */
   @Test
   void aReplicaThatIsDeletedWhileItMovesIsInNoDirectory() {
-    run(
-        (directories, replicas) -> {
-          replicas.reconcile(create("t", new Uuid(1, 1), FIRST)).join();
-          append(replicas.require(new TopicPartition("t", 0)));
-          var _ = replicas.move(Map.of(new TopicPartition("t", 0), directories.get(HUNG)));
-          while (!replicas.all().isEmpty()) {
-            world.threads().sleep(SOON_NANOS / 100_000);
-          }
-          hang();
-          CompletableFuture<Void> deleted = replicas.reconcile(delete(new Uuid(1, 1)));
-          var _ = replicas.reconcile(create("u", new Uuid(1, 2), FIRST));
-          soon();
-          assertThat(replicas.require(new TopicPartition("u", 0)).isLeader()).isTrue();
-          world.disk().heal();
-          deleted.join();
-          while (!replicas.moves().isEmpty()) {
-            soon();
-          }
-          soon();
-          assertThat(has(FIRST, "t-0")).isFalse();
-          assertThat(has(HUNG, "t-0")).isFalse();
-          assertThat(replicas.all()).hasSize(1);
-        });
+    run((directories, replicas) -> {
+      replicas.reconcile(create("t", new Uuid(1, 1), FIRST)).join();
+      append(replicas.require(new TopicPartition("t", 0)));
+      var _ = replicas.move(Map.of(new TopicPartition("t", 0), directories.get(HUNG)));
+      while (!replicas.all().isEmpty()) {
+        world.threads().sleep(SOON_NANOS / 100_000);
+      }
+      hang();
+      CompletableFuture<Void> deleted = replicas.reconcile(delete(new Uuid(1, 1)));
+      var _ = replicas.reconcile(create("u", new Uuid(1, 2), FIRST));
+      soon();
+      assertThat(replicas.require(new TopicPartition("u", 0)).isLeader()).isTrue();
+      world.disk().heal();
+      deleted.join();
+      while (!replicas.moves().isEmpty()) {
+        soon();
+      }
+      soon();
+      assertThat(has(FIRST, "t-0")).isFalse();
+      assertThat(has(HUNG, "t-0")).isFalse();
+      assertThat(replicas.all()).hasSize(1);
+    });
   }
 
   private static void append(Replica replica) {

@@ -54,76 +54,72 @@ class OpenReplicasTest {
    */
   @Test
   void whatEndsWithADefectIsTriedAgain() {
-    run(
-        () -> {
-          Set<Thread> failed = new HashSet<>();
-          Function<ClusterImage, Map<String, String>> defaults =
-              image -> {
-                // Fails once on the thread that opens replicas, and once on the one that changes
-                // their roles.
-                if (image.topics().containsKey(SECOND) && failed.add(Thread.currentThread())) {
-                  throw new IllegalStateException("a defect");
-                }
-                return Map.of();
-              };
-          try (LogDirectory directory =
-                  LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
-              Replicas replicas =
-                  new Replicas(
-                      world, LogDirectories.of(directory), 1, defaults, ReplicaLinks.none())) {
-            ClusterImage first = topic(1);
-            replicas.reconcile(first).join();
-            ClusterImage both =
-                Samples.topic(first, "u", SECOND, 1)
-                    .apply(
-                        List.of(
-                            new MetadataRecord.PartitionChanged(
-                                FIRST, 0, Samples.led(1, 5), Causes.UNRECORDED)));
-            assertThatThrownBy(replicas.reconcile(both)::join).hasMessageContaining("a defect");
-            sleepSeconds(20);
-            assertThat(failed).hasSize(2);
-            assertThat(replicas.require(T0).leaderEpoch()).isEqualTo(5);
-            assertThat(replicas.require(new TopicPartition("u", 0)).leaderEpoch()).isZero();
-          }
-        });
+    run(() -> {
+      Set<Thread> failed = new HashSet<>();
+      Function<ClusterImage, Map<String, String>> defaults =
+          image -> {
+            // Fails once on the thread that opens replicas, and once on the one that changes
+            // their roles.
+            if (image.topics().containsKey(SECOND) && failed.add(Thread.currentThread())) {
+              throw new IllegalStateException("a defect");
+            }
+            return Map.of();
+          };
+      try (LogDirectory directory =
+              LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
+          Replicas replicas =
+              new Replicas(world, LogDirectories.of(directory), 1, defaults, ReplicaLinks.none())) {
+        ClusterImage first = topic(1);
+        replicas.reconcile(first).join();
+        ClusterImage both =
+            Samples.topic(first, "u", SECOND, 1)
+                .apply(
+                    List.of(
+                        new MetadataRecord.PartitionChanged(
+                            FIRST, 0, Samples.led(1, 5), Causes.UNRECORDED)));
+        assertThatThrownBy(replicas.reconcile(both)::join).hasMessageContaining("a defect");
+        sleepSeconds(20);
+        assertThat(failed).hasSize(2);
+        assertThat(replicas.require(T0).leaderEpoch()).isEqualTo(5);
+        assertThat(replicas.require(new TopicPartition("u", 0)).leaderEpoch()).isZero();
+      }
+    });
   }
 
   /** A log that a hung disk blocks delays the replicas of its own directory, and no others. */
   @Test
   void whoWaitsForOneDirectoryDoesNotKeepNewRolesFromTheOthers() {
-    run(
-        () -> {
-          Path other = Path.of("/other");
-          Map<Uuid, LogDirectory> both = new LinkedHashMap<>();
-          try (LogDirectory one =
-                  LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
-              LogDirectory two = LogDirectory.open(world, other, LogDirectoryOptions.defaults())) {
-            both.put(new Uuid(8, 8), one);
-            both.put(new Uuid(9, 9), two);
-            LogDirectories directories = new LogDirectories(both, List.of());
-            try (Replicas replicas = new Replicas(world, directories, 1, Map.of())) {
-              replicas.reconcile(topic(2)).join();
-              Replica held = replicas.require(T0);
-              Replica free = replicas.require(new TopicPartition("t", 1));
-              assertThat(free.log().directory()).isNotEqualTo(held.log().directory());
-              CompletableFuture<Void> diskResponds = new CompletableFuture<>();
-              held.onHighWatermark(diskResponds::join);
-              CompletableFuture<Void> told =
-                  replicas.reconcile(
-                      topic(2)
-                          .apply(
-                              List.of(
-                                  new MetadataRecord.PartitionChanged(
-                                      FIRST, 0, Samples.led(1, 7), Causes.UNRECORDED),
-                                  new MetadataRecord.PartitionChanged(
-                                      FIRST, 1, Samples.led(1, 7), Causes.UNRECORDED))));
-              sleepSeconds(5);
-              assertThat(free.leaderEpoch()).isEqualTo(7);
-              assertThat(told).isNotDone();
-              diskResponds.complete(null);
-              told.join();
-            }
-          }
-        });
+    run(() -> {
+      Path other = Path.of("/other");
+      Map<Uuid, LogDirectory> both = new LinkedHashMap<>();
+      try (LogDirectory one = LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
+          LogDirectory two = LogDirectory.open(world, other, LogDirectoryOptions.defaults())) {
+        both.put(new Uuid(8, 8), one);
+        both.put(new Uuid(9, 9), two);
+        LogDirectories directories = new LogDirectories(both, List.of());
+        try (Replicas replicas = new Replicas(world, directories, 1, Map.of())) {
+          replicas.reconcile(topic(2)).join();
+          Replica held = replicas.require(T0);
+          Replica free = replicas.require(new TopicPartition("t", 1));
+          assertThat(free.log().directory()).isNotEqualTo(held.log().directory());
+          CompletableFuture<Void> diskResponds = new CompletableFuture<>();
+          held.onHighWatermark(diskResponds::join);
+          CompletableFuture<Void> told =
+              replicas.reconcile(
+                  topic(2)
+                      .apply(
+                          List.of(
+                              new MetadataRecord.PartitionChanged(
+                                  FIRST, 0, Samples.led(1, 7), Causes.UNRECORDED),
+                              new MetadataRecord.PartitionChanged(
+                                  FIRST, 1, Samples.led(1, 7), Causes.UNRECORDED))));
+          sleepSeconds(5);
+          assertThat(free.leaderEpoch()).isEqualTo(7);
+          assertThat(told).isNotDone();
+          diskResponds.complete(null);
+          told.join();
+        }
+      }
+    });
   }
 }

@@ -30,12 +30,11 @@ class ReplicaOpenerTest {
 
   private void run(Step step) {
     RunEnd end =
-        world.run(
-            () -> {
-              Worker worker = new Worker(world, "worker");
-              step.run(new ReplicaOpener(world, worker), worker);
-              worker.stop();
-            });
+        world.run(() -> {
+          Worker worker = new Worker(world, "worker");
+          step.run(new ReplicaOpener(world, worker), worker);
+          worker.stop();
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -73,38 +72,34 @@ class ReplicaOpenerTest {
 
   @Test
   void allAreServedWhenItReturns() {
-    run(
-        (openings, worker) -> {
-          openings.run(wanted(() -> {}));
-          assertThat(served).hasSize(COUNT).doesNotHaveDuplicates();
-        });
+    run((openings, worker) -> {
+      openings.run(wanted(() -> {}));
+      assertThat(served).hasSize(COUNT).doesNotHaveDuplicates();
+    });
   }
 
   @Test
   void whatSomebodyAskedForComesFirst() {
-    run(
-        (openings, worker) -> {
-          openings.run(
-              wanted(
-                  () -> {
-                    openings.ask(partition(COUNT - 1));
-                    openings.ask(partition(COUNT - 1));
-                    openings.ask(partition(COUNT));
-                  }));
-          assertThat(begun).hasSize(COUNT).doesNotHaveDuplicates();
-          // Only those that the other threads had begun meanwhile come before it.
-          assertThat(begun.indexOf(COUNT - 1)).isLessThan(COUNT / 2);
-        });
+    run((openings, worker) -> {
+      openings.run(
+          wanted(() -> {
+            openings.ask(partition(COUNT - 1));
+            openings.ask(partition(COUNT - 1));
+            openings.ask(partition(COUNT));
+          }));
+      assertThat(begun).hasSize(COUNT).doesNotHaveDuplicates();
+      // Only those that the other threads had begun meanwhile come before it.
+      assertThat(begun.indexOf(COUNT - 1)).isLessThan(COUNT / 2);
+    });
   }
 
   @Test
   void noMoreAreBegunOnceTheWorkerIsToStop() {
-    run(
-        (openings, worker) -> {
-          assertThatThrownBy(() -> openings.run(wanted(worker::stop)))
-              .isInstanceOf(KafkaStorageException.class);
-          assertThat(begun).hasSizeLessThan(COUNT);
-          assertThat(served).hasSameSizeAs(begun);
-        });
+    run((openings, worker) -> {
+      assertThatThrownBy(() -> openings.run(wanted(worker::stop)))
+          .isInstanceOf(KafkaStorageException.class);
+      assertThat(begun).hasSizeLessThan(COUNT);
+      assertThat(served).hasSameSizeAs(begun);
+    });
   }
 }

@@ -127,11 +127,10 @@ class ReplicasTest {
     replicas.reconcile(withTopic(SECOND, Samples.led(1, 0))).join();
     assertThat(replicas.require(SECOND, 0).view().logEndOffset()).isZero();
     assertThat(folders())
-        .anySatisfy(
-            name -> {
-              assertThat(name).endsWith("-stray");
-              assertThat(path.resolve(name).resolve("00000000000000000000.log")).isNotEmptyFile();
-            });
+        .anySatisfy(name -> {
+          assertThat(name).endsWith("-stray");
+          assertThat(path.resolve(name).resolve("00000000000000000000.log")).isNotEmptyFile();
+        });
   }
 
   @Test

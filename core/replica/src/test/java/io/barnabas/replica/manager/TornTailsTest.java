@@ -69,39 +69,36 @@ class TornTailsTest {
     SimulatedDisk disk = new SimulatedDisk(1L << 30);
     SimulatedWorld first = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     RunEnd crashed =
-        first.run(
-            () -> {
-              LogDirectory logs =
-                  LogDirectory.open(first, DIRECTORY, LogDirectoryOptions.defaults());
-              PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
-              for (int i = 0; i < 3; i++) {
-                log.append(
-                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[10]))
-                        .buffer(),
-                    new AppendContext(0, Origin.CLIENT));
-              }
-              first.crash(CrashMode.KEEP_ALL);
-            });
+        first.run(() -> {
+          LogDirectory logs = LogDirectory.open(first, DIRECTORY, LogDirectoryOptions.defaults());
+          PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
+          for (int i = 0; i < 3; i++) {
+            log.append(
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[10]))
+                    .buffer(),
+                new AppendContext(0, Origin.CLIENT));
+          }
+          first.crash(CrashMode.KEEP_ALL);
+        });
     assertThat(crashed).isEqualTo(RunEnd.CRASHED);
     Path file = DIRECTORY.resolve("t-0").resolve("00000000000000000000.log");
     disk.corrupt(file, disk.size(file) / 2, 1);
     CompletableFuture<CorruptLogException> found = new CompletableFuture<>();
     SimulatedWorld second = new SimulatedWorld(2, SimulationOptions.defaults(), disk);
     RunEnd end =
-        second.run(
-            () -> {
-              try (LogDirectory logs =
-                  LogDirectory.open(second, DIRECTORY, LogDirectoryOptions.defaults())) {
-                found.complete(
-                    catchThrowableOfType(
-                        CorruptLogException.class,
-                        () ->
-                            logs.openOrCreate(
-                                ID,
-                                LogConfig.of(Map.of()),
-                                new Opening(Opening.Tail.REFUSE, 0, true, true))));
-              }
-            });
+        second.run(() -> {
+          try (LogDirectory logs =
+              LogDirectory.open(second, DIRECTORY, LogDirectoryOptions.defaults())) {
+            found.complete(
+                catchThrowableOfType(
+                    CorruptLogException.class,
+                    () ->
+                        logs.openOrCreate(
+                            ID,
+                            LogConfig.of(Map.of()),
+                            new Opening(Opening.Tail.REFUSE, 0, true, true))));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     return found.join();
   }

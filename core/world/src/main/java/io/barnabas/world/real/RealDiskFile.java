@@ -257,11 +257,10 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public void close() throws IOException {
-    carriers.run(
-        () -> {
-          closeChannels();
-          return this;
-        });
+    carriers.run(() -> {
+      closeChannels();
+      return this;
+    });
   }
 
   private void closeChannels() throws IOException {

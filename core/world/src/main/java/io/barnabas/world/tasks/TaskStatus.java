@@ -68,12 +68,11 @@ public final class TaskStatus {
    * Notes an attempt that could hang. Without an outcome within the limit, it counts as failing.
    */
   public void began(String subject, long limitNanos) {
-    locked(
-        () -> {
-          if (running.size() < MAX_SUBJECTS) {
-            running.put(shortened(subject), new Attempt(nanoTime.getAsLong(), limitNanos));
-          }
-        });
+    locked(() -> {
+      if (running.size() < MAX_SUBJECTS) {
+        running.put(shortened(subject), new Attempt(nanoTime.getAsLong(), limitNanos));
+      }
+    });
   }
 
   public void succeeded() {
@@ -81,20 +80,18 @@ public final class TaskStatus {
   }
 
   public void succeeded(String subject) {
-    locked(
-        () -> {
-          succeededNanos = OptionalLong.of(nanoTime.getAsLong());
-          isNotDue(subject);
-        });
+    locked(() -> {
+      succeededNanos = OptionalLong.of(nanoTime.getAsLong());
+      isNotDue(subject);
+    });
   }
 
   /** Ends a subject's failures without a success, as when another node has taken the work over. */
   public void isNotDue(String subject) {
-    locked(
-        () -> {
-          running.remove(shortened(subject));
-          streaks.remove(shortened(subject));
-        });
+    locked(() -> {
+      running.remove(shortened(subject));
+      streaks.remove(shortened(subject));
+    });
   }
 
   public void failed(String reason) {
@@ -103,18 +100,17 @@ public final class TaskStatus {
 
   public void failed(String subject, String reason) {
     String key = shortened(subject);
-    locked(
-        () -> {
-          long now = nanoTime.getAsLong();
-          forgetLapsed(now);
-          running.remove(key);
-          failedAttempts++;
-          Streak before = streaks.get(key);
-          if (before != null || streaks.size() < MAX_SUBJECTS) {
-            long first = before == null ? now : before.firstNanos();
-            streaks.put(key, new Streak(shortened(reason), first, now));
-          }
-        });
+    locked(() -> {
+      long now = nanoTime.getAsLong();
+      forgetLapsed(now);
+      running.remove(key);
+      failedAttempts++;
+      Streak before = streaks.get(key);
+      if (before != null || streaks.size() < MAX_SUBJECTS) {
+        long first = before == null ? now : before.firstNanos();
+        streaks.put(key, new Streak(shortened(reason), first, now));
+      }
+    });
   }
 
   Outcomes outcomes() {
@@ -134,20 +130,17 @@ public final class TaskStatus {
 
   private List<Failure> failures(long now) {
     List<Failure> all = new ArrayList<>();
-    streaks.forEach(
-        (subject, streak) -> {
-          boolean hasLasted =
-              streak.lastNanos() - streak.firstNanos() >= task.retries().patienceNanos();
-          all.add(
-              new Failure(subject, streak.reason(), millis(now - streak.firstNanos()), hasLasted));
-        });
-    running.forEach(
-        (subject, attempt) -> {
-          long nanos = now - attempt.beganNanos();
-          if (nanos > attempt.limitNanos()) {
-            all.add(new Failure(subject, "An attempt does not end.", millis(nanos), true));
-          }
-        });
+    streaks.forEach((subject, streak) -> {
+      boolean hasLasted =
+          streak.lastNanos() - streak.firstNanos() >= task.retries().patienceNanos();
+      all.add(new Failure(subject, streak.reason(), millis(now - streak.firstNanos()), hasLasted));
+    });
+    running.forEach((subject, attempt) -> {
+      long nanos = now - attempt.beganNanos();
+      if (nanos > attempt.limitNanos()) {
+        all.add(new Failure(subject, "An attempt does not end.", millis(nanos), true));
+      }
+    });
     all.sort(
         Comparator.comparing(Failure::hasLasted)
             .thenComparingLong(Failure::ageMs)

@@ -59,11 +59,10 @@ class CarriersTest {
       List<Future<DiskFile>> opened = new ArrayList<>();
       for (int i = 0; i < calls; i++) {
         opened.add(
-            threads.submit(
-                () -> {
-                  begun.countDown();
-                  return disk.openForRead(pipe);
-                }));
+            threads.submit(() -> {
+              begun.countDown();
+              return disk.openForRead(pipe);
+            }));
       }
       boolean haveAllBegun = begun.await(1, TimeUnit.MINUTES);
       try (var _ = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -81,10 +80,9 @@ class CarriersTest {
     IOException failure = new NoSuchFileException("gone");
     Callable<Boolean> failing =
         () ->
-            carriers.run(
-                () -> {
-                  throw failure;
-                });
+            carriers.run(() -> {
+              throw failure;
+            });
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       assertThatThrownBy(() -> threads.submit(failing).get()).cause().isSameAs(failure);
     }

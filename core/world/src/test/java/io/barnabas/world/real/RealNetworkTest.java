@@ -79,24 +79,22 @@ class RealNetworkTest {
     assertThat(server.remoteAddress()).isEqualTo(client.localAddress());
     byte[] bytes = randomBytes(3_000_000);
     CompletableFuture<Boolean> echoed =
-        onVirtualThread(
-            () -> {
-              ByteBuffer buffer = ByteBuffer.allocateDirect(70_000);
-              while (server.read(buffer.clear()) >= 0) {
-                server.write(buffer.flip());
-              }
-              server.close();
-              return true;
-            });
+        onVirtualThread(() -> {
+          ByteBuffer buffer = ByteBuffer.allocateDirect(70_000);
+          while (server.read(buffer.clear()) >= 0) {
+            server.write(buffer.flip());
+          }
+          server.close();
+          return true;
+        });
     CompletableFuture<Boolean> sent =
-        onVirtualThread(
-            () -> {
-              client.write(
-                  ByteBuffer.wrap(bytes, 0, 1_000_000),
-                  ByteBuffer.allocate(0),
-                  ByteBuffer.wrap(bytes, 1_000_000, 2_000_000));
-              return true;
-            });
+        onVirtualThread(() -> {
+          client.write(
+              ByteBuffer.wrap(bytes, 0, 1_000_000),
+              ByteBuffer.allocate(0),
+              ByteBuffer.wrap(bytes, 1_000_000, 2_000_000));
+          return true;
+        });
     assertThat(readExactly(client, bytes.length)).isEqualTo(bytes);
     sent.join();
     client.close();
@@ -201,11 +199,10 @@ class RealNetworkTest {
       slow.add(connect());
       Connection server = accept();
       writers.add(
-          onVirtualThread(
-              () -> {
-                server.write(file, 0, bytes.length);
-                return true;
-              }));
+          onVirtualThread(() -> {
+            server.write(file, 0, bytes.length);
+            return true;
+          }));
     }
     for (int i = 0; i < 1000; i++) {
       onVirtualThread(() -> true).join();

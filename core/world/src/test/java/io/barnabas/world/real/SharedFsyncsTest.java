@@ -25,13 +25,12 @@ class SharedFsyncsTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);
     SharedFsyncs fsyncs =
-        new SharedFsyncs(
-            directory -> {
-              if (fsynced.incrementAndGet() == 1) {
-                begun.countDown();
-                await(goOn);
-              }
-            });
+        new SharedFsyncs(directory -> {
+          if (fsynced.incrementAndGet() == 1) {
+            begun.countDown();
+            await(goOn);
+          }
+        });
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       List<CompletableFuture<Void>> done = new ArrayList<>();
       done.add(CompletableFuture.runAsync(() -> fsync(fsyncs), threads));
@@ -59,12 +58,11 @@ class SharedFsyncsTest {
   @Test
   void aFailedFsyncIsNotRepeated() {
     SharedFsyncs fsyncs =
-        new SharedFsyncs(
-            directory -> {
-              if (fsynced.incrementAndGet() == 1) {
-                throw new IOException("Input/output error");
-              }
-            });
+        new SharedFsyncs(directory -> {
+          if (fsynced.incrementAndGet() == 1) {
+            throw new IOException("Input/output error");
+          }
+        });
     assertThatThrownBy(() -> fsyncs.fsync(DIRECTORY)).hasMessage("Input/output error");
     assertThatThrownBy(() -> fsyncs.fsync(DIRECTORY)).hasMessage("Input/output error");
     assertThat(fsynced).hasValue(1);
@@ -73,12 +71,11 @@ class SharedFsyncsTest {
   @Test
   void aDirectoryThatCouldNotBeOpenedIsTriedAgain() throws IOException {
     SharedFsyncs fsyncs =
-        new SharedFsyncs(
-            directory -> {
-              if (fsynced.incrementAndGet() == 1) {
-                throw new TooManyFilesException(directory, "Too many open files", false);
-              }
-            });
+        new SharedFsyncs(directory -> {
+          if (fsynced.incrementAndGet() == 1) {
+            throw new TooManyFilesException(directory, "Too many open files", false);
+          }
+        });
     assertThatThrownBy(() -> fsyncs.fsync(DIRECTORY)).isInstanceOf(TooManyFilesException.class);
     fsyncs.fsync(DIRECTORY);
     assertThat(fsynced).hasValue(2);

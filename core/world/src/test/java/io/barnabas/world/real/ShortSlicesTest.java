@@ -40,11 +40,10 @@ class ShortSlicesTest {
     ShortSlices slices = new ShortSlices();
     slices.link();
     List<String> seen =
-        onNewThread(
-            () -> {
-              slices.beforeFsync();
-              return List.of(slice(), onNewThread(ShortSlicesTest::slice));
-            });
+        onNewThread(() -> {
+          slices.beforeFsync();
+          return List.of(slice(), onNewThread(ShortSlicesTest::slice));
+        });
     assertThat(seen.getFirst()).endsWith(" 500000");
     assertThat(seen.getLast()).isEqualTo(slice());
   }

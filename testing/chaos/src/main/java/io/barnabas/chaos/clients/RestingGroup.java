@@ -75,14 +75,13 @@ public final class RestingGroup {
       consumer.commitSync(next);
     }
     List<String> complaints = new ArrayList<>();
-    first.forEach(
-        (partition, offset) -> {
-          long expected = committed.getOrDefault(partition, 0L);
-          if (offset != expected) {
-            complaints.add(
-                "%s goes on in %s at %s, not at %s".formatted(group, partition, offset, expected));
-          }
-        });
+    first.forEach((partition, offset) -> {
+      long expected = committed.getOrDefault(partition, 0L);
+      if (offset != expected) {
+        complaints.add(
+            "%s goes on in %s at %s, not at %s".formatted(group, partition, offset, expected));
+      }
+    });
     next.forEach((partition, offset) -> committed.put(partition, offset.offset()));
     return complaints;
   }

@@ -163,15 +163,14 @@ public final class ShrinkingTopic implements Runnable {
     found
         .headMap(trimConfirmedTo.get())
         .forEach((offset, _) -> add(AnomalyKind.PHANTOM, offset, "is there after its trim"));
-    acknowledged.forEach(
-        (offset, written) -> {
-          Long value = found.get(offset);
-          if (value == null && !mayBeGone(offset, written, lastOffsets)) {
-            add(AnomalyKind.LOST_WRITE, offset, "no rule removes " + written);
-          } else if (value != null && value != written.value()) {
-            add(AnomalyKind.INCONSISTENT_OFFSETS, offset, "has " + value + ", not " + written);
-          }
-        });
+    acknowledged.forEach((offset, written) -> {
+      Long value = found.get(offset);
+      if (value == null && !mayBeGone(offset, written, lastOffsets)) {
+        add(AnomalyKind.LOST_WRITE, offset, "no rule removes " + written);
+      } else if (value != null && value != written.value()) {
+        add(AnomalyKind.INCONSISTENT_OFFSETS, offset, "has " + value + ", not " + written);
+      }
+    });
     return acknowledged.keySet().stream().filter(offset -> !found.containsKey(offset)).count();
   }
 

@@ -96,14 +96,12 @@ public final class TransactionRun {
     }
     Map<TopicPartition, TransactionHistory.Partition> partitions = new HashMap<>();
     Map<TopicPartition, Long> highWatermarks = new HashMap<>();
-    ends.forEach(
-        (id, end) -> {
-          var history = work.parts().of(id).history();
-          partitions.put(
-              id,
-              new TransactionHistory.Partition(history.everRead(), history.finalReading(), end));
-          highWatermarks.put(id, end.highWatermark());
-        });
+    ends.forEach((id, end) -> {
+      var history = work.parts().of(id).history();
+      partitions.put(
+          id, new TransactionHistory.Partition(history.everRead(), history.finalReading(), end));
+      highWatermarks.put(id, end.highWatermark());
+    });
     TransactionCheck.check(
         new TransactionHistory(transactions(), partitions, inputs, groupOffsets), work.findings());
     requireCommits();

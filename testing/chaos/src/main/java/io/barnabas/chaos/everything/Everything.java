@@ -129,11 +129,10 @@ public final class Everything {
     check(() -> tally.add("records removed by retention or trims", trimmed.check(work.clients())));
     check(() -> mirrors.promoteInbound(admin, tally));
     check(() -> mirrors.promoteStandby(ends, tally));
-    check(
-        () ->
-            tally.add(
-                "records that the standby lacks by compaction",
-                compacted.check(mirrors.atSecond().clients())));
+    check(() ->
+        tally.add(
+            "records that the standby lacks by compaction",
+            compacted.check(mirrors.atSecond().clients())));
     check(() -> bucket.awaitRest(admin, scratch.dueForSweep()));
     verdicts.awaitWell();
   }

@@ -71,18 +71,17 @@ final class ClusterFaults {
   ActiveFault reassign(Step step) throws InterruptedException, ExecutionException {
     Map<TopicPartition, List<Integer>> before = replicas();
     Map<TopicPartition, List<Integer>> without = new HashMap<>();
-    before.forEach(
-        (id, replicas) -> {
-          if (replicas.contains(step.node()) && replicas.size() > 2) {
-            List<Integer> fewer = new ArrayList<>(replicas);
-            fewer.remove(Integer.valueOf(step.node()));
-            cluster.ids().stream()
-                .filter(other -> !replicas.contains(other))
-                .findAny()
-                .ifPresent(fewer::add);
-            without.put(id, fewer);
-          }
-        });
+    before.forEach((id, replicas) -> {
+      if (replicas.contains(step.node()) && replicas.size() > 2) {
+        List<Integer> fewer = new ArrayList<>(replicas);
+        fewer.remove(Integer.valueOf(step.node()));
+        cluster.ids().stream()
+            .filter(other -> !replicas.contains(other))
+            .findAny()
+            .ifPresent(fewer::add);
+        without.put(id, fewer);
+      }
+    });
     before.keySet().retainAll(without.keySet());
     String what = without.size() + " partitions away from node " + step.node();
     try {
@@ -105,12 +104,11 @@ final class ClusterFaults {
         .listPartitionReassignments(replicas.keySet())
         .reassignments()
         .get()
-        .forEach(
-            (id, move) -> {
-              if (move.addingReplicas().isEmpty()) {
-                cancelled.put(id, Optional.empty());
-              }
-            });
+        .forEach((id, move) -> {
+          if (move.addingReplicas().isEmpty()) {
+            cancelled.put(id, Optional.empty());
+          }
+        });
     admin.alterPartitionReassignments(cancelled).all().get();
     assign(replicas);
   }

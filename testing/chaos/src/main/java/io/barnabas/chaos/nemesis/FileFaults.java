@@ -44,10 +44,8 @@ record FileFaults(ClusterProcess cluster, Admin admin) {
   private static List<Path> partitionFolders(Path data) throws IOException {
     try (Stream<Path> paths = Files.walk(data, 2)) {
       return paths
-          .filter(
-              path ->
-                  nameOf(path).matches(".+-\\d+")
-                      && Files.exists(path.resolve("partition.metadata")))
+          .filter(path ->
+              nameOf(path).matches(".+-\\d+") && Files.exists(path.resolve("partition.metadata")))
           .sorted()
           .toList();
     }

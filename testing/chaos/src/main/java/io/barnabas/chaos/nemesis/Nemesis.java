@@ -82,14 +82,13 @@ public final class Nemesis {
       threads.add(
           Thread.ofPlatform()
               .name("fault-" + step.fault().label())
-              .start(
-                  () -> {
-                    try {
-                      struck.add(run(step));
-                    } catch (IOException | InterruptedException | RuntimeException e) {
-                      failures.add(e);
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  struck.add(run(step));
+                } catch (IOException | InterruptedException | RuntimeException e) {
+                  failures.add(e);
+                }
+              }));
     }
     for (Thread thread : threads) {
       thread.join();

@@ -63,15 +63,14 @@ final class NetworkFaults {
     List<Way> ways = new ArrayList<>();
     IntStream.rangeClosed(nodesOnly ? 1 : CLIENTS, network.nodes())
         .filter(other -> other != node)
-        .forEach(
-            other -> {
-              if (out) {
-                ways.add(new Way(node, other));
-              }
-              if (in) {
-                ways.add(new Way(other, node));
-              }
-            });
+        .forEach(other -> {
+          if (out) {
+            ways.add(new Way(node, other));
+          }
+          if (in) {
+            ways.add(new Way(other, node));
+          }
+        });
     return ways;
   }
 

@@ -238,9 +238,8 @@ public final class FaultRun {
       throws IOException, InterruptedException {
     List<NewTopic> topics =
         names.stream()
-            .map(
-                name ->
-                    new NewTopic(name, plan.partitions(), (short) REPLICAS).configs(TOPIC_SETTINGS))
+            .map(name ->
+                new NewTopic(name, plan.partitions(), (short) REPLICAS).configs(TOPIC_SETTINGS))
             .toList();
     Until.holds(
         "all nodes are there",
@@ -316,10 +315,9 @@ public final class FaultRun {
         topics.values().stream()
             .flatMap(
                 topic -> topic.partitions().stream().map(each -> Map.entry(topic.name(), each)))
-            .filter(
-                each ->
-                    each.getValue().isr().size() < REPLICAS
-                        || each.getValue().replicas().size() != REPLICAS)
+            .filter(each ->
+                each.getValue().isr().size() < REPLICAS
+                    || each.getValue().replicas().size() != REPLICAS)
             .map(each -> each.getKey() + each.getValue())
             .collect(Collectors.joining(", "));
     if (!missing.isEmpty()) {

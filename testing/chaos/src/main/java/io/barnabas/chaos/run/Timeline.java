@@ -151,17 +151,16 @@ final class Timeline {
   /** What the picture shows, one row for each fault. */
   List<List<String>> rows(Summary summary) {
     return outcome.bars().stream()
-        .map(
-            bar ->
-                List.of(
-                    Integer.toString(bar.round()),
-                    String.format(Locale.ROOT, "%.1f", bar.fromMs() / 1_000.0),
-                    String.format(Locale.ROOT, "%.1f", (bar.toMs() - bar.fromMs()) / 1_000.0),
-                    bar.step().fault().label(),
-                    bar.what(),
-                    Long.toString(summary.gapOfAll(bar)),
-                    Long.toString(summary.gapOfAPartition(bar)),
-                    Long.toString(bar.untilMs() - bar.toMs())))
+        .map(bar ->
+            List.of(
+                Integer.toString(bar.round()),
+                String.format(Locale.ROOT, "%.1f", bar.fromMs() / 1_000.0),
+                String.format(Locale.ROOT, "%.1f", (bar.toMs() - bar.fromMs()) / 1_000.0),
+                bar.step().fault().label(),
+                bar.what(),
+                Long.toString(summary.gapOfAll(bar)),
+                Long.toString(summary.gapOfAPartition(bar)),
+                Long.toString(bar.untilMs() - bar.toMs())))
         .toList();
   }
 }

@@ -13,11 +13,8 @@ final class RunningNode {
     String settings = node.dataDirectory().resolveSibling("node.properties").toString();
     return ProcessHandle.current()
         .children()
-        .filter(
-            child ->
-                child.info().arguments().stream()
-                    .flatMap(Arrays::stream)
-                    .anyMatch(settings::equals))
+        .filter(child ->
+            child.info().arguments().stream().flatMap(Arrays::stream).anyMatch(settings::equals))
         .findFirst();
   }
 }

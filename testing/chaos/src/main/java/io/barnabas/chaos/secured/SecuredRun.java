@@ -107,11 +107,10 @@ public final class SecuredRun {
 
   private void start(String name, Task task) {
     FutureTask<?> future =
-        new FutureTask<>(
-            () -> {
-              task.run();
-              return name;
-            });
+        new FutureTask<>(() -> {
+          task.run();
+          return name;
+        });
     tasks.add(future);
     Thread.ofPlatform().name(name).daemon().start(future);
   }

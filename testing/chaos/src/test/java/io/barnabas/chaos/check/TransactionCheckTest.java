@@ -195,12 +195,10 @@ class TransactionCheckTest {
 
   private List<AnomalyKind> forbidden() {
     Map<TopicPartition, TransactionHistory.Partition> seen = new HashMap<>();
-    partitions.forEach(
-        (id, each) -> {
-          each.checkTransactional();
-          seen.put(
-              id, new TransactionHistory.Partition(each.everRead(), each.finalReading(), ends));
-        });
+    partitions.forEach((id, each) -> {
+      each.checkTransactional();
+      seen.put(id, new TransactionHistory.Partition(each.everRead(), each.finalReading(), ends));
+    });
     TransactionCheck.check(
         new TransactionHistory(transactions, seen, groupOffsets.keySet(), groupOffsets), findings);
     return Arrays.stream(AnomalyKind.values())

@@ -163,9 +163,8 @@ class BalancerTest {
             assertThat(tookMs).isBetween(15_000L, 25_000L);
           }
           assertThat(cluster.newest().configs().values())
-              .allSatisfy(
-                  configs ->
-                      assertThat(configs.keySet()).noneMatch(name -> name.contains("throttled")));
+              .allSatisfy(configs ->
+                  assertThat(configs.keySet()).noneMatch(name -> name.contains("throttled")));
         });
   }
 

@@ -235,62 +235,59 @@ class DamagedReplicaTest {
   @ParameterizedTest
   @CsvSource({"0, true", "0, false", "1, true", "1, false"})
   void whileItsNodeIsDown(int place, boolean inGoodOrder) {
-    run(
-        () -> {
-          Cluster it = new Cluster(3, 2);
-          it.produce();
-          world.threads().sleep(NOTED_NANOS);
-          int victim = it.brokers.get(place);
-          if (inGoodOrder) {
-            it.cluster.stop(victim);
-          } else {
-            it.kill(victim);
-          }
-          it.flip(victim);
-          it.start(victim);
-          it.awaitDamage(victim);
-          it.produce();
-          it.check(victim);
-        });
+    run(() -> {
+      Cluster it = new Cluster(3, 2);
+      it.produce();
+      world.threads().sleep(NOTED_NANOS);
+      int victim = it.brokers.get(place);
+      if (inGoodOrder) {
+        it.cluster.stop(victim);
+      } else {
+        it.kill(victim);
+      }
+      it.flip(victim);
+      it.start(victim);
+      it.awaitDamage(victim);
+      it.produce();
+      it.check(victim);
+    });
   }
 
   /** The batch is above the recovery point, so the replica keeps the records before the damage. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void soonAfterItWasWritten(int place) {
-    run(
-        () -> {
-          Cluster it = new Cluster(3, 2);
-          it.produce();
-          int victim = it.brokers.get(place);
-          it.kill(victim);
-          it.flip(victim);
-          it.start(victim);
-          it.awaitDamage(victim);
-          it.produce();
-          it.checkThatNoneBeganAnew();
-          it.checkWhatIsRead();
-        });
+    run(() -> {
+      Cluster it = new Cluster(3, 2);
+      it.produce();
+      int victim = it.brokers.get(place);
+      it.kill(victim);
+      it.flip(victim);
+      it.start(victim);
+      it.awaitDamage(victim);
+      it.produce();
+      it.checkThatNoneBeganAnew();
+      it.checkWhatIsRead();
+    });
   }
 
   /** The unreadable batch may never have been fsynced, and no other replica can tell. */
   @Test
   void soonAfterItWasWrittenTheOnlyOneInSyncGoesOnWithoutIt() {
-    run(
-        () -> {
-          Cluster it = new Cluster(2, 1);
-          int victim = it.brokers.getFirst();
-          it.kill(it.brokers.getLast());
-          it.produce();
-          it.kill(victim);
-          it.flip(victim);
-          it.start(victim);
-          it.cluster.await("it leads", LIMIT_MS, () -> it.partition().leader() == victim);
-          assertThat(it.partition().isLost(victim)).isFalse();
-          acknowledged.subList(3, acknowledged.size()).clear();
-          it.produce();
-          it.checkWhatIsRead();
-        });
+    run(() -> {
+      Cluster it = new Cluster(2, 1);
+      int victim = it.brokers.getFirst();
+      it.kill(it.brokers.getLast());
+      it.produce();
+      it.kill(victim);
+      it.flip(victim);
+      it.start(victim);
+      it.cluster.await("it leads", LIMIT_MS, () -> it.partition().leader() == victim);
+      assertThat(it.partition().isLost(victim)).isFalse();
+      acknowledged.subList(3, acknowledged.size()).clear();
+      it.produce();
+      it.checkWhatIsRead();
+    });
   }
 
   /**
@@ -301,129 +298,124 @@ class DamagedReplicaTest {
   @CsvSource({"1, 0, 0", "0, 2, 1", "1, 0, 3", "2, 2, 2"})
   @Tag("slow")
   void nobodyIsDamagedByWhatNoDiskHadFsynced(int first, int second, int third) {
-    run(
-        () -> {
-          Cluster it = new Cluster(3, 2);
-          it.produce();
-          IntStream.rangeClosed(1, NODES).forEach(it.cluster::crash);
-          it.leaveGap(it.brokers.get(0), first);
-          it.leaveGap(it.brokers.get(1), second);
-          it.leaveGap(it.brokers.get(2), third);
-          it.cluster.startAll();
-          it.checkThatNoneBeganAnew();
-          it.checkWhatIsReadFirst();
-        });
+    run(() -> {
+      Cluster it = new Cluster(3, 2);
+      it.produce();
+      IntStream.rangeClosed(1, NODES).forEach(it.cluster::crash);
+      it.leaveGap(it.brokers.get(0), first);
+      it.leaveGap(it.brokers.get(1), second);
+      it.leaveGap(it.brokers.get(2), third);
+      it.cluster.startAll();
+      it.checkThatNoneBeganAnew();
+      it.checkWhatIsReadFirst();
+    });
   }
 
   /** The missing broker may have acknowledged records, until the operator unregisters it. */
   @Test
   void whoMayHaveMoreIsWaitedForUntilItIsUnregistered() {
-    run(
-        () -> {
-          Cluster it = new Cluster(3, 2);
-          it.produce();
-          IntStream.rangeClosed(1, NODES).forEach(it.cluster::crash);
-          int away = it.brokers.getLast();
-          it.leaveGap(it.brokers.get(0), 0);
-          it.leaveGap(it.brokers.get(1), 0);
-          IntStream.rangeClosed(1, NODES)
-              .filter(id -> id != away)
-              .mapToObj(it.cluster::begin)
-              .toList()
-              .forEach(CompletableFuture::join);
-          it.cluster.await("the other does not", LIMIT_MS, () -> it.cluster.isFenced(away));
-          world.threads().sleep(20_000_000_000L);
-          try (TestClient client = it.cluster.client(it.partition().leader())) {
-            long producer = Requests.newProducerId(client);
-            assertThat(it.append(client, producer, 0, "?")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-            var response =
-                client.call(
-                    ApiKeys.UNREGISTER_BROKER,
-                    0,
-                    new UnregisterBrokerRequestData().setBrokerId(away),
-                    UnregisterBrokerResponseData.class);
-            assertThat(response.errorCode()).isZero();
-            it.cluster.await(
-                "it is served", LIMIT_MS, () -> it.append(client, producer, 0, "?") == Errors.NONE);
-          }
-          it.checkWhatIsReadFirst();
-        });
+    run(() -> {
+      Cluster it = new Cluster(3, 2);
+      it.produce();
+      IntStream.rangeClosed(1, NODES).forEach(it.cluster::crash);
+      int away = it.brokers.getLast();
+      it.leaveGap(it.brokers.get(0), 0);
+      it.leaveGap(it.brokers.get(1), 0);
+      IntStream.rangeClosed(1, NODES)
+          .filter(id -> id != away)
+          .mapToObj(it.cluster::begin)
+          .toList()
+          .forEach(CompletableFuture::join);
+      it.cluster.await("the other does not", LIMIT_MS, () -> it.cluster.isFenced(away));
+      world.threads().sleep(20_000_000_000L);
+      try (TestClient client = it.cluster.client(it.partition().leader())) {
+        long producer = Requests.newProducerId(client);
+        assertThat(it.append(client, producer, 0, "?")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        var response =
+            client.call(
+                ApiKeys.UNREGISTER_BROKER,
+                0,
+                new UnregisterBrokerRequestData().setBrokerId(away),
+                UnregisterBrokerResponseData.class);
+        assertThat(response.errorCode()).isZero();
+        it.cluster.await(
+            "it is served", LIMIT_MS, () -> it.append(client, producer, 0, "?") == Errors.NONE);
+      }
+      it.checkWhatIsReadFirst();
+    });
   }
 
   /** Only a follower that joins later reads that batch. */
   @Test
   void onTheLeaderWhileAllRun() {
-    run(
-        () -> {
-          Cluster it = new Cluster(3, 2);
-          int late = it.brokers.get(2);
-          it.kill(late);
-          it.produce();
-          int leader = it.brokers.getFirst();
-          assertThat(it.partition().leader()).isEqualTo(leader);
-          it.flip(leader);
-          it.start(late);
-          it.awaitDamage(leader);
-          assertThat(it.partition().leader()).isEqualTo(it.brokers.get(1));
-          it.check(leader);
-        });
+    run(() -> {
+      Cluster it = new Cluster(3, 2);
+      int late = it.brokers.get(2);
+      it.kill(late);
+      it.produce();
+      int leader = it.brokers.getFirst();
+      assertThat(it.partition().leader()).isEqualTo(leader);
+      it.flip(leader);
+      it.start(late);
+      it.awaitDamage(leader);
+      assertThat(it.partition().leader()).isEqualTo(it.brokers.get(1));
+      it.check(leader);
+    });
   }
 
   /** It is the last in-sync replica, so it leads again only when its files are good. */
   @Test
   void theOnlyOneInSyncWaitsForGoodFiles() {
-    run(
-        () -> {
-          Cluster it = new Cluster(2, 1);
-          int victim = it.brokers.getFirst();
-          int other = it.brokers.getLast();
-          it.kill(other);
-          it.produce();
-          world.threads().sleep(NOTED_NANOS);
-          it.kill(victim);
-          it.flip(victim);
-          it.start(victim);
-          it.awaitDamage(victim);
-          it.start(other);
-          world.threads().sleep(20_000_000_000L);
-          assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
-          it.kill(victim);
-          it.start(victim);
-          world.threads().sleep(20_000_000_000L);
-          assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
-          it.kill(victim);
-          it.flip(victim);
-          it.start(victim);
-          it.awaitIsr(victim, other);
-          assertThat(it.partition().leader()).isEqualTo(victim);
-          assertThat(it.aside(victim)).isEmpty();
-          it.checkWhatIsRead();
-        });
+    run(() -> {
+      Cluster it = new Cluster(2, 1);
+      int victim = it.brokers.getFirst();
+      int other = it.brokers.getLast();
+      it.kill(other);
+      it.produce();
+      world.threads().sleep(NOTED_NANOS);
+      it.kill(victim);
+      it.flip(victim);
+      it.start(victim);
+      it.awaitDamage(victim);
+      it.start(other);
+      world.threads().sleep(20_000_000_000L);
+      assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
+      it.kill(victim);
+      it.start(victim);
+      world.threads().sleep(20_000_000_000L);
+      assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
+      it.kill(victim);
+      it.flip(victim);
+      it.start(victim);
+      it.awaitIsr(victim, other);
+      assertThat(it.partition().leader()).isEqualTo(victim);
+      assertThat(it.aside(victim)).isEmpty();
+      it.checkWhatIsRead();
+    });
   }
 
   @Test
   void theOnlyOneInSyncFollowsWhereAnotherOneWasElectedUncleanly() {
-    run(
-        () -> {
-          Cluster it = new Cluster(2, 1);
-          int victim = it.brokers.getFirst();
-          int other = it.brokers.getLast();
-          it.produce();
-          List<String> before = List.copyOf(acknowledged);
-          it.kill(other);
-          it.produce();
-          world.threads().sleep(NOTED_NANOS);
-          it.kill(victim);
-          it.flip(victim);
-          it.start(victim);
-          it.awaitDamage(victim);
-          it.start(other);
-          electUncleanly(it.cluster);
-          acknowledged.clear();
-          acknowledged.addAll(before);
-          it.produce();
-          it.check(victim);
-        });
+    run(() -> {
+      Cluster it = new Cluster(2, 1);
+      int victim = it.brokers.getFirst();
+      int other = it.brokers.getLast();
+      it.produce();
+      List<String> before = List.copyOf(acknowledged);
+      it.kill(other);
+      it.produce();
+      world.threads().sleep(NOTED_NANOS);
+      it.kill(victim);
+      it.flip(victim);
+      it.start(victim);
+      it.awaitDamage(victim);
+      it.start(other);
+      electUncleanly(it.cluster);
+      acknowledged.clear();
+      acknowledged.addAll(before);
+      it.produce();
+      it.check(victim);
+    });
   }
 
   private static void electUncleanly(SimulatedCluster cluster) throws Exception {

@@ -133,11 +133,10 @@ enum FileDamage {
       throws IOException {
     Optional<? extends Map<Path, byte[]>> copy =
         earlier.stream()
-            .filter(
-                files ->
-                    files.entrySet().stream()
-                        .filter(file -> file.getKey().startsWith(target))
-                        .anyMatch(file -> !Arrays.equals(file.getValue(), now.get(file.getKey()))))
+            .filter(files ->
+                files.entrySet().stream()
+                    .filter(file -> file.getKey().startsWith(target))
+                    .anyMatch(file -> !Arrays.equals(file.getValue(), now.get(file.getKey()))))
             .findFirst();
     if (copy.isPresent()) {
       remove(disk, target);

@@ -107,14 +107,13 @@ final class StandaloneDamageRun extends DamageRun {
   /** The journal may have added to a segment, or repaired it. */
   private void assertKeepsSegments(Map<Path, byte[]> damaged) throws IOException {
     Map<Path, byte[]> now = FileDamage.read(disk(1), DATA);
-    damaged.forEach(
-        (file, content) -> {
-          if (isSegment(file)) {
-            assertThat(now.getOrDefault(file, new byte[0]).length)
-                .as("the size of %s", file)
-                .isGreaterThanOrEqualTo(content.length);
-          }
-        });
+    damaged.forEach((file, content) -> {
+      if (isSegment(file)) {
+        assertThat(now.getOrDefault(file, new byte[0]).length)
+            .as("the size of %s", file)
+            .isGreaterThanOrEqualTo(content.length);
+      }
+    });
   }
 
   /** Every record whose key is still in a segment must be served then, but the damaged one. */
@@ -154,11 +153,10 @@ final class StandaloneDamageRun extends DamageRun {
       world.machine(MACHINE).crash(crashMode);
       world.restart(MACHINE);
     } else {
-      onMachine(
-          () -> {
-            node.close();
-            return node;
-          });
+      onMachine(() -> {
+        node.close();
+        return node;
+      });
     }
   }
 

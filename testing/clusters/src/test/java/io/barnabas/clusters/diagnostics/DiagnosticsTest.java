@@ -112,157 +112,151 @@ class DiagnosticsTest {
   private static void standalone(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              NodeSettings settings =
-                  NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data", "node.id", "1"));
-              try (Node node = Node.start(world, settings, new NodeWatch());
-                  TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-                body.run(new Standalone(world, client));
-              }
-            });
+        world.run(() -> {
+          NodeSettings settings =
+              NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data", "node.id", "1"));
+          try (Node node = Node.start(world, settings, new NodeWatch());
+              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+            body.run(new Standalone(world, client));
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
   void retentionDoesWhatItsReportSays() {
-    standalone(
-        node -> {
-          String hour = "" + 60 * MINUTE_MS;
-          node.topic("empty");
-          node.write(node.topic("young"), 0, 10);
-          node.write(node.topic("endless", "retention.ms", "-1"), 0, 10);
-          node.write(node.topic("future", "retention.ms", "1"), -30 * MINUTE_MS, 10);
-          node.write(node.topic("expired", "retention.ms", hour), 90 * MINUTE_MS, 10);
-          Uuid mixed = node.topic("mixed", "retention.ms", hour);
-          node.write(mixed, 90 * MINUTE_MS, 10);
-          node.write(mixed, 0, 10);
-          node.write(node.topic("large", "retention.bytes", "100"), 0, 1_000);
-          node.rolled("surplus", "retention.bytes", "100");
-          node.rolled("partly", "retention.bytes", "" + SEGMENT_BYTES);
-          Map<String, Deletion> expected =
-              new TreeMap<>(
-                  Map.of(
-                      "empty", Deletion.EMPTY,
-                      "young", Deletion.WITHIN_LIMITS,
-                      "endless", Deletion.NO_LIMIT,
-                      "future", Deletion.FUTURE_TIMESTAMP,
-                      "expired", Deletion.NEXT_CHECK,
-                      "mixed", Deletion.ACTIVE_SEGMENT,
-                      "large", Deletion.ACTIVE_SEGMENT,
-                      "surplus", Deletion.NEXT_CHECK,
-                      "partly", Deletion.PARTLY_RETAINED));
-          for (Map.Entry<String, Deletion> each : expected.entrySet()) {
-            assertThat(node.retention(each.getKey()).deletion())
-                .as(each.getKey())
-                .isEqualTo(each.getValue());
-          }
+    standalone(node -> {
+      String hour = "" + 60 * MINUTE_MS;
+      node.topic("empty");
+      node.write(node.topic("young"), 0, 10);
+      node.write(node.topic("endless", "retention.ms", "-1"), 0, 10);
+      node.write(node.topic("future", "retention.ms", "1"), -30 * MINUTE_MS, 10);
+      node.write(node.topic("expired", "retention.ms", hour), 90 * MINUTE_MS, 10);
+      Uuid mixed = node.topic("mixed", "retention.ms", hour);
+      node.write(mixed, 90 * MINUTE_MS, 10);
+      node.write(mixed, 0, 10);
+      node.write(node.topic("large", "retention.bytes", "100"), 0, 1_000);
+      node.rolled("surplus", "retention.bytes", "100");
+      node.rolled("partly", "retention.bytes", "" + SEGMENT_BYTES);
+      Map<String, Deletion> expected =
+          new TreeMap<>(
+              Map.of(
+                  "empty", Deletion.EMPTY,
+                  "young", Deletion.WITHIN_LIMITS,
+                  "endless", Deletion.NO_LIMIT,
+                  "future", Deletion.FUTURE_TIMESTAMP,
+                  "expired", Deletion.NEXT_CHECK,
+                  "mixed", Deletion.ACTIVE_SEGMENT,
+                  "large", Deletion.ACTIVE_SEGMENT,
+                  "surplus", Deletion.NEXT_CHECK,
+                  "partly", Deletion.PARTLY_RETAINED));
+      for (Map.Entry<String, Deletion> each : expected.entrySet()) {
+        assertThat(node.retention(each.getKey()).deletion())
+            .as(each.getKey())
+            .isEqualTo(each.getValue());
+      }
 
-          long checkMs = node.retention("expired").nextCheckMs();
-          node.pass(checkMs - 2_000 - node.nowMs());
-          assertThat(node.retention("expired").logStartOffset()).isZero();
-          node.pass(4_000);
-          for (Map.Entry<String, Deletion> each : expected.entrySet()) {
-            assertThat(node.retention(each.getKey()).logStartOffset() > 0)
-                .as(each.getKey())
-                .isEqualTo(each.getValue() == Deletion.NEXT_CHECK);
-          }
-          assertThat(node.retention("young").nextCheckMs())
-              .isBetween(checkMs + 4 * MINUTE_MS, checkMs + 6 * MINUTE_MS);
-        });
+      long checkMs = node.retention("expired").nextCheckMs();
+      node.pass(checkMs - 2_000 - node.nowMs());
+      assertThat(node.retention("expired").logStartOffset()).isZero();
+      node.pass(4_000);
+      for (Map.Entry<String, Deletion> each : expected.entrySet()) {
+        assertThat(node.retention(each.getKey()).logStartOffset() > 0)
+            .as(each.getKey())
+            .isEqualTo(each.getValue() == Deletion.NEXT_CHECK);
+      }
+      assertThat(node.retention("young").nextCheckMs())
+          .isBetween(checkMs + 4 * MINUTE_MS, checkMs + 6 * MINUTE_MS);
+    });
   }
 
   @Test
   void theActiveSegmentRollsWhenItsReportSays() {
-    standalone(
-        node -> {
-          Uuid topic = node.topic("t", "segment.ms", "" + MINUTE_MS);
-          node.write(topic, 0, 10);
-          long rollsMs = node.retention("t").rollsAfterMs().orElseThrow();
-          node.write(topic, node.nowMs() - rollsMs, 10);
-          assertThat(node.retention("t").segments()).isEqualTo(1);
-          node.write(topic, node.nowMs() - rollsMs - 1, 10);
-          assertThat(node.retention("t").segments()).isEqualTo(2);
-        });
+    standalone(node -> {
+      Uuid topic = node.topic("t", "segment.ms", "" + MINUTE_MS);
+      node.write(topic, 0, 10);
+      long rollsMs = node.retention("t").rollsAfterMs().orElseThrow();
+      node.write(topic, node.nowMs() - rollsMs, 10);
+      assertThat(node.retention("t").segments()).isEqualTo(1);
+      node.write(topic, node.nowMs() - rollsMs - 1, 10);
+      assertThat(node.retention("t").segments()).isEqualTo(2);
+    });
   }
 
   @Test
   void compactionDoesWhatItsReportSays() {
-    standalone(
-        node -> {
-          node.write(node.topic("active", "cleanup.policy", "compact"), 0, 10);
-          node.rolled("due", "cleanup.policy", "compact");
-          node.rolled("young", "cleanup.policy", "compact", "min.compaction.lag.ms", "3600000");
-          node.rolled("ratio", "cleanup.policy", "compact", "min.cleanable.dirty.ratio", "1");
-          assertThat(node.retention("active").deletion()).isEqualTo(Deletion.NO_DELETE_POLICY);
-          assertThat(node.compaction("due")).isEqualTo(Compaction.State.DUE);
+    standalone(node -> {
+      node.write(node.topic("active", "cleanup.policy", "compact"), 0, 10);
+      node.rolled("due", "cleanup.policy", "compact");
+      node.rolled("young", "cleanup.policy", "compact", "min.compaction.lag.ms", "3600000");
+      node.rolled("ratio", "cleanup.policy", "compact", "min.cleanable.dirty.ratio", "1");
+      assertThat(node.retention("active").deletion()).isEqualTo(Deletion.NO_DELETE_POLICY);
+      assertThat(node.compaction("due")).isEqualTo(Compaction.State.DUE);
 
-          node.pass(MINUTE_MS);
-          assertThat(node.retention("due").compaction().orElseThrow().firstDirtyOffset()).isOne();
-          assertThat(node.compaction("due")).isEqualTo(Compaction.State.ACTIVE_SEGMENT);
-          assertThat(node.compaction("active")).isEqualTo(Compaction.State.ACTIVE_SEGMENT);
-          assertThat(node.compaction("young")).isEqualTo(Compaction.State.MIN_COMPACTION_LAG);
-          assertThat(node.compaction("ratio")).isEqualTo(Compaction.State.DIRTY_RATIO);
-        });
+      node.pass(MINUTE_MS);
+      assertThat(node.retention("due").compaction().orElseThrow().firstDirtyOffset()).isOne();
+      assertThat(node.compaction("due")).isEqualTo(Compaction.State.ACTIVE_SEGMENT);
+      assertThat(node.compaction("active")).isEqualTo(Compaction.State.ACTIVE_SEGMENT);
+      assertThat(node.compaction("young")).isEqualTo(Compaction.State.MIN_COMPACTION_LAG);
+      assertThat(node.compaction("ratio")).isEqualTo(Compaction.State.DIRTY_RATIO);
+    });
   }
 
   @Test
   void aSteadyLoadShowsInRatesSamplesAndGrowth() {
-    standalone(
-        node -> {
-          node.write(node.topic("large"), 0, 900_000);
-          Uuid growing = node.topic("growing");
-          node.pass(10_000);
-          for (int second = 0; second < 60; second++) {
-            node.write(growing, 0, 10_000);
-            node.pass(1_000);
-          }
-          NodeReport report = ask(node.client(), new NodeQuery());
-          assertThat(report.rates().bytesInPerSecond()).isCloseTo(10_000, withinPercentage(15));
-          assertThat(report.busiest())
-              .extracting(NodeReport.TopicRates::topic)
-              .containsExactly("growing");
-          DiskReport disk = report.disks().getFirst();
-          assertThat(disk.largest())
-              .extracting(DiskReport.TopicUsage::topic)
-              .containsExactly("large", "growing");
-          assertThat(disk.fastestGrowing())
-              .extracting(DiskReport.TopicUsage::topic)
-              .containsExactly("growing");
-          assertThat(disk.growthBytesPerSecond()).isCloseTo(10_000, withinPercentage(15));
-          assertThat(disk.untilFullMs().orElseThrow())
-              .isCloseTo(disk.usableBytes().orElseThrow() / 10, withinPercentage(20));
+    standalone(node -> {
+      node.write(node.topic("large"), 0, 900_000);
+      Uuid growing = node.topic("growing");
+      node.pass(10_000);
+      for (int second = 0; second < 60; second++) {
+        node.write(growing, 0, 10_000);
+        node.pass(1_000);
+      }
+      NodeReport report = ask(node.client(), new NodeQuery());
+      assertThat(report.rates().bytesInPerSecond()).isCloseTo(10_000, withinPercentage(15));
+      assertThat(report.busiest())
+          .extracting(NodeReport.TopicRates::topic)
+          .containsExactly("growing");
+      DiskReport disk = report.disks().getFirst();
+      assertThat(disk.largest())
+          .extracting(DiskReport.TopicUsage::topic)
+          .containsExactly("large", "growing");
+      assertThat(disk.fastestGrowing())
+          .extracting(DiskReport.TopicUsage::topic)
+          .containsExactly("growing");
+      assertThat(disk.growthBytesPerSecond()).isCloseTo(10_000, withinPercentage(15));
+      assertThat(disk.untilFullMs().orElseThrow())
+          .isCloseTo(disk.usableBytes().orElseThrow() / 10, withinPercentage(20));
 
-          Sample sample = ask(node.client(), new SamplesQuery(0, 1)).samples().getFirst();
-          assertThat(sample.recordsInPerSecond()).isCloseTo(1, withinPercentage(25));
-          assertThat(sample.requestsPerSecond()).isCloseTo(1, withinPercentage(25));
-          assertThat(sample.errorsPerSecond()).isZero();
-          assertThat(sample.produceP99Ms()).isPresent();
-          assertThat(sample.fetchP99Ms()).isEmpty();
-          assertThat(sample.bytes()).isBetween(1_400_000L, disk.bytes());
-        });
+      Sample sample = ask(node.client(), new SamplesQuery(0, 1)).samples().getFirst();
+      assertThat(sample.recordsInPerSecond()).isCloseTo(1, withinPercentage(25));
+      assertThat(sample.requestsPerSecond()).isCloseTo(1, withinPercentage(25));
+      assertThat(sample.errorsPerSecond()).isZero();
+      assertThat(sample.produceP99Ms()).isPresent();
+      assertThat(sample.fetchP99Ms()).isEmpty();
+      assertThat(sample.bytes()).isBetween(1_400_000L, disk.bytes());
+    });
   }
 
   @Test
   void samplesCoverOneHourEvenAfterTheClockWasSetBack() {
-    standalone(
-        node -> {
-          for (int i = 0; i < 14; i++) {
-            node.pass(5 * MINUTE_MS);
-            assertThat(ask(node.client(), new NodeQuery()).rates()).isEqualTo(Rates.NONE);
-          }
-          SamplesQuery all = new SamplesQuery(0, Integer.MAX_VALUE);
-          assertThat(ask(node.client(), all).samples())
-              .hasSize(720)
-              .allMatch(each -> each.timeMs() % 5_000 == 0);
-          node.world().jumpWallClock(-10 * MINUTE_MS);
-          node.pass(MINUTE_MS);
-          assertThat(ask(node.client(), all).samples())
-              .extracting(Sample::timeMs)
-              .isSorted()
-              .doesNotHaveDuplicates()
-              .allMatch(timeMs -> timeMs <= node.nowMs() + 5_000);
-        });
+    standalone(node -> {
+      for (int i = 0; i < 14; i++) {
+        node.pass(5 * MINUTE_MS);
+        assertThat(ask(node.client(), new NodeQuery()).rates()).isEqualTo(Rates.NONE);
+      }
+      SamplesQuery all = new SamplesQuery(0, Integer.MAX_VALUE);
+      assertThat(ask(node.client(), all).samples())
+          .hasSize(720)
+          .allMatch(each -> each.timeMs() % 5_000 == 0);
+      node.world().jumpWallClock(-10 * MINUTE_MS);
+      node.pass(MINUTE_MS);
+      assertThat(ask(node.client(), all).samples())
+          .extracting(Sample::timeMs)
+          .isSorted()
+          .doesNotHaveDuplicates()
+          .allMatch(timeMs -> timeMs <= node.nowMs() + 5_000);
+    });
   }
 
   @Test

@@ -179,29 +179,28 @@ class GoneDirectoryTest {
   void aStandaloneNodeServesWhatWasMovedByHand() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              Uuid topic;
-              try (Node node = standalone(world, "/a,/b");
-                  TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-                topic = Requests.createTopic(client, "t", 1, Map.of());
-                assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
-              }
-              // Without its files the partition is offline, and no new ones are made.
-              try (Node node = standalone(world, "/b")) {
-                assertThat(node.awaitReady()).isTrue();
-                assertThat(node.offlinePartitions()).hasSize(1);
-              }
-              move(world.disk());
-              try (Node node = standalone(world, "/b");
-                  TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-                // The image has the new leader before the replica does.
-                while (Requests.fetch(client, topic, 0, 0, 0).errorCode() != Errors.NONE.code()) {
-                  world.threads().sleep(1_000_000);
-                }
-                assertThat(Requests.fetchAll(client, topic, 0)).hasSize(1);
-              }
-            });
+        world.run(() -> {
+          Uuid topic;
+          try (Node node = standalone(world, "/a,/b");
+              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+            topic = Requests.createTopic(client, "t", 1, Map.of());
+            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+          }
+          // Without its files the partition is offline, and no new ones are made.
+          try (Node node = standalone(world, "/b")) {
+            assertThat(node.awaitReady()).isTrue();
+            assertThat(node.offlinePartitions()).hasSize(1);
+          }
+          move(world.disk());
+          try (Node node = standalone(world, "/b");
+              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+            // The image has the new leader before the replica does.
+            while (Requests.fetch(client, topic, 0, 0, 0).errorCode() != Errors.NONE.code()) {
+              world.threads().sleep(1_000_000);
+            }
+            assertThat(Requests.fetchAll(client, topic, 0)).hasSize(1);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 

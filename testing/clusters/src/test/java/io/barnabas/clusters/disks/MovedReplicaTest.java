@@ -204,58 +204,56 @@ class MovedReplicaTest {
 
   @Test
   void aSlowMoveIsSeenGoesOnAfterAStartAndCanBeGivenUp() {
-    standalone(
-        world -> {
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
-            for (int i = 0; i < 20; i++) {
-              assertThat(Requests.produce(client, topic, 0, -1, 200_000)).isEqualTo(Errors.NONE);
-            }
-            assertThat(limit(client, "1000")).isEqualTo(Errors.NONE);
-            assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
-            assertThat(places(client, "t")).isEqualTo(Map.of("/a", false, "/b", true));
-            assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
-            assertThat(places(client, "t")).isEqualTo(Map.of("/a", false));
-            assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
-          }
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            node.awaitReady();
-            assertThat(places(client, "t")).isEqualTo(Map.of("/a", false, "/b", true));
-            assertThat(limit(client, "100000000")).isEqualTo(Errors.NONE);
-            while (!places(client, "t").equals(Map.of("/b", false))) {
-              world.threads().sleep(10_000_000);
-            }
-            Uuid topic = node.image().topicByName("t").orElseThrow().id();
-            assertThat(Requests.fetchAll(client, topic, 0)).hasSize(20);
-          }
-        });
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
+        for (int i = 0; i < 20; i++) {
+          assertThat(Requests.produce(client, topic, 0, -1, 200_000)).isEqualTo(Errors.NONE);
+        }
+        assertThat(limit(client, "1000")).isEqualTo(Errors.NONE);
+        assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
+        assertThat(places(client, "t")).isEqualTo(Map.of("/a", false, "/b", true));
+        assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
+        assertThat(places(client, "t")).isEqualTo(Map.of("/a", false));
+        assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
+      }
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        node.awaitReady();
+        assertThat(places(client, "t")).isEqualTo(Map.of("/a", false, "/b", true));
+        assertThat(limit(client, "100000000")).isEqualTo(Errors.NONE);
+        while (!places(client, "t").equals(Map.of("/b", false))) {
+          world.threads().sleep(10_000_000);
+        }
+        Uuid topic = node.image().topicByName("t").orElseThrow().id();
+        assertThat(Requests.fetchAll(client, topic, 0)).hasSize(20);
+      }
+    });
   }
 
   /** The old disk fails as the replica leaves it, and replicas on a failed disk count as lost. */
   @Test
   void whatHasLeftADirectoryThatFailsIsServedOn() {
-    standalone(
-        world -> {
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
-            assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
-            List<Uuid> directories = node.image().broker(1).orElseThrow().directories();
-            awaitPlace(world, node, topic, directories.get(1));
-            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
-            world.disk().failNext(DiskOperation.RENAME, Path.of("/b/t-0")::equals);
-            assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
-            awaitPlace(world, node, topic, directories.getFirst());
-            while (node.image().broker(1).orElseThrow().directories().size() == 2) {
-              world.threads().sleep(1_000_000);
-            }
-            assertThat(node.image().partition(topic, 0).orElseThrow().leader()).isEqualTo(1);
-            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
-            assertThat(Requests.fetchAll(client, topic, 0)).hasSize(2);
-          }
-        });
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
+        assertThat(move(client, "t", 0, "/b")).isEqualTo(Errors.NONE);
+        List<Uuid> directories = node.image().broker(1).orElseThrow().directories();
+        awaitPlace(world, node, topic, directories.get(1));
+        assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+        world.disk().failNext(DiskOperation.RENAME, Path.of("/b/t-0")::equals);
+        assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
+        awaitPlace(world, node, topic, directories.getFirst());
+        while (node.image().broker(1).orElseThrow().directories().size() == 2) {
+          world.threads().sleep(1_000_000);
+        }
+        assertThat(node.image().partition(topic, 0).orElseThrow().leader()).isEqualTo(1);
+        assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+        assertThat(Requests.fetchAll(client, topic, 0)).hasSize(2);
+      }
+    });
   }
 
   private static void awaitPlace(SimulatedWorld world, Node node, Uuid topic, Uuid directory) {
@@ -274,26 +272,25 @@ class MovedReplicaTest {
 
   @Test
   void aCordonedDirectoryTakesNothingNew() {
-    standalone(
-        world -> {
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            assertThat(cordon(client, "/a")).isEqualTo(Errors.NONE);
-            awaitCordoned(world, node, 1);
-            Uuid topic = Requests.createTopic(client, "t", 3, Map.of());
-            assertThat(places(client, "t")).isEqualTo(Map.of("/b", false));
-            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
-            assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
-            assertThat(cordon(client, "*")).isEqualTo(Errors.NONE);
-            awaitCordoned(world, node, 2);
-            assertThat(Requests.tryCreateTopic(client, "u"))
-                .isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
-            assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
-            assertThat(cordon(client, "")).isEqualTo(Errors.NONE);
-            awaitCordoned(world, node, 0);
-            assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
-          }
-        });
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        assertThat(cordon(client, "/a")).isEqualTo(Errors.NONE);
+        awaitCordoned(world, node, 1);
+        Uuid topic = Requests.createTopic(client, "t", 3, Map.of());
+        assertThat(places(client, "t")).isEqualTo(Map.of("/b", false));
+        assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+        assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(cordon(client, "*")).isEqualTo(Errors.NONE);
+        awaitCordoned(world, node, 2);
+        assertThat(Requests.tryCreateTopic(client, "u"))
+            .isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
+        assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+        assertThat(cordon(client, "")).isEqualTo(Errors.NONE);
+        awaitCordoned(world, node, 0);
+        assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
+      }
+    });
   }
 
   private static Errors cordon(TestClient client, String directories) throws IOException {
@@ -308,17 +305,16 @@ class MovedReplicaTest {
 
   @Test
   void whatCannotBeIsAnErrorCode() {
-    standalone(
-        world -> {
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            var _ = Requests.createTopic(client, "t", 1, Map.of());
-            assertThat(move(client, "t", 0, "/c")).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
-            assertThat(move(client, "t", 0, "\0")).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
-            assertThat(move(client, "t", 1, "/b")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-            assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
-            assertThat(places(client, "t")).isEqualTo(Map.of("/a", false));
-          }
-        });
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        var _ = Requests.createTopic(client, "t", 1, Map.of());
+        assertThat(move(client, "t", 0, "/c")).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
+        assertThat(move(client, "t", 0, "\0")).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
+        assertThat(move(client, "t", 1, "/b")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(move(client, "t", 0, "/a")).isEqualTo(Errors.NONE);
+        assertThat(places(client, "t")).isEqualTo(Map.of("/a", false));
+      }
+    });
   }
 }

@@ -103,24 +103,23 @@ class OldDirectoryTest {
   @ParameterizedTest
   @EnumSource
   void oneThatComesBackWithOldFilesLeadsNothingThatOthersHave(End end) {
-    run(
-        (cluster, broker, other, topic) -> {
-          DirectoryCopy old = copyOfStopped(cluster, broker, topic, end);
-          end(cluster, broker, end);
-          end(cluster, other, end);
-          old.restore(cluster.world().machine(SimulatedCluster.machine(broker)).disk());
-          start(cluster, broker);
-          assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
-          start(cluster, other);
-          cluster.await(
-              "the one that has everything leads",
-              LIMIT_MS,
-              () -> partition(cluster, topic).leader() == other);
-          cluster.await(
-              "the other one follows",
-              LIMIT_MS,
-              () -> partition(cluster, topic).isr().contains(broker));
-        });
+    run((cluster, broker, other, topic) -> {
+      DirectoryCopy old = copyOfStopped(cluster, broker, topic, end);
+      end(cluster, broker, end);
+      end(cluster, other, end);
+      old.restore(cluster.world().machine(SimulatedCluster.machine(broker)).disk());
+      start(cluster, broker);
+      assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
+      start(cluster, other);
+      cluster.await(
+          "the one that has everything leads",
+          LIMIT_MS,
+          () -> partition(cluster, topic).leader() == other);
+      cluster.await(
+          "the other one follows",
+          LIMIT_MS,
+          () -> partition(cluster, topic).isr().contains(broker));
+    });
   }
 
   @ParameterizedTest
@@ -195,17 +194,16 @@ class OldDirectoryTest {
   @ParameterizedTest
   @EnumSource
   void oneThatComesBackWithItsFilesLeadsWithoutTheOthers(End end) {
-    run(
-        (cluster, broker, other, topic) -> {
-          end(cluster, broker, end);
-          start(cluster, broker);
-          cluster.await(
-              "both are in sync", LIMIT_MS, () -> partition(cluster, topic).isr().size() == 2);
-          end(cluster, broker, end);
-          end(cluster, other, end);
-          start(cluster, broker);
-          assertThat(partition(cluster, topic).leader()).isEqualTo(broker);
-        });
+    run((cluster, broker, other, topic) -> {
+      end(cluster, broker, end);
+      start(cluster, broker);
+      cluster.await(
+          "both are in sync", LIMIT_MS, () -> partition(cluster, topic).isr().size() == 2);
+      end(cluster, broker, end);
+      end(cluster, other, end);
+      start(cluster, broker);
+      assertThat(partition(cluster, topic).leader()).isEqualTo(broker);
+    });
   }
 
   /** The cluster has accepted a registration, and the broker dies before its files note that. */

@@ -266,109 +266,104 @@ class SeveralDirectoriesTest {
 
   @Test
   void aStandaloneNodeServesWhatIsLeftUntilTheMetadataIsGone() {
-    standalone(
-        world -> {
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            Uuid topic = Requests.createTopic(client, "t", 2, Map.of());
-            assertThat(produce(client, topic, 0)).isEqualTo(Errors.NONE);
-            assertThat(produce(client, topic, 1)).isEqualTo(Errors.NONE);
-            fail(world.disk(), SECOND);
-            assertThat(produce(client, topic, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-            assertThat(produce(client, topic, 0)).isEqualTo(Errors.NONE);
-            while (node.image().partition(topic, 1).orElseThrow().leader() >= 0) {
-              world.threads().sleep(1_000_000);
-            }
-            assertThat(node.offlinePartitions()).containsOnlyKeys(new TopicPartition("t", 1));
-            assertThat(fetch(client, 5)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            assertThat(fetch(client, 6)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-            fail(world.disk(), Path.of("/a"));
-            assertThat(produce(client, topic, 0)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-            assertThat(node.awaitTermination().orElseThrow())
-                .startsWith("The data directory /a has failed: Input/output error");
-          }
-          world.disk().heal();
-          try (Node node = start(world);
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            node.awaitReady();
-            Uuid topic = node.image().topicByName("t").orElseThrow().id();
-            assertThat(Requests.fetchAll(client, topic, 0)).hasSizeBetween(2, 3);
-            assertThat(Requests.fetchAll(client, topic, 1)).hasSizeBetween(1, 2);
-          }
-        });
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        Uuid topic = Requests.createTopic(client, "t", 2, Map.of());
+        assertThat(produce(client, topic, 0)).isEqualTo(Errors.NONE);
+        assertThat(produce(client, topic, 1)).isEqualTo(Errors.NONE);
+        fail(world.disk(), SECOND);
+        assertThat(produce(client, topic, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(produce(client, topic, 0)).isEqualTo(Errors.NONE);
+        while (node.image().partition(topic, 1).orElseThrow().leader() >= 0) {
+          world.threads().sleep(1_000_000);
+        }
+        assertThat(node.offlinePartitions()).containsOnlyKeys(new TopicPartition("t", 1));
+        assertThat(fetch(client, 5)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(fetch(client, 6)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        fail(world.disk(), Path.of("/a"));
+        assertThat(produce(client, topic, 0)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(node.awaitTermination().orElseThrow())
+            .startsWith("The data directory /a has failed: Input/output error");
+      }
+      world.disk().heal();
+      try (Node node = start(world);
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        node.awaitReady();
+        Uuid topic = node.image().topicByName("t").orElseThrow().id();
+        assertThat(Requests.fetchAll(client, topic, 0)).hasSizeBetween(2, 3);
+        assertThat(Requests.fetchAll(client, topic, 1)).hasSizeBetween(1, 2);
+      }
+    });
   }
 
   /** Otherwise each change of topics would time out. */
   @Test
   void anAdministratorDoesNotWaitForAHungDisk() {
-    standalone(
-        world -> {
-          try (Node node = start(world);
-              TestClient producer = TestClient.connect(world, node.addresses().getFirst());
-              TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-            Uuid topic = Requests.createTopic(client, "t", 2, Map.of());
+    standalone(world -> {
+      try (Node node = start(world);
+          TestClient producer = TestClient.connect(world, node.addresses().getFirst());
+          TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+        Uuid topic = Requests.createTopic(client, "t", 2, Map.of());
+        world
+            .disk()
+            .hang(DelayRange.ofMicros(HANGS_MICROS, HANGS_MICROS), path -> path.startsWith(SECOND));
+        CompletableFuture<Errors> response = new CompletableFuture<>();
+        var _ =
             world
-                .disk()
-                .hang(
-                    DelayRange.ofMicros(HANGS_MICROS, HANGS_MICROS),
-                    path -> path.startsWith(SECOND));
-            CompletableFuture<Errors> response = new CompletableFuture<>();
-            var _ =
-                world
-                    .threads()
-                    .startVirtual("producer", () -> response.complete(takes(producer, topic, 1)));
-            world.threads().sleep(2 * DiskHealth.HUNG_NANOS);
-            long begin = world.clock().nanoTime();
-            Requests.deleteTopic(client, "t");
-            Uuid next = Requests.createTopic(client, "u", 1, Map.of());
-            assertThat(produce(client, next, 0)).isEqualTo(Errors.NONE);
-            assertThat(world.clock().nanoTime() - begin).isLessThan(AT_ONCE_MS * 1_000_000L);
-            assertThat(response).isNotDone();
-            world.disk().heal();
-            response.join();
-          }
-        });
+                .threads()
+                .startVirtual("producer", () -> response.complete(takes(producer, topic, 1)));
+        world.threads().sleep(2 * DiskHealth.HUNG_NANOS);
+        long begin = world.clock().nanoTime();
+        Requests.deleteTopic(client, "t");
+        Uuid next = Requests.createTopic(client, "u", 1, Map.of());
+        assertThat(produce(client, next, 0)).isEqualTo(Errors.NONE);
+        assertThat(world.clock().nanoTime() - begin).isLessThan(AT_ONCE_MS * 1_000_000L);
+        assertThat(response).isNotDone();
+        world.disk().heal();
+        response.join();
+      }
+    });
   }
 
   @Test
   void directoriesThatCannotBeTheNodesAreSentences() {
-    standalone(
-        world -> {
-          start(world).close();
-          refused(
-              world,
-              "The cluster's metadata is in /a, not in /b: set metadata.log.dir=/a.",
-              "log.dirs",
-              "/b,/a");
-          start(world, "log.dirs", "/b,/a", "metadata.log.dir", "/a").close();
-          refused(
-              world,
-              "/c is empty, but /b has partitions of a cluster whose metadata was there: restore it"
-                  + " from a backup. If it is lost, see 'barnabas strays --help'.",
-              "log.dirs",
-              "/c,/b");
-          start(world, "log.dirs", "/d", "node.id", "2").close();
-          refused(
-              world,
-              "The setting node.id is 1, but the data in /d is that of node 2, by its"
-                  + " meta.properties.",
-              "log.dirs",
-              "/a,/d");
-          start(world, "log.dirs", "/e").close();
-          assertThatThrownBy(() -> start(world, "log.dirs", "/a,/e"))
-              .isInstanceOf(StartupException.class)
-              .hasMessageMatching(
-                  "The data in /e is of cluster .{22}, and that in /a of .{30}, by their files"
-                      + " meta.properties\\.");
-          DirectoryCopy.of(world.disk(), SECOND).restoreIn(world.disk(), Path.of("/f"));
-          refused(
-              world,
-              "The data directories /b and /f have the same directory.id: remove the one that is a"
-                  + " copy.",
-              "log.dirs",
-              "/a,/b,/f");
-          start(world, "log.dirs", "/a,/b,/g").close();
-        });
+    standalone(world -> {
+      start(world).close();
+      refused(
+          world,
+          "The cluster's metadata is in /a, not in /b: set metadata.log.dir=/a.",
+          "log.dirs",
+          "/b,/a");
+      start(world, "log.dirs", "/b,/a", "metadata.log.dir", "/a").close();
+      refused(
+          world,
+          "/c is empty, but /b has partitions of a cluster whose metadata was there: restore it"
+              + " from a backup. If it is lost, see 'barnabas strays --help'.",
+          "log.dirs",
+          "/c,/b");
+      start(world, "log.dirs", "/d", "node.id", "2").close();
+      refused(
+          world,
+          "The setting node.id is 1, but the data in /d is that of node 2, by its"
+              + " meta.properties.",
+          "log.dirs",
+          "/a,/d");
+      start(world, "log.dirs", "/e").close();
+      assertThatThrownBy(() -> start(world, "log.dirs", "/a,/e"))
+          .isInstanceOf(StartupException.class)
+          .hasMessageMatching(
+              "The data in /e is of cluster .{22}, and that in /a of .{30}, by their files"
+                  + " meta.properties\\.");
+      DirectoryCopy.of(world.disk(), SECOND).restoreIn(world.disk(), Path.of("/f"));
+      refused(
+          world,
+          "The data directories /b and /f have the same directory.id: remove the one that is a"
+              + " copy.",
+          "log.dirs",
+          "/a,/b,/f");
+      start(world, "log.dirs", "/a,/b,/g").close();
+    });
   }
 
   private static void refused(SimulatedWorld world, String sentence, String... settings) {
@@ -379,21 +374,20 @@ class SeveralDirectoriesTest {
 
   @Test
   void theMetadataMayHaveADirectoryOfItsOwn() {
-    standalone(
-        world -> {
-          for (int i = 0; i < 2; i++) {
-            try (Node node = start(world, "metadata.log.dir", "/m");
-                TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-              Uuid topic = Requests.createTopic(client, "t" + i, 2, Map.of());
-              assertThat(produce(client, topic, 0)).isEqualTo(Errors.NONE);
-              assertThat(produce(client, topic, 1)).isEqualTo(Errors.NONE);
-              assertThat(node.image().broker(1).orElseThrow().directories()).hasSize(2);
-            }
-          }
-          assertThat(names(world, "/m")).contains("quorum").noneMatch(name -> name.startsWith("t"));
-          assertThat(names(world, "/a")).contains("t0-0", "t1-0").doesNotContain("quorum");
-          assertThat(names(world, "/b")).contains("t0-1", "t1-1").doesNotContain("quorum");
-        });
+    standalone(world -> {
+      for (int i = 0; i < 2; i++) {
+        try (Node node = start(world, "metadata.log.dir", "/m");
+            TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
+          Uuid topic = Requests.createTopic(client, "t" + i, 2, Map.of());
+          assertThat(produce(client, topic, 0)).isEqualTo(Errors.NONE);
+          assertThat(produce(client, topic, 1)).isEqualTo(Errors.NONE);
+          assertThat(node.image().broker(1).orElseThrow().directories()).hasSize(2);
+        }
+      }
+      assertThat(names(world, "/m")).contains("quorum").noneMatch(name -> name.startsWith("t"));
+      assertThat(names(world, "/a")).contains("t0-0", "t1-0").doesNotContain("quorum");
+      assertThat(names(world, "/b")).contains("t0-1", "t1-1").doesNotContain("quorum");
+    });
   }
 
   private static List<String> names(SimulatedWorld world, String directory) throws IOException {

@@ -186,38 +186,33 @@ class RecreatedTopicTest {
 
   private void check(SimulatedCluster cluster, Uuid topic) {
     List<Integer> numbers = IntStream.range(0, PARTITIONS).boxed().toList();
-    expected.forEach(
-        (group, first) -> {
-          for (int version : List.of(BY_NAME, BY_ID)) {
-            OffsetFetchRequestTopics of =
-                new OffsetFetchRequestTopics().setPartitionIndexes(numbers);
-            OffsetFetchRequestGroup asked =
-                new OffsetFetchRequestGroup()
-                    .setGroupId(group)
-                    .setTopics(
-                        List.of(version == BY_ID ? of.setTopicId(topic) : of.setName(TOPIC)));
-            List<Long> offsets =
-                ask(
-                        cluster,
-                        group,
-                        ApiKeys.OFFSET_FETCH,
-                        version,
-                        new OffsetFetchRequestData().setGroups(List.of(asked)),
-                        OffsetFetchResponseData.class,
-                        response -> response.groups().getFirst().errorCode())
-                    .groups()
-                    .getFirst()
-                    .topics()
-                    .getFirst()
-                    .partitions()
-                    .stream()
-                    .map(OffsetFetchResponsePartitions::committedOffset)
-                    .toList();
-            assertThat(offsets.getFirst()).as("the first of %s", group).isEqualTo(first);
-            assertThat(offsets.subList(1, PARTITIONS))
-                .as("the rest of %s", group)
-                .containsOnly(NONE);
-          }
-        });
+    expected.forEach((group, first) -> {
+      for (int version : List.of(BY_NAME, BY_ID)) {
+        OffsetFetchRequestTopics of = new OffsetFetchRequestTopics().setPartitionIndexes(numbers);
+        OffsetFetchRequestGroup asked =
+            new OffsetFetchRequestGroup()
+                .setGroupId(group)
+                .setTopics(List.of(version == BY_ID ? of.setTopicId(topic) : of.setName(TOPIC)));
+        List<Long> offsets =
+            ask(
+                    cluster,
+                    group,
+                    ApiKeys.OFFSET_FETCH,
+                    version,
+                    new OffsetFetchRequestData().setGroups(List.of(asked)),
+                    OffsetFetchResponseData.class,
+                    response -> response.groups().getFirst().errorCode())
+                .groups()
+                .getFirst()
+                .topics()
+                .getFirst()
+                .partitions()
+                .stream()
+                .map(OffsetFetchResponsePartitions::committedOffset)
+                .toList();
+        assertThat(offsets.getFirst()).as("the first of %s", group).isEqualTo(first);
+        assertThat(offsets.subList(1, PARTITIONS)).as("the rest of %s", group).containsOnly(NONE);
+      }
+    });
   }
 }

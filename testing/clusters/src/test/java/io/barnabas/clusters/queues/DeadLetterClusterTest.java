@@ -91,10 +91,9 @@ class DeadLetterClusterTest {
               300_000,
               () ->
                   IntStream.rangeClosed(1, NODES)
-                      .allMatch(
-                          id ->
-                              cluster.parts(id).queues().partitions().getFirst().startOffset()
-                                  == RECORDS));
+                      .allMatch(id ->
+                          cluster.parts(id).queues().partitions().getFirst().startOffset()
+                              == RECORDS));
           Uuid letters = cluster.newest().topicByName("dlq.jobs").orElseThrow().id();
           try (TestClient client = cluster.client(leader(cluster, "dlq.jobs", 0).orElseThrow())) {
             assertThat(Requests.fetchAll(client, letters, 0))
@@ -128,9 +127,8 @@ class DeadLetterClusterTest {
                 "dlq.jobs",
                 "errors.deadletterqueue.copy.record.enable",
                 "true"))
-        .forEach(
-            (name, value) ->
-                group.configs().add(new AlterableConfig().setName(name).setValue(value)));
+        .forEach((name, value) ->
+            group.configs().add(new AlterableConfig().setName(name).setValue(value)));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     request.resources().add(group);
     var response =

@@ -81,15 +81,9 @@ class ShareCoordinatorTest {
                 LONG_MS,
                 () ->
                     IntStream.rangeClosed(1, 3)
-                        .allMatch(
-                            node ->
-                                cluster
-                                        .parts(node)
-                                        .replicas()
-                                        .require(topic, 0)
-                                        .view()
-                                        .logStartOffset()
-                                    > 0));
+                        .allMatch(node ->
+                            cluster.parts(node).replicas().require(topic, 0).view().logStartOffset()
+                                > 0));
             cluster.silence(deposed);
             var unchanged = stale.write(key, new StateWrite(1, 0, 3, 0, List.of()));
             cluster.await(
@@ -131,13 +125,12 @@ class ShareCoordinatorTest {
     assertThat(TopicSettings.inheritedBy(ShareStateTopic.NAME, Map.of("retention.bytes", "1")))
         .isEmpty();
     Map.of("cleanup.policy", "compact", "retention.ms", "1", "retention.bytes", "1")
-        .forEach(
-            (name, value) -> {
-              Map<String, String> own = new HashMap<>(ShareStateTopic.REQUIRED_SETTINGS);
-              own.put(name, value);
-              assertThatThrownBy(() -> TopicSettings.validate(ShareStateTopic.NAME, own, Map.of()))
-                  .hasMessageContaining("must have cleanup.policy=delete");
-            });
+        .forEach((name, value) -> {
+          Map<String, String> own = new HashMap<>(ShareStateTopic.REQUIRED_SETTINGS);
+          own.put(name, value);
+          assertThatThrownBy(() -> TopicSettings.validate(ShareStateTopic.NAME, own, Map.of()))
+              .hasMessageContaining("must have cleanup.policy=delete");
+        });
   }
 
   private static Errors find(SimulatedCluster cluster, int version, String key) {

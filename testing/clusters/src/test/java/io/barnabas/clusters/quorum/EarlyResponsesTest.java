@@ -67,33 +67,31 @@ class EarlyResponsesTest {
    */
   @Test
   void aNodeThatStartsSaysWhatItWaitsForAndServesWhoIsThereThen() {
-    run(
-        cluster -> {
-          var _ = cluster.begin(1);
-          cluster.await("its port is taken", 1_000, () -> responds(cluster, 1));
-          DescribeQuorumResponseData response = quorum(cluster, 1, 2);
-          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
-          assertThat(response.errorMessage())
-              .isEqualTo(
-                  "Node 1 is starting, and waits for an active controller."
-                      + " It cannot reach the controllers 2@n2:9093, 3@n3:9093.");
-          assertThat(partition(response).currentVoters())
-              .extracting(ReplicaState::replicaId)
-              .containsExactly(1, 2, 3);
-          assertThat(partition(response).currentVoters())
-              .extracting(voter -> voter.lastFetchTimestamp() < 0)
-              .containsExactly(false, true, true);
-          assertThat(quorum(cluster, 1, 0).errorCode())
-              .isEqualTo(Errors.BROKER_NOT_AVAILABLE.code());
-          try (TestClient early = cluster.client(1)) {
-            early.send(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(List.of()));
-            var _ = cluster.begin(2);
-            var _ = cluster.begin(3);
-            assertThat(early.receive(ApiKeys.METADATA, 12, MetadataResponseData.class).brokers())
-                .isNotEmpty();
-          }
-          assertThat(quorum(cluster, 1, 2).errorCode()).isZero();
-        });
+    run(cluster -> {
+      var _ = cluster.begin(1);
+      cluster.await("its port is taken", 1_000, () -> responds(cluster, 1));
+      DescribeQuorumResponseData response = quorum(cluster, 1, 2);
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
+      assertThat(response.errorMessage())
+          .isEqualTo(
+              "Node 1 is starting, and waits for an active controller."
+                  + " It cannot reach the controllers 2@n2:9093, 3@n3:9093.");
+      assertThat(partition(response).currentVoters())
+          .extracting(ReplicaState::replicaId)
+          .containsExactly(1, 2, 3);
+      assertThat(partition(response).currentVoters())
+          .extracting(voter -> voter.lastFetchTimestamp() < 0)
+          .containsExactly(false, true, true);
+      assertThat(quorum(cluster, 1, 0).errorCode()).isEqualTo(Errors.BROKER_NOT_AVAILABLE.code());
+      try (TestClient early = cluster.client(1)) {
+        early.send(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(List.of()));
+        var _ = cluster.begin(2);
+        var _ = cluster.begin(3);
+        assertThat(early.receive(ApiKeys.METADATA, 12, MetadataResponseData.class).brokers())
+            .isNotEmpty();
+      }
+      assertThat(quorum(cluster, 1, 2).errorCode()).isZero();
+    });
   }
 
   private static boolean responds(SimulatedCluster cluster, int node) {
@@ -107,17 +105,15 @@ class EarlyResponsesTest {
 
   @Test
   void whoWaitsForLongMayFindAnotherNode() {
-    run(
-        cluster -> {
-          var _ = cluster.begin(1);
-          cluster.await("its port is taken", 1_000, () -> responds(cluster, 1));
-          try (TestClient early = cluster.client(1)) {
-            early.send(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(List.of()));
-            assertThatThrownBy(
-                    () -> early.receive(ApiKeys.METADATA, 12, MetadataResponseData.class))
-                .isInstanceOf(IOException.class);
-          }
-        });
+    run(cluster -> {
+      var _ = cluster.begin(1);
+      cluster.await("its port is taken", 1_000, () -> responds(cluster, 1));
+      try (TestClient early = cluster.client(1)) {
+        early.send(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(List.of()));
+        assertThatThrownBy(() -> early.receive(ApiKeys.METADATA, 12, MetadataResponseData.class))
+            .isInstanceOf(IOException.class);
+      }
+    });
   }
 
   private static void runWithSasl(SimulatedCluster.Body body) {
@@ -132,13 +128,12 @@ class EarlyResponsesTest {
             plain + " user_alice=\"secret\";");
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              SimulatedCluster cluster = new SimulatedCluster(world, NODES, true, logins);
-              var _ = cluster.begin(1);
-              cluster.await("its port is taken", 1_000, () -> takesConnections(cluster));
-              body.run(cluster);
-            });
+        world.run(() -> {
+          SimulatedCluster cluster = new SimulatedCluster(world, NODES, true, logins);
+          var _ = cluster.begin(1);
+          cluster.await("its port is taken", 1_000, () -> takesConnections(cluster));
+          body.run(cluster);
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -167,100 +162,94 @@ class EarlyResponsesTest {
   /** Many clients ask once for the versions, so the response must also be true later. */
   @Test
   void aClientThatAuthenticatesAtAStartingNodeGetsAResponseAtOnce() {
-    runWithSasl(
-        cluster -> {
-          long beganNanos = cluster.world().clock().nanoTime();
-          ApiVersionCollection early;
-          try (TestClient client = cluster.client(1)) {
-            early = versions(client);
-            assertThat(begin(client, "PLAIN")).isEqualTo(Errors.NONE);
-            SaslAuthenticateRequestData login =
-                new SaslAuthenticateRequestData()
-                    .setAuthBytes("\0alice\0secret".getBytes(StandardCharsets.UTF_8));
-            assertThat(
-                    client
-                        .call(
-                            ApiKeys.SASL_AUTHENTICATE, 2, login, SaslAuthenticateResponseData.class)
-                        .errorCode())
-                .isZero();
-            assertThat(
-                    client
-                        .call(
-                            ApiKeys.DESCRIBE_QUORUM,
-                            2,
-                            new DescribeQuorumRequestData(),
-                            DescribeQuorumResponseData.class)
-                        .errorCode())
-                .isEqualTo(Errors.BROKER_NOT_AVAILABLE.code());
-          }
-          assertThat(cluster.world().clock().nanoTime() - beganNanos).isLessThan(2_000_000_000);
-          var _ = cluster.begin(2);
-          cluster.begin(3).join();
-          cluster.await("it serves", 10_000, () -> cluster.takesPart(1));
-          try (TestClient client = cluster.client(1)) {
-            assertThat(versions(client)).isEqualTo(early);
-          }
-        });
+    runWithSasl(cluster -> {
+      long beganNanos = cluster.world().clock().nanoTime();
+      ApiVersionCollection early;
+      try (TestClient client = cluster.client(1)) {
+        early = versions(client);
+        assertThat(begin(client, "PLAIN")).isEqualTo(Errors.NONE);
+        SaslAuthenticateRequestData login =
+            new SaslAuthenticateRequestData()
+                .setAuthBytes("\0alice\0secret".getBytes(StandardCharsets.UTF_8));
+        assertThat(
+                client
+                    .call(ApiKeys.SASL_AUTHENTICATE, 2, login, SaslAuthenticateResponseData.class)
+                    .errorCode())
+            .isZero();
+        assertThat(
+                client
+                    .call(
+                        ApiKeys.DESCRIBE_QUORUM,
+                        2,
+                        new DescribeQuorumRequestData(),
+                        DescribeQuorumResponseData.class)
+                    .errorCode())
+            .isEqualTo(Errors.BROKER_NOT_AVAILABLE.code());
+      }
+      assertThat(cluster.world().clock().nanoTime() - beganNanos).isLessThan(2_000_000_000);
+      var _ = cluster.begin(2);
+      cluster.begin(3).join();
+      cluster.await("it serves", 10_000, () -> cluster.takesPart(1));
+      try (TestClient client = cluster.client(1)) {
+        assertThat(versions(client)).isEqualTo(early);
+      }
+    });
   }
 
   /** A refusal would be final for a client whose password is right. */
   @Test
   void anAuthenticationThatANodeCannotJudgeYetIsEndedAtOnce() {
-    runWithSasl(
-        cluster -> {
-          long beganNanos = cluster.world().clock().nanoTime();
-          try (TestClient client = cluster.client(1)) {
-            assertThat(versions(client)).isNotEmpty();
-            assertThatThrownBy(() -> begin(client, "SCRAM-SHA-256"))
-                .isInstanceOf(IOException.class);
-          }
-          assertThat(cluster.world().clock().nanoTime() - beganNanos).isLessThan(1_000_000_000);
-          var _ = cluster.begin(2);
-          cluster.begin(3).join();
-          cluster.await("it serves", 10_000, () -> cluster.takesPart(1));
-          try (TestClient client = cluster.client(1)) {
-            assertThat(begin(client, "SCRAM-SHA-256")).isEqualTo(Errors.NONE);
-          }
-        });
+    runWithSasl(cluster -> {
+      long beganNanos = cluster.world().clock().nanoTime();
+      try (TestClient client = cluster.client(1)) {
+        assertThat(versions(client)).isNotEmpty();
+        assertThatThrownBy(() -> begin(client, "SCRAM-SHA-256")).isInstanceOf(IOException.class);
+      }
+      assertThat(cluster.world().clock().nanoTime() - beganNanos).isLessThan(1_000_000_000);
+      var _ = cluster.begin(2);
+      cluster.begin(3).join();
+      cluster.await("it serves", 10_000, () -> cluster.takesPart(1));
+      try (TestClient client = cluster.client(1)) {
+        assertThat(begin(client, "SCRAM-SHA-256")).isEqualTo(Errors.NONE);
+      }
+    });
   }
 
   @Test
   void aNodeThatIsLeftAloneNamesTheControllersThatAreGone() {
-    run(
-        cluster -> {
-          cluster.startAll();
-          assertThat(quorum(cluster, 1, 2).errorCode()).isZero();
-          cluster.crash(2);
-          cluster.crash(3);
-          cluster.await("it knows of no leader", 10_000, () -> cluster.quorum().leader().isEmpty());
-          DescribeQuorumResponseData response = quorum(cluster, 1, 2);
-          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NOT_CONTROLLER);
-          assertThat(response.errorMessage())
-              .isEqualTo(
-                  "Node 1 knows of no active controller."
-                      + " It cannot reach the controllers 2@n2:9093, 3@n3:9093.");
-          assertThat(partition(response).leaderEpoch()).isPositive();
-          assertThat(response.nodes()).hasSize(NODES);
-        });
+    run(cluster -> {
+      cluster.startAll();
+      assertThat(quorum(cluster, 1, 2).errorCode()).isZero();
+      cluster.crash(2);
+      cluster.crash(3);
+      cluster.await("it knows of no leader", 10_000, () -> cluster.quorum().leader().isEmpty());
+      DescribeQuorumResponseData response = quorum(cluster, 1, 2);
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NOT_CONTROLLER);
+      assertThat(response.errorMessage())
+          .isEqualTo(
+              "Node 1 knows of no active controller."
+                  + " It cannot reach the controllers 2@n2:9093, 3@n3:9093.");
+      assertThat(partition(response).leaderEpoch()).isPositive();
+      assertThat(response.nodes()).hasSize(NODES);
+    });
   }
 
   /** Such a node hears of no election, and would wait for the last controller that it knows. */
   @Test
   void aNodeWithoutAVoteNamesThemSoonToo() {
-    run(
-        cluster -> {
-          cluster.startAll();
-          int broker = NODES + 1;
-          cluster.begin(broker).join();
-          for (int id = 1; id <= NODES; id++) {
-            cluster.crash(id);
-          }
-          long beganNanos = cluster.world().clock().nanoTime();
-          assertThat(quorum(cluster, broker, 2).errorMessage())
-              .isEqualTo(
-                  "Node 4 knows of no active controller."
-                      + " It cannot reach the controllers 1@n1:9093, 2@n2:9093, 3@n3:9093.");
-          assertThat(cluster.world().clock().nanoTime() - beganNanos).isLessThan(1_000_000_000);
-        });
+    run(cluster -> {
+      cluster.startAll();
+      int broker = NODES + 1;
+      cluster.begin(broker).join();
+      for (int id = 1; id <= NODES; id++) {
+        cluster.crash(id);
+      }
+      long beganNanos = cluster.world().clock().nanoTime();
+      assertThat(quorum(cluster, broker, 2).errorMessage())
+          .isEqualTo(
+              "Node 4 knows of no active controller."
+                  + " It cannot reach the controllers 1@n1:9093, 2@n2:9093, 3@n3:9093.");
+      assertThat(cluster.world().clock().nanoTime() - beganNanos).isLessThan(1_000_000_000);
+    });
   }
 }

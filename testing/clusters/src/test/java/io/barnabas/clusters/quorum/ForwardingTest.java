@@ -101,11 +101,10 @@ class ForwardingTest {
       return List.of(
           Operation.of(Stamp.class, OperationAcl.BY_RESOURCE, (_, _) -> new Stamped(node))
               .forwarded()
-              .audited(
-                  (_, _, _) -> {
-                    auditedAt.add(node);
-                    return Stream.empty();
-                  }));
+              .audited((_, _, _) -> {
+                auditedAt.add(node);
+                return Stream.empty();
+              }));
     }
   }
 
@@ -318,12 +317,11 @@ class ForwardingTest {
     SimulatedWorld world =
         new SimulatedWorld(seed, SimulationOptions.defaults().withMaxSteps(50_000_000));
     Cluster[] made = new Cluster[1];
-    world.run(
-        () -> {
-          Cluster cluster = new Cluster(world);
-          made[0] = cluster;
-          body.run(cluster);
-        });
+    world.run(() -> {
+      Cluster cluster = new Cluster(world);
+      made[0] = cluster;
+      body.run(cluster);
+    });
     assertThat(made[0].violations).as("seed %s", seed).isEmpty();
     return made[0];
   }

@@ -84,11 +84,10 @@ class MembershipTest {
           cluster.kill(victim);
           cluster.await("it is fenced", GRACE_MS + COMMIT_MS, () -> cluster.isFenced(victim));
           assertThat(partitions(cluster, controller, topic))
-              .allSatisfy(
-                  partition -> {
-                    assertThat(partition.leader()).isPositive().isNotEqualTo(victim);
-                    assertThat(partition.isr()).doesNotContain(victim);
-                  });
+              .allSatisfy(partition -> {
+                assertThat(partition.leader()).isPositive().isNotEqualTo(victim);
+                assertThat(partition.isr()).doesNotContain(victim);
+              });
           assertThat(describe(cluster, controller, false)).hasSize(2).doesNotContain(victim);
           assertThat(describe(cluster, controller, true)).hasSize(3);
           cluster.begin(victim).join();

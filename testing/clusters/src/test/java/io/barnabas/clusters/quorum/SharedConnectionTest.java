@@ -192,13 +192,10 @@ class SharedConnectionTest {
       CreateTopicsResponseData response = new CreateTopicsResponseData();
       ((CreateTopicsRequestData) request)
           .topics()
-          .forEach(
-              each ->
-                  response
-                      .topics()
-                      .add(
-                          new CreateTopicsResponseData.CreatableTopicResult()
-                              .setName(each.name())));
+          .forEach(each ->
+              response
+                  .topics()
+                  .add(new CreateTopicsResponseData.CreatableTopicResult().setName(each.name())));
       // Longer than the least time that a forwarded request waits.
       long nanos =
           response.topics().find("hasty") == null ? TOPIC_NANOS : 2_000 * MILLISECOND_NANOS;
@@ -230,10 +227,9 @@ class SharedConnectionTest {
       CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(timeoutMs);
       request.topics().add(new CreatableTopic().setName(name).setNumPartitions(1));
       return forward(topics, request)
-          .thenApply(
-              response ->
-                  Errors.forCode(
-                      ((CreateTopicsResponseData) response).topics().find(name).errorCode()));
+          .thenApply(response ->
+              Errors.forCode(
+                  ((CreateTopicsResponseData) response).topics().find(name).errorCode()));
     }
   }
 
@@ -250,112 +246,105 @@ class SharedConnectionTest {
 
   @Test
   void oneThatGivesUpSoonIsToldSoAndTheOthersAsTheyShould() {
-    simulate(
-        cluster -> {
-          CompletableFuture<Errors> patient = cluster.create("patient", 10_000);
-          CompletableFuture<Errors> hasty = cluster.create("hasty", 1);
-          CompletableFuture<Errors> last = cluster.create("last", 10_000);
-          assertThat(hasty.join()).isEqualTo(Errors.REQUEST_TIMED_OUT);
-          assertThat(patient.join()).isEqualTo(Errors.NONE);
-          assertThat(last.join()).isEqualTo(Errors.NONE);
-        });
+    simulate(cluster -> {
+      CompletableFuture<Errors> patient = cluster.create("patient", 10_000);
+      CompletableFuture<Errors> hasty = cluster.create("hasty", 1);
+      CompletableFuture<Errors> last = cluster.create("last", 10_000);
+      assertThat(hasty.join()).isEqualTo(Errors.REQUEST_TIMED_OUT);
+      assertThat(patient.join()).isEqualTo(Errors.NONE);
+      assertThat(last.join()).isEqualTo(Errors.NONE);
+    });
   }
 
   @Test
   void aChangeOfVotersThatTakesLongHoldsNobodyUp() {
-    simulate(
-        cluster -> {
-          CompletableFuture<ApiMessage> slow =
-              cluster.forward(cluster.removal, new RemoveRaftVoterRequestData());
-          while (cluster.begun == 0) {
-            cluster.world.threads().sleep(MILLISECOND_NANOS);
-          }
-          assertThat(cluster.create("t", 1_000).join()).isEqualTo(Errors.NONE);
-          assertThat(slow).isNotDone();
-        });
+    simulate(cluster -> {
+      CompletableFuture<ApiMessage> slow =
+          cluster.forward(cluster.removal, new RemoveRaftVoterRequestData());
+      while (cluster.begun == 0) {
+        cluster.world.threads().sleep(MILLISECOND_NANOS);
+      }
+      assertThat(cluster.create("t", 1_000).join()).isEqualTo(Errors.NONE);
+      assertThat(slow).isNotDone();
+    });
   }
 
   @Test
   void theControllerKnowsWhoAskedTheOtherNodeAndFromWhere() {
-    simulate(
-        cluster -> {
-          assertThat(cluster.create("t", 1_000).join()).isEqualTo(Errors.NONE);
-          Client known = cluster.askedFor.getFirst();
-          assertThat(known.principal()).isEqualTo(ALICE);
-          assertThat(known.remoteAddress().getAddress()).isEqualTo(SOMEWHERE.getAddress());
-        });
+    simulate(cluster -> {
+      assertThat(cluster.create("t", 1_000).join()).isEqualTo(Errors.NONE);
+      Client known = cluster.askedFor.getFirst();
+      assertThat(known.principal()).isEqualTo(ALICE);
+      assertThat(known.remoteAddress().getAddress()).isEqualTo(SOMEWHERE.getAddress());
+    });
   }
 
   @Test
   void anOlderControllerIsAskedInTheVersionThatItKnows() {
-    simulate(
-        cluster -> {
-          Scripted newer = new Scripted(ApiKeys.ELECT_LEADERS, cluster.older.script());
-          ElectLeadersResponseData response =
-              (ElectLeadersResponseData)
-                  cluster.forward(newer, new ElectLeadersRequestData().setTimeoutMs(1_000)).join();
-          assertThat(response.throttleTimeMs()).isEqualTo(7);
-          assertThat(cluster.elections).containsExactly((short) 0);
-        });
+    simulate(cluster -> {
+      Scripted newer = new Scripted(ApiKeys.ELECT_LEADERS, cluster.older.script());
+      ElectLeadersResponseData response =
+          (ElectLeadersResponseData)
+              cluster.forward(newer, new ElectLeadersRequestData().setTimeoutMs(1_000)).join();
+      assertThat(response.throttleTimeMs()).isEqualTo(7);
+      assertThat(cluster.elections).containsExactly((short) 0);
+    });
   }
 
   @Test
   void whatAnOlderControllerCannotBeToldIsRefusedSo() {
-    simulate(
-        cluster -> {
-          Scripted newer = new Scripted(ApiKeys.ELECT_LEADERS, cluster.older.script());
-          // Version 0 can only elect preferred leaders.
-          ElectLeadersRequestData unclean =
-              new ElectLeadersRequestData().setTimeoutMs(1_000).setElectionType((byte) 1);
-          ElectLeadersResponseData response =
-              (ElectLeadersResponseData) cluster.forward(newer, unclean).join();
-          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
-          assertThat(cluster.elections).isEmpty();
-        });
+    simulate(cluster -> {
+      Scripted newer = new Scripted(ApiKeys.ELECT_LEADERS, cluster.older.script());
+      // Version 0 can only elect preferred leaders.
+      ElectLeadersRequestData unclean =
+          new ElectLeadersRequestData().setTimeoutMs(1_000).setElectionType((byte) 1);
+      ElectLeadersResponseData response =
+          (ElectLeadersResponseData) cluster.forward(newer, unclean).join();
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+      assertThat(cluster.elections).isEmpty();
+    });
   }
 
   @Test
   void aDefectIsTheResponseToItsOwnRequestAlone() {
-    simulate(
-        cluster -> {
-          CompletableFuture<Errors> before = cluster.create("before", 10_000);
-          CompletableFuture<ApiMessage> broken =
-              cluster.forward(cluster.broken, new DescribeQuorumRequestData());
-          CompletableFuture<Errors> after = cluster.create("after", 10_000);
-          DescribeQuorumResponseData response = (DescribeQuorumResponseData) broken.join();
-          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
-          assertThat(before.join()).isEqualTo(Errors.NONE);
-          assertThat(after.join()).isEqualTo(Errors.NONE);
-          assertThat(cluster.usual.stream().mapToInt(Peers::connectionCount).sum()).isEqualTo(1);
-        });
+    simulate(cluster -> {
+      CompletableFuture<Errors> before = cluster.create("before", 10_000);
+      CompletableFuture<ApiMessage> broken =
+          cluster.forward(cluster.broken, new DescribeQuorumRequestData());
+      CompletableFuture<Errors> after = cluster.create("after", 10_000);
+      DescribeQuorumResponseData response = (DescribeQuorumResponseData) broken.join();
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+      assertThat(before.join()).isEqualTo(Errors.NONE);
+      assertThat(after.join()).isEqualTo(Errors.NONE);
+      assertThat(cluster.usual.stream().mapToInt(Peers::connectionCount).sum()).isEqualTo(1);
+    });
   }
 
   @Test
   void aHandlerThatTakesItsTimeHoldsUpNoTimers() {
-    simulate(
-        cluster -> {
-          SimulatedMachine machine = cluster.world.machine("n" + cluster.leader());
-          AtomicInteger tries = new AtomicInteger();
-          Scripted slow =
-              new Scripted(
-                  ApiKeys.CREATE_TOPICS,
-                  (request, call) -> {
-                    boolean isFirst = tries.incrementAndGet() == 1;
-                    cluster.world.threads().sleep(isFirst ? 0 : 2_000 * MILLISECOND_NANOS);
-                    call.respond(created(isFirst ? Errors.NOT_CONTROLLER : Errors.NONE));
-                  });
-          CompletableFuture<ApiMessage> response = cluster.forwardAtLeader(slow);
-          long dueNanos = machine.clock().nanoTime() + 500 * MILLISECOND_NANOS;
-          CompletableFuture<Long> ranNanos = new CompletableFuture<>();
-          var _ =
-              machine
-                  .clock()
-                  .schedule(
-                      500 * MILLISECOND_NANOS, () -> ranNanos.complete(machine.clock().nanoTime()));
-          assertThat(ranNanos.join() - dueNanos).isLessThan(100 * MILLISECOND_NANOS);
-          assertThat(response.join()).isEqualTo(created(Errors.NONE));
-          assertThat(tries).hasValue(2);
-        });
+    simulate(cluster -> {
+      SimulatedMachine machine = cluster.world.machine("n" + cluster.leader());
+      AtomicInteger tries = new AtomicInteger();
+      Scripted slow =
+          new Scripted(
+              ApiKeys.CREATE_TOPICS,
+              (request, call) -> {
+                boolean isFirst = tries.incrementAndGet() == 1;
+                cluster.world.threads().sleep(isFirst ? 0 : 2_000 * MILLISECOND_NANOS);
+                call.respond(created(isFirst ? Errors.NOT_CONTROLLER : Errors.NONE));
+              });
+      CompletableFuture<ApiMessage> response = cluster.forwardAtLeader(slow);
+      long dueNanos = machine.clock().nanoTime() + 500 * MILLISECOND_NANOS;
+      CompletableFuture<Long> ranNanos = new CompletableFuture<>();
+      var _ =
+          machine
+              .clock()
+              .schedule(
+                  500 * MILLISECOND_NANOS, () -> ranNanos.complete(machine.clock().nanoTime()));
+      assertThat(ranNanos.join() - dueNanos).isLessThan(100 * MILLISECOND_NANOS);
+      assertThat(response.join()).isEqualTo(created(Errors.NONE));
+      assertThat(tries).hasValue(2);
+    });
   }
 
   private static CreateTopicsResponseData created(Errors error) {

@@ -58,55 +58,51 @@ class FirstBatchTest {
 
   @Test
   void theLaterBatchesAreRefusedUntilTheFirstComesAgain() {
-    run(
-        writer -> {
-          assertThat(writer.write(0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          writer.letItLead();
-          assertThat(writer.write(2)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(writer.write(4)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(List.of(writer.write(0), writer.write(2), writer.write(4)))
-              .containsOnly(Errors.NONE);
-          assertThat(Requests.fetchAll(writer.client(), writer.topic(), 0))
-              .extracting(Requests.Fetched::value)
-              .containsExactly("v0", "v1", "v2", "v3", "v4", "v5");
-        });
+    run(writer -> {
+      assertThat(writer.write(0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      writer.letItLead();
+      assertThat(writer.write(2)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(writer.write(4)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(List.of(writer.write(0), writer.write(2), writer.write(4)))
+          .containsOnly(Errors.NONE);
+      assertThat(Requests.fetchAll(writer.client(), writer.topic(), 0))
+          .extracting(Requests.Fetched::value)
+          .containsExactly("v0", "v1", "v2", "v3", "v4", "v5");
+    });
   }
 
   @Test
   void aNewBatchIsRefusedAlsoBehindARepeatedOne() {
-    run(
-        writer -> {
-          assertThat(List.of(writer.write(0), writer.write(2), writer.write(0)))
-              .containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
-          writer.letItLead();
-          assertThat(writer.write(4)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(List.of(writer.write(0), writer.write(2), writer.write(4)))
-              .containsOnly(Errors.NONE);
-        });
+    run(writer -> {
+      assertThat(List.of(writer.write(0), writer.write(2), writer.write(0)))
+          .containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
+      writer.letItLead();
+      assertThat(writer.write(4)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(List.of(writer.write(0), writer.write(2), writer.write(4)))
+          .containsOnly(Errors.NONE);
+    });
   }
 
   @Test
   void aBatchIsTakenAtItsSecondTryIfTheOneBeforeItNeverComes() {
-    run(
-        writer -> {
-          assertThat(writer.write(10)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          writer.letItLead();
-          assertThat(writer.write(12)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(writer.write(12)).isEqualTo(Errors.NONE);
-        });
+    run(writer -> {
+      assertThat(writer.write(10)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      writer.letItLead();
+      assertThat(writer.write(12)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      assertThat(writer.write(12)).isEqualTo(Errors.NONE);
+    });
   }
 
   @Test
   void aBatchIsTakenAtOnceIfAnotherLeaderHasTakenTheOneBeforeIt() {
-    run(
-        writer -> {
-          assertThat(writer.write(0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          try (TestClient leader = writer.cluster().client(FIRST)) {
-            Writer there = new Writer(writer.cluster(), leader, writer.topic());
-            assertThat(there.write(0)).isEqualTo(Errors.NONE);
-          }
-          writer.letItLead();
-          assertThat(writer.write(2)).isEqualTo(Errors.NONE);
-        });
+    run(writer -> {
+      assertThat(writer.write(0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+      try (TestClient leader = writer.cluster().client(FIRST)) {
+        Writer there = new Writer(writer.cluster(), leader, writer.topic());
+        assertThat(there.write(0)).isEqualTo(Errors.NONE);
+      }
+      writer.letItLead();
+      assertThat(writer.write(2)).isEqualTo(Errors.NONE);
+    });
   }
 }

@@ -253,11 +253,10 @@ class FirstRequestTest {
           cluster
               .parts(1)
               .replicas()
-              .useReadBarrier(
-                  () -> {
-                    queries.incrementAndGet();
-                    return result;
-                  });
+              .useReadBarrier(() -> {
+                queries.incrementAndGet();
+                return result;
+              });
           List<TestClient> clients = new ArrayList<>();
           for (int i = 0; i < 50; i++) {
             clients.add(cluster.client(1));

@@ -37,22 +37,21 @@ class HighWatermarkTest {
             SimulationOptions.defaults()
                 .withNetwork(DelayRange.ofMicros(TRIP_MS * 1_000, TRIP_MS * 1_000), 1 << 16));
     assertThat(
-            world.run(
-                () -> {
-                  SimulatedCluster cluster = new SimulatedCluster(world, 3);
-                  cluster.startAll();
-                  try (TestClient leader = cluster.client(1)) {
-                    Uuid topic = Requests.createTopicOn(leader, "t", List.of(1, 2, 3));
-                    cluster.await("it is written", 10_000, () -> isWritten(leader, topic));
-                    List<Long> behind = new ArrayList<>();
-                    for (int offset = 1; offset <= RECORDS; offset++) {
-                      world.threads().sleep(70 * MILLISECOND_NANOS);
-                      behind.addAll(behind(cluster, leader, topic, offset));
-                    }
-                    assertThat(behind).hasSize(2 * RECORDS);
-                    assertThat(behind).allMatch(ms -> ms <= TRIP_MS + HELD_BACK_MS + 2);
-                  }
-                }))
+            world.run(() -> {
+              SimulatedCluster cluster = new SimulatedCluster(world, 3);
+              cluster.startAll();
+              try (TestClient leader = cluster.client(1)) {
+                Uuid topic = Requests.createTopicOn(leader, "t", List.of(1, 2, 3));
+                cluster.await("it is written", 10_000, () -> isWritten(leader, topic));
+                List<Long> behind = new ArrayList<>();
+                for (int offset = 1; offset <= RECORDS; offset++) {
+                  world.threads().sleep(70 * MILLISECOND_NANOS);
+                  behind.addAll(behind(cluster, leader, topic, offset));
+                }
+                assertThat(behind).hasSize(2 * RECORDS);
+                assertThat(behind).allMatch(ms -> ms <= TRIP_MS + HELD_BACK_MS + 2);
+              }
+            }))
         .isEqualTo(RunEnd.FINISHED);
   }
 

@@ -49,36 +49,34 @@ class LeadershipWaitTest {
 
   @Test
   void oneThatHeardOfTheLeaderBeforeItselfIsServed() {
-    run(
-        (cluster, topic) -> {
-          CompletableFuture<Errors> response = new CompletableFuture<>();
-          try (TestClient early = cluster.client(NEXT)) {
-            cluster
-                .world()
-                .threads()
-                .startVirtual("early", () -> response.complete(written(early, topic)));
-            cluster.world().threads().sleep(10 * MILLISECOND_NANOS);
-            assertThat(response).isNotDone();
-            cluster.stop(LEADER);
-            assertThat(response.join()).isEqualTo(Errors.NONE);
-          }
-        });
+    run((cluster, topic) -> {
+      CompletableFuture<Errors> response = new CompletableFuture<>();
+      try (TestClient early = cluster.client(NEXT)) {
+        cluster
+            .world()
+            .threads()
+            .startVirtual("early", () -> response.complete(written(early, topic)));
+        cluster.world().threads().sleep(10 * MILLISECOND_NANOS);
+        assertThat(response).isNotDone();
+        cluster.stop(LEADER);
+        assertThat(response.join()).isEqualTo(Errors.NONE);
+      }
+    });
   }
 
   @Test
   void oneThatCameToTheWrongPlaceHearsThatAfterAMoment() {
-    run(
-        (cluster, topic) -> {
-          try (TestClient wrong = cluster.client(OTHER)) {
-            long begin = cluster.world().clock().nanoTime();
-            assertThat(written(wrong, topic)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            assertThat((cluster.world().clock().nanoTime() - begin) / MILLISECOND_NANOS)
-                .isBetween(100L, 110L);
-            assertThat(written(wrong, topic)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            assertThat((cluster.world().clock().nanoTime() - begin) / MILLISECOND_NANOS)
-                .as("the next one does not wait")
-                .isBetween(100L, 120L);
-          }
-        });
+    run((cluster, topic) -> {
+      try (TestClient wrong = cluster.client(OTHER)) {
+        long begin = cluster.world().clock().nanoTime();
+        assertThat(written(wrong, topic)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat((cluster.world().clock().nanoTime() - begin) / MILLISECOND_NANOS)
+            .isBetween(100L, 110L);
+        assertThat(written(wrong, topic)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat((cluster.world().clock().nanoTime() - begin) / MILLISECOND_NANOS)
+            .as("the next one does not wait")
+            .isBetween(100L, 120L);
+      }
+    });
   }
 }

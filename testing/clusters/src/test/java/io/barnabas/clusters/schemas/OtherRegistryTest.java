@@ -27,119 +27,114 @@ class OtherRegistryTest {
 
   @Test
   void itFollowsTheOtherUntilAnOperatorTakesOverAndYieldsAgain() {
-    Rest.run(
-        rest -> {
-          rest.produceVersion("a", 1, 7, "{ 'type' : 'int' }", false);
-          assertThat(rest.register("a", "'int'")).isEqualTo(7);
-          assertThat(rest.refused(42205, REGISTER, schema("'long'"))).contains("force=true");
-          rest.refused(42205, "PUT /mode", READWRITE);
-          assertThat(rest.ok("GET /mode")).isEqualTo("{'mode':'READONLY'}");
-          assertThat(rest.records()).hasSize(1);
+    Rest.run(rest -> {
+      rest.produceVersion("a", 1, 7, "{ 'type' : 'int' }", false);
+      assertThat(rest.register("a", "'int'")).isEqualTo(7);
+      assertThat(rest.refused(42205, REGISTER, schema("'long'"))).contains("force=true");
+      rest.refused(42205, "PUT /mode", READWRITE);
+      assertThat(rest.ok("GET /mode")).isEqualTo("{'mode':'READONLY'}");
+      assertThat(rest.records()).hasSize(1);
 
-          rest.ok(TAKE_OVER, READWRITE);
-          assertThat(rest.register("b", "'long'")).isEqualTo(8);
+      rest.ok(TAKE_OVER, READWRITE);
+      assertThat(rest.register("b", "'long'")).isEqualTo(8);
 
-          // What Confluent's registry writes when it starts.
-          rest.produce("{'keytype':'NOOP','magic':0}", "");
-          rest.refused(42205, REGISTER, schema("'bytes'"));
-        });
+      // What Confluent's registry writes when it starts.
+      rest.produce("{'keytype':'NOOP','magic':0}", "");
+      rest.refused(42205, REGISTER, schema("'bytes'"));
+    });
   }
 
   @Test
   void aCopyOfItsOwnLastRecordIsAnotherWritersToo() {
-    Rest.run(
-        rest -> {
-          rest.register("a", "'int'");
-          String[] last = rest.records().getLast().split(" ", 2);
-          rest.produce(last[0], last[1]);
-          rest.refused(42205, REGISTER, schema("'long'"));
-        });
+    Rest.run(rest -> {
+      rest.register("a", "'int'");
+      String[] last = rest.records().getLast().split(" ", 2);
+      rest.produce(last[0], last[1]);
+      rest.refused(42205, REGISTER, schema("'long'"));
+    });
   }
 
   @Test
   void aRunningRegistryIsNotTakenOverEvenBeforeItHasWritten() {
-    Rest.run(
-        rest -> {
-          SimulatedCluster cluster = rest.cluster();
-          var join =
-              new JoinGroupRequestData()
-                  .setGroupId("schema-registry")
-                  .setProtocolType("sr")
-                  .setSessionTimeoutMs(10_000)
-                  .setRebalanceTimeoutMs(10_000);
-          join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("v0"));
-          int coordinator = new MirroredPair(cluster, cluster).coordinator(cluster);
-          assertThat(
-                  MirroredPair.call(cluster, coordinator, 3, join, JoinGroupResponseData.class)
-                      .errorCode())
-              .isZero();
+    Rest.run(rest -> {
+      SimulatedCluster cluster = rest.cluster();
+      var join =
+          new JoinGroupRequestData()
+              .setGroupId("schema-registry")
+              .setProtocolType("sr")
+              .setSessionTimeoutMs(10_000)
+              .setRebalanceTimeoutMs(10_000);
+      join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("v0"));
+      int coordinator = new MirroredPair(cluster, cluster).coordinator(cluster);
+      assertThat(
+              MirroredPair.call(cluster, coordinator, 3, join, JoinGroupResponseData.class)
+                  .errorCode())
+          .isZero();
 
-          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("schema-registry");
-          rest.refused(42205, TAKE_OVER, READWRITE);
-          assertThat(rest.records()).isEmpty();
+      assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("schema-registry");
+      rest.refused(42205, TAKE_OVER, READWRITE);
+      assertThat(rest.records()).isEmpty();
 
-          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(25));
-          assertThat(rest.register("a", "'int'")).isEqualTo(1);
-        });
+      cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(25));
+      assertThat(rest.register("a", "'int'")).isEqualTo(1);
+    });
   }
 
   @Test
   void whatItDoesNotUnderstandIsKept() {
     String otherOrder = "{'subject':'a','version':1,'magic':1,'keytype':'SCHEMA'}";
-    Rest.run(
-        rest -> {
-          rest.produce(otherOrder, schema("'int'", "'subject':'a','version':1,'id':3,'later':[1]"));
-          rest.produce(
-              "{'keytype':'CONFIG','subject':null,'magic':0}",
-              "{'compatibilityLevel':'FULL','later':2}");
-          rest.produce("{'keytype':'ASSOC','magic':0}", "{}");
-          rest.produce("no JSON", "at all");
-          rest.produce(
-              "{'keytype':'SCHEMA','subject':'x','version':1,'magic':1}",
-              schema("<a/>", "'schemaType':'XML','id':20"));
-          rest.produceVersion(":.team:a", 1, 3, "'string'", false);
-          rest.produceVersion("b", 1, 3, "'bytes'", false);
-          rest.ok(TAKE_OVER, READWRITE);
+    Rest.run(rest -> {
+      rest.produce(otherOrder, schema("'int'", "'subject':'a','version':1,'id':3,'later':[1]"));
+      rest.produce(
+          "{'keytype':'CONFIG','subject':null,'magic':0}",
+          "{'compatibilityLevel':'FULL','later':2}");
+      rest.produce("{'keytype':'ASSOC','magic':0}", "{}");
+      rest.produce("no JSON", "at all");
+      rest.produce(
+          "{'keytype':'SCHEMA','subject':'x','version':1,'magic':1}",
+          schema("<a/>", "'schemaType':'XML','id':20"));
+      rest.produceVersion(":.team:a", 1, 3, "'string'", false);
+      rest.produceVersion("b", 1, 3, "'bytes'", false);
+      rest.ok(TAKE_OVER, READWRITE);
 
-          assertThat(rest.ok("GET /subjects")).isEqualTo("['a','b']");
-          assertThat(rest.ok("GET /schemas/ids/3")).isEqualTo("{'schema':''int''}");
-          assertThat(rest.register("c", "'long'")).isEqualTo(21);
-          rest.ok("PUT /config", "{'compatibility':'NONE'}");
-          rest.ok("DELETE /subjects/a/versions/1");
-          rest.ok("DELETE /subjects/a/versions/1?permanent=true");
-          assertThat(rest.records())
-              .contains(otherOrder + " null")
-              .anyMatch(each -> each.endsWith("{'compatibilityLevel':'NONE','later':2}"))
-              .anyMatch(each -> each.endsWith("'deleted':true,'later':[1]}"));
-          assertThat(rest.cluster().parts(1).schemas().orElseThrow().get().skippedRecords())
-              .isEqualTo(2);
-        });
+      assertThat(rest.ok("GET /subjects")).isEqualTo("['a','b']");
+      assertThat(rest.ok("GET /schemas/ids/3")).isEqualTo("{'schema':''int''}");
+      assertThat(rest.register("c", "'long'")).isEqualTo(21);
+      rest.ok("PUT /config", "{'compatibility':'NONE'}");
+      rest.ok("DELETE /subjects/a/versions/1");
+      rest.ok("DELETE /subjects/a/versions/1?permanent=true");
+      assertThat(rest.records())
+          .contains(otherOrder + " null")
+          .anyMatch(each -> each.endsWith("{'compatibilityLevel':'NONE','later':2}"))
+          .anyMatch(each -> each.endsWith("'deleted':true,'later':[1]}"));
+      assertThat(rest.cluster().parts(1).schemas().orElseThrow().get().skippedRecords())
+          .isEqualTo(2);
+    });
   }
 
   @Test
   void aTopicThatWouldLoseSchemasIsNotWrittenAndADeletedOneIsForgotten() {
-    Rest.run(
-        rest -> {
-          SimulatedCluster cluster = rest.cluster();
-          cluster.createTopic(Rest.TOPIC, 2, 1);
-          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("cleanup.policy");
-          Rest.configure(cluster, Rest.TOPIC, "cleanup.policy", "compact");
-          Rest.configure(cluster, Rest.TOPIC, "unclean.leader.election.enable", "true");
-          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("unclean");
-          Rest.configure(cluster, Rest.TOPIC, "unclean.leader.election.enable", "false");
-          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("2 partitions");
-          for (int twice = 0; twice < 2; twice++) {
-            if (twice > 0) {
-              Rest.configure(cluster, Rest.TOPIC, "schema.registry.protection.enable", "false");
-            }
-            try (TestClient client = cluster.client(1)) {
-              Requests.deleteTopic(client, Rest.TOPIC);
-            }
-            rest.refused(40403, "GET /schemas/ids/1");
-            assertThat(rest.register("a", "'int'")).isEqualTo(twice + 1);
-            assertThat(rest.records()).hasSize(2);
-          }
-        });
+    Rest.run(rest -> {
+      SimulatedCluster cluster = rest.cluster();
+      cluster.createTopic(Rest.TOPIC, 2, 1);
+      assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("cleanup.policy");
+      Rest.configure(cluster, Rest.TOPIC, "cleanup.policy", "compact");
+      Rest.configure(cluster, Rest.TOPIC, "unclean.leader.election.enable", "true");
+      assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("unclean");
+      Rest.configure(cluster, Rest.TOPIC, "unclean.leader.election.enable", "false");
+      assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("2 partitions");
+      for (int twice = 0; twice < 2; twice++) {
+        if (twice > 0) {
+          Rest.configure(cluster, Rest.TOPIC, "schema.registry.protection.enable", "false");
+        }
+        try (TestClient client = cluster.client(1)) {
+          Requests.deleteTopic(client, Rest.TOPIC);
+        }
+        rest.refused(40403, "GET /schemas/ids/1");
+        assertThat(rest.register("a", "'int'")).isEqualTo(twice + 1);
+        assertThat(rest.records()).hasSize(2);
+      }
+    });
   }
 
   @Test

@@ -137,10 +137,8 @@ class RegistrySecurityTest {
           assertThat(audit(cluster))
               .filteredOn(
                   each -> each.contains("User:bob") && each.contains("\"api\":\"SchemaRegistry\""))
-              .anyMatch(
-                  each ->
-                      each.contains(
-                          "\"DELETE\",\"resource\":\"topic orders\",\"outcome\":\"DENIED\""))
+              .anyMatch(each ->
+                  each.contains("\"DELETE\",\"resource\":\"topic orders\",\"outcome\":\"DENIED\""))
               .filteredOn(each -> each.contains("DONE"))
               .singleElement()
               .asString()

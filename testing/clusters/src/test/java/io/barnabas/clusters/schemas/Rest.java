@@ -76,10 +76,9 @@ record Rest(SimulatedCluster cluster, int node, List<String> headers) {
   /** An Avro record with these fields of the type int. A name that ends in ? has a default. */
   static String record(String... fields) {
     return Stream.of(fields)
-        .map(
-            each ->
-                "{'name':'%s','type':'int'%s}"
-                    .formatted(each.replace("?", ""), each.endsWith("?") ? ",'default':0" : ""))
+        .map(each ->
+            "{'name':'%s','type':'int'%s}"
+                .formatted(each.replace("?", ""), each.endsWith("?") ? ",'default':0" : ""))
         .collect(Collectors.joining(",", "{'type':'record','name':'R','fields':[", "]}"));
   }
 
@@ -174,13 +173,12 @@ record Rest(SimulatedCluster cluster, int node, List<String> headers) {
         fetched = Requests.fetch(client, topicId(), 0, offset, 0);
         assertThat(fetched.errorCode()).isZero();
         for (var batch : ((MemoryRecords) fetched.records()).batches()) {
-          batch.forEach(
-              each ->
-                  all.add(
-                      (Utils.utf8(each.key())
-                              + " "
-                              + (each.hasValue() ? Utils.utf8(each.value()) : null))
-                          .replace('"', '\'')));
+          batch.forEach(each ->
+              all.add(
+                  (Utils.utf8(each.key())
+                          + " "
+                          + (each.hasValue() ? Utils.utf8(each.value()) : null))
+                      .replace('"', '\'')));
           offset = batch.nextOffset();
         }
       } while (offset < fetched.highWatermark());

@@ -34,121 +34,109 @@ class RestApiTest {
 
   @Test
   void aTrialAndARegistrationApplyTheSameLevel() {
-    Rest.run(
-        rest -> {
-          for (Case each : CASES) {
-            String subject = "s" + CASES.indexOf(each);
-            rest.register(subject, record("a", "b"));
-            rest.register(subject, record("a?", "b?"));
-            rest.level(subject, each.level());
-            String path = "/subjects/" + subject + "/versions";
-            String body = schema(record(each.fields().split(" ", -1)));
-            assertThat(rest.ok("POST /compatibility" + path, body))
-                .as("%s", each)
-                .isEqualTo("{'is_compatible':" + each.fits() + "}");
-            assertThat(rest.send("POST " + path, body).status()).isEqualTo(each.fits() ? 200 : 409);
-          }
-        });
+    Rest.run(rest -> {
+      for (Case each : CASES) {
+        String subject = "s" + CASES.indexOf(each);
+        rest.register(subject, record("a", "b"));
+        rest.register(subject, record("a?", "b?"));
+        rest.level(subject, each.level());
+        String path = "/subjects/" + subject + "/versions";
+        String body = schema(record(each.fields().split(" ", -1)));
+        assertThat(rest.ok("POST /compatibility" + path, body))
+            .as("%s", each)
+            .isEqualTo("{'is_compatible':" + each.fits() + "}");
+        assertThat(rest.send("POST " + path, body).status()).isEqualTo(each.fits() ? 200 : 409);
+      }
+    });
   }
 
   @Test
   void aRefusalNamesTheFieldTheRuleAndTheRemedy() {
-    Rest.run(
-        rest -> {
-          rest.register("a", record("x"));
-          assertThat(rest.refused(409, REGISTER, schema(record("x", "price"))))
-              .contains(
-                  "BACKWARD",
-                  "version 1",
-                  "price",
-                  "READER_FIELD_MISSING_DEFAULT_VALUE",
-                  "default");
-          assertThat(rest.refused(422, REGISTER, "{'schema':1}"))
-              .contains("schema must be a string");
-          assertThat(rest.refused(422, REGISTER, schema("'int'", "'schemaType':'XML'")))
-              .contains("schemaType");
-          assertThat(rest.refused(422, "PUT /config", "{'alias':'b'}")).contains("alias");
-          assertThat(rest.refused(42208, "GET /subjects/:.team:a/versions"))
-              .contains("no contexts");
-          rest.refused(42201, REGISTER, schema("{'type':'nothing'}"));
-          rest.refused(42203, "PUT /config", "{'compatibility':'SIDEWAYS'}");
-          rest.refused(42208, "PUT /config//", "{'compatibility':'NONE'}");
-          rest.refused(413, REGISTER, " ".repeat(3 << 20));
-          rest.with("Content-Type: text/plain").refused(415, REGISTER, schema("'int'"));
-          Rest byName = new Rest(rest.cluster(), 1, List.of("Host: registry.example.org"));
-          byName.ok("GET /subjects");
-          byName.with("Accept-Language: en").refused(421, "GET /subjects");
-          rest.with("Origin: http://example.org").refused(40301, "DELETE /subjects/a");
-        });
+    Rest.run(rest -> {
+      rest.register("a", record("x"));
+      assertThat(rest.refused(409, REGISTER, schema(record("x", "price"))))
+          .contains(
+              "BACKWARD", "version 1", "price", "READER_FIELD_MISSING_DEFAULT_VALUE", "default");
+      assertThat(rest.refused(422, REGISTER, "{'schema':1}")).contains("schema must be a string");
+      assertThat(rest.refused(422, REGISTER, schema("'int'", "'schemaType':'XML'")))
+          .contains("schemaType");
+      assertThat(rest.refused(422, "PUT /config", "{'alias':'b'}")).contains("alias");
+      assertThat(rest.refused(42208, "GET /subjects/:.team:a/versions")).contains("no contexts");
+      rest.refused(42201, REGISTER, schema("{'type':'nothing'}"));
+      rest.refused(42203, "PUT /config", "{'compatibility':'SIDEWAYS'}");
+      rest.refused(42208, "PUT /config//", "{'compatibility':'NONE'}");
+      rest.refused(413, REGISTER, " ".repeat(3 << 20));
+      rest.with("Content-Type: text/plain").refused(415, REGISTER, schema("'int'"));
+      Rest byName = new Rest(rest.cluster(), 1, List.of("Host: registry.example.org"));
+      byName.ok("GET /subjects");
+      byName.with("Accept-Language: en").refused(421, "GET /subjects");
+      rest.with("Origin: http://example.org").refused(40301, "DELETE /subjects/a");
+    });
   }
 
   @Test
   void deletionTakesTwoStepsAndSparesWhatIsReferenced() {
-    Rest.run(
-        rest -> {
-          rest.register("r", record("x"));
-          rest.level("r", "NONE");
-          int id =
-              rest.register(
-                  "a%2Fb+c",
-                  "['null','R']", "'references':[{'name':'R','subject':'r','version':1}]");
-          assertThat(rest.ok("GET /subjects/r/versions/1/referencedby")).isEqualTo("[" + id + "]");
-          assertThat(rest.refused(42206, "DELETE /subjects/r")).contains("a/b+c");
-          rest.refused(40405, "DELETE /subjects/a%2Fb+c?permanent=true");
-          rest.ok("DELETE /subjects/a%2Fb+c");
-          rest.refused(40404, "DELETE /subjects/a%2Fb+c");
-          assertThat(rest.ok("GET /schemas/ids/" + id)).contains("'name':'R'");
+    Rest.run(rest -> {
+      rest.register("r", record("x"));
+      rest.level("r", "NONE");
+      int id =
+          rest.register(
+              "a%2Fb+c", "['null','R']", "'references':[{'name':'R','subject':'r','version':1}]");
+      assertThat(rest.ok("GET /subjects/r/versions/1/referencedby")).isEqualTo("[" + id + "]");
+      assertThat(rest.refused(42206, "DELETE /subjects/r")).contains("a/b+c");
+      rest.refused(40405, "DELETE /subjects/a%2Fb+c?permanent=true");
+      rest.ok("DELETE /subjects/a%2Fb+c");
+      rest.refused(40404, "DELETE /subjects/a%2Fb+c");
+      assertThat(rest.ok("GET /schemas/ids/" + id)).contains("'name':'R'");
 
-          rest.refused(40407, "DELETE /subjects/r/versions/1?permanent=true");
-          rest.ok("DELETE /subjects/r/versions/1");
-          rest.refused(40406, "DELETE /subjects/r/versions/1");
-          rest.refused(42206, "DELETE /subjects/r/versions/1?permanent=true");
-          rest.refused(40408, "GET /config/r");
-          rest.refused(
-              42201,
-              REGISTER,
-              schema("['R']", "'references':[{'name':'R','subject':'r','version':1}]"));
-          assertThat(rest.ok("GET /subjects?deleted=true&offset=1&limit=1")).isEqualTo("['r']");
-        });
+      rest.refused(40407, "DELETE /subjects/r/versions/1?permanent=true");
+      rest.ok("DELETE /subjects/r/versions/1");
+      rest.refused(40406, "DELETE /subjects/r/versions/1");
+      rest.refused(42206, "DELETE /subjects/r/versions/1?permanent=true");
+      rest.refused(40408, "GET /config/r");
+      rest.refused(
+          42201,
+          REGISTER,
+          schema("['R']", "'references':[{'name':'R','subject':'r','version':1}]"));
+      assertThat(rest.ok("GET /subjects?deleted=true&offset=1&limit=1")).isEqualTo("['r']");
+    });
   }
 
   @Test
   void anImportKeepsIdsAndVersionsButChangesNone() {
-    Rest.run(
-        rest -> {
-          rest.register("b", "'int'");
-          rest.refused(42205, REGISTER, schema("'long'", "'id':50"));
-          rest.refused(42205, "PUT /mode", "{'mode':'IMPORT'}");
-          rest.ok("PUT /mode?force=true", "{'mode':'IMPORT'}");
-          rest.refused(42205, REGISTER, schema("'long'"));
-          for (int twice = 0; twice < 2; twice++) {
-            assertThat(rest.register("a", "'long'", "'id':50,'version':4")).isEqualTo(50);
-            assertThat(rest.register("a", "'string'", "'id':40,'version':2")).isEqualTo(40);
-          }
-          assertThat(rest.refused(42205, REGISTER, schema("'bytes'", "'id':1")))
-              .contains("never changes");
-          rest.refused(42205, REGISTER, schema("'bytes'", "'id':2147483647"));
-          rest.refused(42205, REGISTER, schema("'bytes'", "'id':60,'version':4"));
-          assertThat(rest.ok("GET /subjects/a/versions")).isEqualTo("[2,4]");
+    Rest.run(rest -> {
+      rest.register("b", "'int'");
+      rest.refused(42205, REGISTER, schema("'long'", "'id':50"));
+      rest.refused(42205, "PUT /mode", "{'mode':'IMPORT'}");
+      rest.ok("PUT /mode?force=true", "{'mode':'IMPORT'}");
+      rest.refused(42205, REGISTER, schema("'long'"));
+      for (int twice = 0; twice < 2; twice++) {
+        assertThat(rest.register("a", "'long'", "'id':50,'version':4")).isEqualTo(50);
+        assertThat(rest.register("a", "'string'", "'id':40,'version':2")).isEqualTo(40);
+      }
+      assertThat(rest.refused(42205, REGISTER, schema("'bytes'", "'id':1")))
+          .contains("never changes");
+      rest.refused(42205, REGISTER, schema("'bytes'", "'id':2147483647"));
+      rest.refused(42205, REGISTER, schema("'bytes'", "'id':60,'version':4"));
+      assertThat(rest.ok("GET /subjects/a/versions")).isEqualTo("[2,4]");
 
-          rest.ok("PUT /mode", "{'mode':'READONLY'}");
-          rest.refused(42205, "DELETE /subjects/a");
-          assertThat(rest.register("a", "'long'")).isEqualTo(50);
-          rest.ok("PUT /mode/c", "{'mode':'READWRITE'}");
-          assertThat(rest.register("c", "'bytes'")).isEqualTo(51);
-        });
+      rest.ok("PUT /mode", "{'mode':'READONLY'}");
+      rest.refused(42205, "DELETE /subjects/a");
+      assertThat(rest.register("a", "'long'")).isEqualTo(50);
+      rest.ok("PUT /mode/c", "{'mode':'READWRITE'}");
+      assertThat(rest.register("c", "'bytes'")).isEqualTo(51);
+    });
   }
 
   @Test
   void aGuidIsTheMd5OfItsSchema() {
-    Rest.run(
-        rest -> {
-          String guid = "ef524ea1-b91e-7317-3d93-8ade36c1db32";
-          assertThat(rest.asNewClient().ok(REGISTER, schema("'int'")))
-              .isEqualTo("{'id':1,'version':1,'guid':'" + guid + "'}");
-          assertThat(rest.ok("GET /schemas/guids/" + guid)).isEqualTo("{'schema':''int''}");
-          rest.refused(40403, "GET /schemas/guids/none");
-        });
+    Rest.run(rest -> {
+      String guid = "ef524ea1-b91e-7317-3d93-8ade36c1db32";
+      assertThat(rest.asNewClient().ok(REGISTER, schema("'int'")))
+          .isEqualTo("{'id':1,'version':1,'guid':'" + guid + "'}");
+      assertThat(rest.ok("GET /schemas/guids/" + guid)).isEqualTo("{'schema':''int''}");
+      rest.refused(40403, "GET /schemas/guids/none");
+    });
   }
 
   @Test
@@ -171,46 +159,41 @@ class RestApiTest {
 
   @Test
   void recordsHaveConfluentsKeys() {
-    Rest.run(
-        rest -> {
-          rest.register("a", "'int'");
-          rest.ok("PUT /config", "{'compatibility':'FULL'}");
-          rest.ok("PUT /mode/a", "{'mode':'READWRITE'}");
-          rest.ok("DELETE /subjects/a");
-          rest.ok("DELETE /subjects/a?permanent=true");
-          String key = "{'keytype':'SCHEMA','subject':'a','version':1,'magic':1} ";
-          assertThat(rest.records())
-              .filteredOn(each -> !each.startsWith("{'keytype':'NOOP','magic':0} "))
-              .map(each -> each.replaceFirst("'guid':'[^']*',", ""))
-              .containsExactly(
-                  key + "{'subject':'a','version':1,'id':1,'schema':'\\'int\\'','deleted':false}",
-                  "{'keytype':'CONFIG','subject':null,'magic':0} {'compatibilityLevel':'FULL'}",
-                  "{'keytype':'MODE','subject':'a','magic':0} {'subject':'a','mode':'READWRITE'}",
-                  "{'keytype':'DELETE_SUBJECT','subject':'a','magic':0}"
-                      + " {'subject':'a','version':1}",
-                  "{'keytype':'MODE','subject':'a','magic':0} null",
-                  key + "null");
-        });
+    Rest.run(rest -> {
+      rest.register("a", "'int'");
+      rest.ok("PUT /config", "{'compatibility':'FULL'}");
+      rest.ok("PUT /mode/a", "{'mode':'READWRITE'}");
+      rest.ok("DELETE /subjects/a");
+      rest.ok("DELETE /subjects/a?permanent=true");
+      String key = "{'keytype':'SCHEMA','subject':'a','version':1,'magic':1} ";
+      assertThat(rest.records())
+          .filteredOn(each -> !each.startsWith("{'keytype':'NOOP','magic':0} "))
+          .map(each -> each.replaceFirst("'guid':'[^']*',", ""))
+          .containsExactly(
+              key + "{'subject':'a','version':1,'id':1,'schema':'\\'int\\'','deleted':false}",
+              "{'keytype':'CONFIG','subject':null,'magic':0} {'compatibilityLevel':'FULL'}",
+              "{'keytype':'MODE','subject':'a','magic':0} {'subject':'a','mode':'READWRITE'}",
+              "{'keytype':'DELETE_SUBJECT','subject':'a','magic':0}"
+                  + " {'subject':'a','version':1}",
+              "{'keytype':'MODE','subject':'a','magic':0} null",
+              key + "null");
+    });
   }
 
   @Test
   void aFullHeapRefusesNewSchemasUntilOthersAreDeleted() {
     String large = "{'type':'fixed','name':'F','size':1,'doc':'%s'}";
-    Rest.run(
-        rest -> {
-          rest.cluster().kill(1);
-          rest.cluster()
-              .world()
-              .machine("n1")
-              .resizeHeap(Heaps.bytesFor(HeapShare.SCHEMAS, 300_000));
-          rest.cluster().startAll();
-          rest.register("a", large.formatted("a".repeat(100_000)));
-          rest.register("b", large.formatted("b".repeat(100_000)));
-          String third = schema(large.formatted("c".repeat(100_000)));
-          assertThat(rest.refused(42205, "POST /subjects/c/versions", third)).contains("heap");
-          rest.ok("DELETE /subjects/a");
-          rest.ok("DELETE /subjects/a?permanent=true");
-          rest.ok("POST /subjects/c/versions", third);
-        });
+    Rest.run(rest -> {
+      rest.cluster().kill(1);
+      rest.cluster().world().machine("n1").resizeHeap(Heaps.bytesFor(HeapShare.SCHEMAS, 300_000));
+      rest.cluster().startAll();
+      rest.register("a", large.formatted("a".repeat(100_000)));
+      rest.register("b", large.formatted("b".repeat(100_000)));
+      String third = schema(large.formatted("c".repeat(100_000)));
+      assertThat(rest.refused(42205, "POST /subjects/c/versions", third)).contains("heap");
+      rest.ok("DELETE /subjects/a");
+      rest.ok("DELETE /subjects/a?permanent=true");
+      rest.ok("POST /subjects/c/versions", third);
+    });
   }
 }

@@ -84,61 +84,57 @@ class AuditedApisTest {
   @Test
   void eachApiThatChangesTheClusterHasARecord() {
     String others = String.join(" ", READING, ROUTINE, CHANGING_ON_THE_SIDE).replace(' ', '|');
-    run(
-        cluster -> {
-          cluster.await(
-              "tokens work", 60_000, () -> CreateDelegationToken.isPossible(cluster.newest()));
-          try (TestClient admin = cluster.peer(cluster.other())) {
-            var _ = Requests.createTopicOn(admin, "t", List.of(cluster.other()));
-            for (ApiMessage request : ChangingRequests.all()) {
-              send(admin, request);
-            }
-            awaitRecord(cluster, "DeleteTopics");
+    run(cluster -> {
+      cluster.await(
+          "tokens work", 60_000, () -> CreateDelegationToken.isPossible(cluster.newest()));
+      try (TestClient admin = cluster.peer(cluster.other())) {
+        var _ = Requests.createTopicOn(admin, "t", List.of(cluster.other()));
+        for (ApiMessage request : ChangingRequests.all()) {
+          send(admin, request);
+        }
+        awaitRecord(cluster, "DeleteTopics");
 
-            List<String> records = records(cluster);
-            assertThat(served(admin))
-                .filteredOn(api -> !api.matches(others))
-                .hasSameSizeAs(ChangingRequests.all())
-                .allSatisfy(
-                    api -> assertThat(records).anyMatch(each -> each.contains("api:" + api + ",")));
-            assertThat(String.join("\n", records))
-                .contains(
-                    "topic t,outcome:DONE,detail:retention.ms from (default) to 7}",
-                    "detail:retention.ms from 7 to (default), segment.ms from (default) to 90000}",
-                    "resource:user u,outcome:DONE,detail:producer_byte_rate to 20000000}",
-                    "operation:ABORT,resource:producer 7,");
-          }
-        });
+        List<String> records = records(cluster);
+        assertThat(served(admin))
+            .filteredOn(api -> !api.matches(others))
+            .hasSameSizeAs(ChangingRequests.all())
+            .allSatisfy(
+                api -> assertThat(records).anyMatch(each -> each.contains("api:" + api + ",")));
+        assertThat(String.join("\n", records))
+            .contains(
+                "topic t,outcome:DONE,detail:retention.ms from (default) to 7}",
+                "detail:retention.ms from 7 to (default), segment.ms from (default) to 90000}",
+                "resource:user u,outcome:DONE,detail:producer_byte_rate to 20000000}",
+                "operation:ABORT,resource:producer 7,");
+      }
+    });
   }
 
   @Test
   void aUserWithoutAclsCausesOnlyRefusals() {
-    run(
-        cluster -> {
-          for (int node = 1; node <= 2; node++) {
-            try (TestClient admin = cluster.peer(node);
-                TestClient bob = cluster.client(node)) {
-              var _ = Requests.tryCreateTopic(admin, "t");
-              assertThat(AuditTopicTest.logIn(bob, "x")).isEqualTo(Errors.NONE);
-              for (ApiMessage request : ChangingRequests.all()) {
-                // Each user may have delegation tokens.
-                if (!(request instanceof CreateDelegationTokenRequestData)) {
-                  send(bob, request);
-                }
-              }
-              assertThat(Requests.tryCreateTopic(admin, "last" + node)).isEqualTo(Errors.NONE);
-              awaitRecord(cluster, "topic last" + node);
+    run(cluster -> {
+      for (int node = 1; node <= 2; node++) {
+        try (TestClient admin = cluster.peer(node);
+            TestClient bob = cluster.client(node)) {
+          var _ = Requests.tryCreateTopic(admin, "t");
+          assertThat(AuditTopicTest.logIn(bob, "x")).isEqualTo(Errors.NONE);
+          for (ApiMessage request : ChangingRequests.all()) {
+            // Each user may have delegation tokens.
+            if (!(request instanceof CreateDelegationTokenRequestData)) {
+              send(bob, request);
             }
           }
+          assertThat(Requests.tryCreateTopic(admin, "last" + node)).isEqualTo(Errors.NONE);
+          awaitRecord(cluster, "topic last" + node);
+        }
+      }
 
-          assertThat(records(cluster))
-              .filteredOn(each -> each.contains("User:bob"))
-              .isNotEmpty()
-              .allMatch(
-                  each ->
-                      each.matches(
-                          ".*outcome:(DENIED|INVALID_REQUEST|UNKNOWN_TOPIC|DELEGATION).*"));
-        });
+      assertThat(records(cluster))
+          .filteredOn(each -> each.contains("User:bob"))
+          .isNotEmpty()
+          .allMatch(each ->
+              each.matches(".*outcome:(DENIED|INVALID_REQUEST|UNKNOWN_TOPIC|DELEGATION).*"));
+    });
   }
 
   private static MetadataRequestData askingFor(String topic) {
@@ -149,22 +145,21 @@ class AuditedApisTest {
 
   @Test
   void topicsCreatedOnDemandHaveRecords() {
-    run(
-        cluster -> {
-          try (TestClient client = cluster.peer(cluster.other())) {
-            send(client, askingFor("typo"));
-            send(client, new FindCoordinatorRequestData().setCoordinatorKeys(List.of("app")));
-          }
-          awaitRecord(cluster, "topic typo");
-          awaitRecord(cluster, "topic __consumer_offsets");
-          cluster.await("the changelog exists", 60_000, () -> joinsStreamsGroup(cluster));
-          awaitRecord(cluster, "topic app-changelog");
+    run(cluster -> {
+      try (TestClient client = cluster.peer(cluster.other())) {
+        send(client, askingFor("typo"));
+        send(client, new FindCoordinatorRequestData().setCoordinatorKeys(List.of("app")));
+      }
+      awaitRecord(cluster, "topic typo");
+      awaitRecord(cluster, "topic __consumer_offsets");
+      cluster.await("the changelog exists", 60_000, () -> joinsStreamsGroup(cluster));
+      awaitRecord(cluster, "topic app-changelog");
 
-          assertThat(records(cluster))
-              .anyMatch(each -> each.matches(".*User:ANONYMOUS.*topic typo,outcome:DONE}"))
-              .anyMatch(each -> each.matches(".*User:ANONYMOUS.*app-changelog,outcome:DONE}"))
-              .anyMatch(each -> each.matches(".*Node:[12].*__consumer_offsets,outcome:DONE}"));
-        });
+      assertThat(records(cluster))
+          .anyMatch(each -> each.matches(".*User:ANONYMOUS.*topic typo,outcome:DONE}"))
+          .anyMatch(each -> each.matches(".*User:ANONYMOUS.*app-changelog,outcome:DONE}"))
+          .anyMatch(each -> each.matches(".*Node:[12].*__consumer_offsets,outcome:DONE}"));
+    });
   }
 
   /** Asks both nodes. Returns whether the group's changelog topic exists. */
@@ -227,22 +222,21 @@ class AuditedApisTest {
 
   @Test
   void onlyTheOffsetCommitsOfToolsHaveRecords() {
-    run(
-        cluster -> {
-          try (TestClient client = cluster.peer(cluster.other())) {
-            var _ = Requests.createTopicOn(client, "t", List.of(cluster.other()));
-            send(client, new FindCoordinatorRequestData().setCoordinatorKeys(List.of("app")));
-          }
-          cluster.await("a consumer commits", 60_000, () -> commits(cluster, "consumer-app", 5));
-          cluster.await("a tool commits", 60_000, () -> commits(cluster, "barnabas-cli", 3));
+    run(cluster -> {
+      try (TestClient client = cluster.peer(cluster.other())) {
+        var _ = Requests.createTopicOn(client, "t", List.of(cluster.other()));
+        send(client, new FindCoordinatorRequestData().setCoordinatorKeys(List.of("app")));
+      }
+      cluster.await("a consumer commits", 60_000, () -> commits(cluster, "consumer-app", 5));
+      cluster.await("a tool commits", 60_000, () -> commits(cluster, "barnabas-cli", 3));
 
-          awaitRecord(cluster, "DONE\",\"detail\":\"for the partition t-0 to 3");
-          assertThat(records(cluster))
-              .filteredOn(each -> each.matches(".*api:OffsetCommit.*DONE.*"))
-              .singleElement()
-              .asString()
-              .contains("operation:RESET_OFFSET,resource:group app,");
-        });
+      awaitRecord(cluster, "DONE\",\"detail\":\"for the partition t-0 to 3");
+      assertThat(records(cluster))
+          .filteredOn(each -> each.matches(".*api:OffsetCommit.*DONE.*"))
+          .singleElement()
+          .asString()
+          .contains("operation:RESET_OFFSET,resource:group app,");
+    });
   }
 
   /** Asks both nodes. Returns whether one of them took the offset. */

@@ -169,10 +169,9 @@ class ControllerListenerTest {
     List<ClientQuotaAlteration> quotas =
         IntStream.range(0, 2_000)
             .mapToObj(i -> new ClientQuotaEntity(Map.of("user", "u".repeat(150) + i)))
-            .map(
-                user ->
-                    new ClientQuotaAlteration(
-                        user, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6))))
+            .map(user ->
+                new ClientQuotaAlteration(
+                    user, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6))))
             .toList();
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(BROKER)))) {
       admin.alterClientQuotas(quotas).all().get();

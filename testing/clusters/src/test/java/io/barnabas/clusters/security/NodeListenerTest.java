@@ -71,39 +71,36 @@ class NodeListenerTest {
 
   @Test
   void clientsCannotActAsNodes() {
-    run(
-        cluster -> {
-          for (ApiKeys api : OF_NODES) {
-            ApiMessage request = api.messageType.newRequest();
-            try (TestClient client = cluster.client(cluster.controller())) {
-              assertThat(advertised(client).find(api.id)).as("%s", api).isNull();
-              assertThatThrownBy(
-                      () -> client.call(api, api.latestVersion(), request, ApiMessage.class))
-                  .as("%s", api)
-                  .isInstanceOf(EOFException.class);
-            }
-          }
-        });
+    run(cluster -> {
+      for (ApiKeys api : OF_NODES) {
+        ApiMessage request = api.messageType.newRequest();
+        try (TestClient client = cluster.client(cluster.controller())) {
+          assertThat(advertised(client).find(api.id)).as("%s", api).isNull();
+          assertThatThrownBy(() -> client.call(api, api.latestVersion(), request, ApiMessage.class))
+              .as("%s", api)
+              .isInstanceOf(EOFException.class);
+        }
+      }
+    });
   }
 
   @Test
   void nodesCan() {
-    run(
-        cluster -> {
-          try (TestClient node = cluster.peer(cluster.controller())) {
-            for (ApiKeys api : OF_NODES) {
-              assertThat(advertised(node).find(api.id)).as("%s", api).isNotNull();
-            }
-            EnvelopeRequestData envelope =
-                new EnvelopeRequestData()
-                    .setRequestPrincipal(new byte[0])
-                    .setClientHostAddress(new byte[] {127, 0, 0, 1});
-            EnvelopeResponseData response =
-                node.call(ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class);
-            assertThat(Errors.forCode(response.errorCode()))
-                .isEqualTo(Errors.PRINCIPAL_DESERIALIZATION_FAILURE);
-          }
-        });
+    run(cluster -> {
+      try (TestClient node = cluster.peer(cluster.controller())) {
+        for (ApiKeys api : OF_NODES) {
+          assertThat(advertised(node).find(api.id)).as("%s", api).isNotNull();
+        }
+        EnvelopeRequestData envelope =
+            new EnvelopeRequestData()
+                .setRequestPrincipal(new byte[0])
+                .setClientHostAddress(new byte[] {127, 0, 0, 1});
+        EnvelopeResponseData response =
+            node.call(ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class);
+        assertThat(Errors.forCode(response.errorCode()))
+            .isEqualTo(Errors.PRINCIPAL_DESERIALIZATION_FAILURE);
+      }
+    });
   }
 
   @Test

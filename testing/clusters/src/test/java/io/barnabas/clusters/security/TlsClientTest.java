@@ -85,21 +85,20 @@ class TlsClientTest {
     TlsEngines nobody = NodeListenerTest.engines(silent);
     List<Client> clients = new ArrayList<>();
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          SimulatedMachine machine = world.machine("n1");
-          ListenerBinding binding =
-              new ListenerBinding(
-                  "SSL", new InetSocketAddress(PORT), Optional.of(new TlsNetwork(machine, node)));
-          ClientServer.start(
-              machine, LIMITS, List.of(binding), Map.of(ApiKeys.METADATA, new Asked(clients)));
-          for (int i = 0; i < 2; i++) {
-            ask(world, alice);
-          }
-          // The client does not trust the node, so the node never asks for the client's
-          // certificate.
-          ask(world, nobody);
-        });
+    world.run(() -> {
+      SimulatedMachine machine = world.machine("n1");
+      ListenerBinding binding =
+          new ListenerBinding(
+              "SSL", new InetSocketAddress(PORT), Optional.of(new TlsNetwork(machine, node)));
+      ClientServer.start(
+          machine, LIMITS, List.of(binding), Map.of(ApiKeys.METADATA, new Asked(clients)));
+      for (int i = 0; i < 2; i++) {
+        ask(world, alice);
+      }
+      // The client does not trust the node, so the node never asks for the client's
+      // certificate.
+      ask(world, nobody);
+    });
     KafkaPrincipal proved = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "CN=alice");
     assertThat(clients)
         .extracting(Client::principal)
@@ -119,19 +118,18 @@ class TlsClientTest {
     TlsEngines young = NodeListenerTest.engines(certificates.inPemFiles("young", "renewed"));
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
-        world.run(
-            () -> {
-              try (Node _ = Node.start(world.machine("n1"), NodeCatalog.SETTINGS.parse(settings))) {
-                ask(world, old);
-                replace(keys, "no key");
-                world.threads().sleep(MINUTE_NANOS);
-                ask(world, old);
-                replace(keys, renewed);
-                world.threads().sleep(MINUTE_NANOS);
-                ask(world, young);
-                assertThatThrownBy(() -> ask(world, old)).isInstanceOf(IOException.class);
-              }
-            });
+        world.run(() -> {
+          try (Node _ = Node.start(world.machine("n1"), NodeCatalog.SETTINGS.parse(settings))) {
+            ask(world, old);
+            replace(keys, "no key");
+            world.threads().sleep(MINUTE_NANOS);
+            ask(world, old);
+            replace(keys, renewed);
+            world.threads().sleep(MINUTE_NANOS);
+            ask(world, young);
+            assertThatThrownBy(() -> ask(world, old)).isInstanceOf(IOException.class);
+          }
+        });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
@@ -162,13 +160,12 @@ class TlsClientTest {
                 "ssl.keystore.type", "PEM",
                 "ssl.keystore.location", directory.resolve("nowhere.pem").toString()));
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          assertThatThrownBy(() -> Node.start(world, settings))
-              .isInstanceOf(StartupException.class)
-              .hasMessageContaining("stores of the listener SSL cannot be used")
-              .hasMessageContaining("nowhere.pem");
-          assertThat(world.disk().exists(Path.of("/data"))).isFalse();
-        });
+    world.run(() -> {
+      assertThatThrownBy(() -> Node.start(world, settings))
+          .isInstanceOf(StartupException.class)
+          .hasMessageContaining("stores of the listener SSL cannot be used")
+          .hasMessageContaining("nowhere.pem");
+      assertThat(world.disk().exists(Path.of("/data"))).isFalse();
+    });
   }
 }

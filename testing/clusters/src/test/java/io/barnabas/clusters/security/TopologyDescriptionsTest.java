@@ -129,10 +129,8 @@ class TopologyDescriptionsTest {
     List<DescribedGroup> described =
         send(client, request, StreamsGroupDescribeResponseData.class).groups();
     assertThat(described)
-        .allMatch(
-            it ->
-                (it.topologyDescription() != null)
-                    == (it.topologyDescriptionStatus() == AVAILABLE));
+        .allMatch(it ->
+            (it.topologyDescription() != null) == (it.topologyDescriptionStatus() == AVAILABLE));
     return described.stream().map(DescribedGroup::topologyDescriptionStatus).toList();
   }
 
@@ -152,32 +150,30 @@ class TopologyDescriptionsTest {
 
   @Test
   void sendingNeedsReadOnTheGroupAndSeeingNeedsAllTopics() {
-    run(
-        (admin, bob) -> {
-          allowBob(admin, AclOperation.DESCRIBE, ResourceType.GROUP, "a");
-          assertThat(update(bob, "a", 1)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
-          allowBob(admin, AclOperation.READ, ResourceType.GROUP, "a");
-          assertThat(update(bob, "a", 1)).isEqualTo(Errors.NONE);
-          allowBob(admin, AclOperation.DESCRIBE, ResourceType.TOPIC, "in");
-          assertThat(statuses(bob, "a")).containsExactly(ERROR);
-          allowBob(admin, AclOperation.DESCRIBE, ResourceType.TOPIC, "out");
-          assertThat(statuses(bob, "a")).containsExactly(AVAILABLE);
-        });
+    run((admin, bob) -> {
+      allowBob(admin, AclOperation.DESCRIBE, ResourceType.GROUP, "a");
+      assertThat(update(bob, "a", 1)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+      allowBob(admin, AclOperation.READ, ResourceType.GROUP, "a");
+      assertThat(update(bob, "a", 1)).isEqualTo(Errors.NONE);
+      allowBob(admin, AclOperation.DESCRIBE, ResourceType.TOPIC, "in");
+      assertThat(statuses(bob, "a")).containsExactly(ERROR);
+      allowBob(admin, AclOperation.DESCRIBE, ResourceType.TOPIC, "out");
+      assertThat(statuses(bob, "a")).containsExactly(AVAILABLE);
+    });
   }
 
   @Test
   void descriptionsAndResponsesAreBounded() {
-    run(
-        (admin, _) -> {
-          for (String group : List.of("a", "b", "c")) {
-            assertThat(isAskedOnJoining(admin, group, "m", 1)).isTrue();
-            assertThat(update(admin, group, 250)).isEqualTo(Errors.NONE);
-          }
-          assertThat(update(admin, "c", 270))
-              .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
-          assertThat(statuses(admin, "a", "b", "c")).containsExactly(AVAILABLE, AVAILABLE, ERROR);
-          assertThat(statuses(admin, "c")).containsExactly(AVAILABLE);
-        });
+    run((admin, _) -> {
+      for (String group : List.of("a", "b", "c")) {
+        assertThat(isAskedOnJoining(admin, group, "m", 1)).isTrue();
+        assertThat(update(admin, group, 250)).isEqualTo(Errors.NONE);
+      }
+      assertThat(update(admin, "c", 270))
+          .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
+      assertThat(statuses(admin, "a", "b", "c")).containsExactly(AVAILABLE, AVAILABLE, ERROR);
+      assertThat(statuses(admin, "c")).containsExactly(AVAILABLE);
+    });
   }
 
   @Test

@@ -199,11 +199,10 @@ public final class AimedFaults {
   private boolean isWorthIt(int node, DiskChanged change) {
     return run.topics().stream()
         .filter(run::isAlone)
-        .allMatch(
-            topic ->
-                isJournalWrite(change)
-                    ? hasReplica(node, topic)
-                    : change.path().toString().contains("/" + topic + "-"));
+        .allMatch(topic ->
+            isJournalWrite(change)
+                ? hasReplica(node, topic)
+                : change.path().toString().contains("/" + topic + "-"));
   }
 
   /** A journal takes the records of all replicas in its directory. */

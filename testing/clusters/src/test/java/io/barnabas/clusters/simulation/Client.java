@@ -205,17 +205,16 @@ public final class Client implements AutoCloseable {
     Map<Integer, Route> known = routes.computeIfAbsent(topic, t -> new HashMap<>());
     found
         .partitions()
-        .forEach(
-            partition -> {
-              Route before = known.get(partition.partitionIndex());
-              if (before == null
-                  || !before.topic().equals(found.topicId())
-                  || before.leaderEpoch() <= partition.leaderEpoch()) {
-                known.put(
-                    partition.partitionIndex(),
-                    new Route(found.topicId(), partition.leaderId(), partition.leaderEpoch()));
-              }
-            });
+        .forEach(partition -> {
+          Route before = known.get(partition.partitionIndex());
+          if (before == null
+              || !before.topic().equals(found.topicId())
+              || before.leaderEpoch() <= partition.leaderEpoch()) {
+            known.put(
+                partition.partitionIndex(),
+                new Route(found.topicId(), partition.leaderId(), partition.leaderEpoch()));
+          }
+        });
   }
 
   @Override

@@ -236,11 +236,10 @@ public abstract class ClusterRun {
   /** Runs it to its end, and throws what was wrong. */
   public final void carryOut() {
     RunEnd end =
-        world.run(
-            () -> {
-              runAll();
-              awaitNoAlarm();
-            });
+        world.run(() -> {
+          runAll();
+          awaitNoAlarm();
+        });
     if (end != RunEnd.FINISHED) {
       throw new AssertionError("the first machine crashed");
     }

@@ -170,17 +170,16 @@ public final class Faults {
     long endNanos = run.now() + (300 + run.below(700)) * ClusterRun.MILLISECOND_NANOS;
     long delayNanos = (100 + run.below(300)) * ClusterRun.MILLISECOND_NANOS;
     nodes.injected(Fault.OVERLOAD, id);
-    run.observe(
-        event -> {
-          if (event instanceof Sent sent
-              && run.now() < endNanos
-              && !nodes.isHealed()
-              && sent.machine().equals(Nodes.machine(id))
-              && sent.to().getPort() >= Nodes.PORT
-              && sent.to().getPort() <= Nodes.QUORUM_PORT) {
-            sent.reply().accept(delayNanos);
-          }
-        });
+    run.observe(event -> {
+      if (event instanceof Sent sent
+          && run.now() < endNanos
+          && !nodes.isHealed()
+          && sent.machine().equals(Nodes.machine(id))
+          && sent.to().getPort() >= Nodes.PORT
+          && sent.to().getPort() <= Nodes.QUORUM_PORT) {
+        sent.reply().accept(delayNanos);
+      }
+    });
   }
 
   private void jumpClock() {

@@ -181,14 +181,12 @@ public final class HealedClusterChecks {
     List<String> found = new ArrayList<>();
     topic
         .partitions()
-        .forEach(
-            (number, partition) -> {
-              if (!isWhole(partition) || !isTheSame(topic, number)) {
-                var logs = partition.replicas().stream().map(id -> stored(id, topic, number));
-                found.add(
-                    "%s-%s %s has %s".formatted(topic.name(), number, partition, logs.toList()));
-              }
-            });
+        .forEach((number, partition) -> {
+          if (!isWhole(partition) || !isTheSame(topic, number)) {
+            var logs = partition.replicas().stream().map(id -> stored(id, topic, number));
+            found.add("%s-%s %s has %s".formatted(topic.name(), number, partition, logs.toList()));
+          }
+        });
     return found;
   }
 

@@ -285,19 +285,18 @@ public final class HistoryChecker {
   // --- losses
 
   private void checkLosses() {
-    logs.forEach(
-        (part, log) -> {
-          Set<String> kept = new HashSet<>();
-          log.forEach(seen -> kept.add(seen.value()));
-          long end = log.isEmpty() ? 0 : log.getLast().offset() + 1;
-          for (Event event : events) {
-            if (event instanceof Send send && send.part().equals(part)) {
-              checkLoss(send, kept, end);
-            } else if (event instanceof Poll poll && poll.part().equals(part)) {
-              checkLoss(poll, kept);
-            }
-          }
-        });
+    logs.forEach((part, log) -> {
+      Set<String> kept = new HashSet<>();
+      log.forEach(seen -> kept.add(seen.value()));
+      long end = log.isEmpty() ? 0 : log.getLast().offset() + 1;
+      for (Event event : events) {
+        if (event instanceof Send send && send.part().equals(part)) {
+          checkLoss(send, kept, end);
+        } else if (event instanceof Poll poll && poll.part().equals(part)) {
+          checkLoss(poll, kept);
+        }
+      }
+    });
   }
 
   private void checkLoss(Send send, Set<String> kept, long end) {

@@ -114,9 +114,8 @@ public final class Operator {
             .setNumPartitions(partitions)
             .setReplicationFactor((short) replicas);
     new TreeMap<>(settings)
-        .forEach(
-            (key, value) ->
-                topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+        .forEach((key, value) ->
+            topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
     var request = new CreateTopicsRequestData().setTimeoutMs(Client.TIMEOUT_MS);
     request.topics().add(topic);
     return ask(request, CreateTopicsResponseData.class)
@@ -153,9 +152,8 @@ public final class Operator {
     run.tell("sets %s for %s %s".formatted(sorted, of.type(), of.name()));
     var resource =
         new AlterConfigsResource().setResourceType(of.type().id()).setResourceName(of.name());
-    sorted.forEach(
-        (name, value) ->
-            resource.configs().add(new AlterableConfig().setName(name).setValue(value)));
+    sorted.forEach((name, value) ->
+        resource.configs().add(new AlterableConfig().setName(name).setValue(value)));
     var request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
     return ask(request, IncrementalAlterConfigsResponseData.class)
@@ -183,10 +181,9 @@ public final class Operator {
             .map(response -> response.topics().find(topic.name()).partitions().find(number))
             .filter(result -> result.errorCode() == 0)
             .map(result -> result.lowWatermark());
-    start.ifPresent(
-        low ->
-            run.history()
-                .add(new Trimmed(part, low, run.newestEpoch(topic.id(), number), client.now())));
+    start.ifPresent(low ->
+        run.history()
+            .add(new Trimmed(part, low, run.newestEpoch(topic.id(), number), client.now())));
     return start.isPresent();
   }
 
@@ -247,21 +244,19 @@ public final class Operator {
   private boolean revivesOldFiles(TopicPartition partition, List<Integer> replicas) {
     return run.isCompacted(partition.topic())
         && replicas.stream()
-            .anyMatch(
-                id ->
-                    !run.assigned(partition).contains(id)
-                        && ReplicaFiles.of(run.nodes(), id, partition).exists());
+            .anyMatch(id ->
+                !run.assigned(partition).contains(id)
+                    && ReplicaFiles.of(run.nodes(), id, partition).exists());
   }
 
   /** Makes a replica the preferred one, and asks for its election. */
   public void makeLeader(TopicPartition partition, int node) {
     run.partition(partition)
         .filter(state -> state.replicas().contains(node) && !state.isReassigning())
-        .ifPresent(
-            state ->
-                reassign(
-                    partition,
-                    Stream.concat(Stream.of(node), state.replicas().stream()).distinct().toList()));
+        .ifPresent(state ->
+            reassign(
+                partition,
+                Stream.concat(Stream.of(node), state.replicas().stream()).distinct().toList()));
     elect(ElectionType.PREFERRED, partition.topic());
   }
 

@@ -66,48 +66,45 @@ class TransactionsInAClusterTest {
 
   @Test
   void aTransactionGoesOnAfterARestartOfAllNodes() {
-    run(
-        (cluster, topic, producer) -> {
-          producer.write("t", 0, "before");
-          restartAll(cluster);
-          producer.write("t", 0, "after");
-          producer.endTransaction(true);
-          assertThat(committedUpTo(cluster, topic, 3)).containsExactly("before", "after");
-        });
+    run((cluster, topic, producer) -> {
+      producer.write("t", 0, "before");
+      restartAll(cluster);
+      producer.write("t", 0, "after");
+      producer.endTransaction(true);
+      assertThat(committedUpTo(cluster, topic, 3)).containsExactly("before", "after");
+    });
   }
 
   @Test
   void anAbandonedTransactionTimesOutAfterARestartOfAllNodes() {
-    run(
-        (cluster, topic, producer) -> {
-          producer.write("t", 0, "abandoned");
-          restartAll(cluster);
-          assertThat(committedUpTo(cluster, topic, 2)).isEmpty();
-          assertThat(StableReads.fetch(cluster, topic, 0).abortedTransactions()).hasSize(1);
-        });
+    run((cluster, topic, producer) -> {
+      producer.write("t", 0, "abandoned");
+      restartAll(cluster);
+      assertThat(committedUpTo(cluster, topic, 2)).isEmpty();
+      assertThat(StableReads.fetch(cluster, topic, 0).abortedTransactions()).hasSize(1);
+    });
   }
 
   /** The former coordinator's last state of the id is older than the time of expiry. */
   @Test
   void anIdExpiresOnlyAtTheNodeThatLeads() {
-    run(
-        (cluster, topic, producer) -> {
-          int former = producer.coordinator();
-          cluster.silence(former);
-          cluster.await("the others notice", LONG_MS, () -> cluster.isFenced(former));
-          cluster.heal(former);
-          cluster.await("the node is back", LONG_MS, () -> cluster.takesPart(former));
-          for (int i = 0; i < 4; i++) {
-            producer.write("t", 0, "v");
-            producer.endTransaction(true);
-            cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(10));
-          }
-          assertThat(describe(cluster, former)).isEqualTo(Errors.NOT_COORDINATOR);
-          assertThat(describe(cluster, producer.coordinator())).isEqualTo(Errors.NONE);
-          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(25));
-          assertThat(describe(cluster, producer.coordinator()))
-              .isEqualTo(Errors.TRANSACTIONAL_ID_NOT_FOUND);
-        });
+    run((cluster, topic, producer) -> {
+      int former = producer.coordinator();
+      cluster.silence(former);
+      cluster.await("the others notice", LONG_MS, () -> cluster.isFenced(former));
+      cluster.heal(former);
+      cluster.await("the node is back", LONG_MS, () -> cluster.takesPart(former));
+      for (int i = 0; i < 4; i++) {
+        producer.write("t", 0, "v");
+        producer.endTransaction(true);
+        cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(10));
+      }
+      assertThat(describe(cluster, former)).isEqualTo(Errors.NOT_COORDINATOR);
+      assertThat(describe(cluster, producer.coordinator())).isEqualTo(Errors.NONE);
+      cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(25));
+      assertThat(describe(cluster, producer.coordinator()))
+          .isEqualTo(Errors.TRANSACTIONAL_ID_NOT_FOUND);
+    });
   }
 
   private static Errors describe(SimulatedCluster cluster, int node) throws IOException {
@@ -159,23 +156,22 @@ class TransactionsInAClusterTest {
 
   @Test
   void aFollowerKeepsOpenAndAbortedRecordsFromConsumersOfCommittedOnes() {
-    run(
-        (cluster, topic, producer) -> {
-          producer.write("t", 0, "aborted");
-          producer.endTransaction(false);
-          producer.write("t", 0, "committed");
-          producer.endTransaction(true);
-          producer.write("t", 0, "open");
-          int follower = cluster.newest().partition(topic, 0).orElseThrow().leader() % 3 + 1;
-          // The follower hears of the high watermark with its next fetch.
-          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(2));
-          PartitionData read = StableReads.fetchFrom(cluster, follower, topic, 0);
-          assertThat(read.highWatermark()).isEqualTo(5);
-          assertThat(read.lastStableOffset()).isEqualTo(4);
-          assertThat(read.abortedTransactions())
-              .containsExactly(
-                  new AbortedTransaction().setProducerId(producer.producerId()).setFirstOffset(0));
-          assertThat(StableReads.committed(read)).containsExactly("committed");
-        });
+    run((cluster, topic, producer) -> {
+      producer.write("t", 0, "aborted");
+      producer.endTransaction(false);
+      producer.write("t", 0, "committed");
+      producer.endTransaction(true);
+      producer.write("t", 0, "open");
+      int follower = cluster.newest().partition(topic, 0).orElseThrow().leader() % 3 + 1;
+      // The follower hears of the high watermark with its next fetch.
+      cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(2));
+      PartitionData read = StableReads.fetchFrom(cluster, follower, topic, 0);
+      assertThat(read.highWatermark()).isEqualTo(5);
+      assertThat(read.lastStableOffset()).isEqualTo(4);
+      assertThat(read.abortedTransactions())
+          .containsExactly(
+              new AbortedTransaction().setProducerId(producer.producerId()).setFirstOffset(0));
+      assertThat(StableReads.committed(read)).containsExactly("committed");
+    });
   }
 }

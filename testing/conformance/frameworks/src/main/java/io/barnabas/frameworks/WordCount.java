@@ -30,12 +30,11 @@ public final class WordCount {
     KafkaStreams streams =
         new KafkaStreams(topology(arguments[2], arguments[3]), settings(arguments));
     CountDownLatch ended = new CountDownLatch(1);
-    streams.setUncaughtExceptionHandler(
-        failure -> {
-          System.err.println("Counting has failed: " + failure);
-          ended.countDown();
-          return StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-        });
+    streams.setUncaughtExceptionHandler(failure -> {
+      System.err.println("Counting has failed: " + failure);
+      ended.countDown();
+      return StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+    });
     streams.start();
     ended.await();
     System.exit(1);

@@ -62,14 +62,13 @@ final class Interruptions {
   private static void fillUp(SimulatedCopy node, SimulatedCopy.Step<?> step) throws Exception {
     node.disk.resize(
         SimulatedCopy.DISK_BYTES - node.disk.usableBytes(node.node().directories().getFirst()));
-    node.call(
-        (world, file) -> {
-          try {
-            return step.on(world, file);
-          } catch (IOException e) {
-            return assertThat(e).hasMessageContaining("No space");
-          }
-        });
+    node.call((world, file) -> {
+      try {
+        return step.on(world, file);
+      } catch (IOException e) {
+        return assertThat(e).hasMessageContaining("No space");
+      }
+    });
     node.disk.resize(SimulatedCopy.DISK_BYTES);
   }
 

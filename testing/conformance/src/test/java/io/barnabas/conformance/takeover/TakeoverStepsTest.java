@@ -165,16 +165,15 @@ class TakeoverStepsTest {
         (world, node) -> new KeptFiles(world.disk(), node).finish(true);
     copy.call(TAKE_OVER);
     assertThatThrownBy(() -> copy.call(finish)).hasStackTraceContaining("has not run since");
-    copy.call(
-        (world, file) -> {
-          try (var node = Node.start(world, withoutNetwork(file))) {
-            assertThat(node.awaitReady()).isTrue();
-            assertThat(new KeptFiles(world.disk(), file).finish(false).directories()).hasSize(2);
-            assertThat(finish.on(world, file).directories()).hasSize(2);
-            assertThat(node.offlinePartitions()).isEmpty();
-            return node.clusterId();
-          }
-        });
+    copy.call((world, file) -> {
+      try (var node = Node.start(world, withoutNetwork(file))) {
+        assertThat(node.awaitReady()).isTrue();
+        assertThat(new KeptFiles(world.disk(), file).finish(false).directories()).hasSize(2);
+        assertThat(finish.on(world, file).directories()).hasSize(2);
+        assertThat(node.offlinePartitions()).isEmpty();
+        return node.clusterId();
+      }
+    });
     assertThat(copy.files().keySet())
         .noneMatch(
             path -> path.toString().contains("/.kafka/") || path.toString().contains("-finished"));

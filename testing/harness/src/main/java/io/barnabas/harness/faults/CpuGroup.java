@@ -24,11 +24,10 @@ public final class CpuGroup implements Closeable {
   /** Why this machine cannot have such groups; empty if it can. */
   public static Optional<String> missing() {
     return Commands.missing("sh")
-        .or(
-            () ->
-                isVersion1() || Files.exists(VERSION_2.resolve("cgroup.controllers"))
-                    ? Optional.empty()
-                    : Optional.of("there are no control groups"));
+        .or(() ->
+            isVersion1() || Files.exists(VERSION_2.resolve("cgroup.controllers"))
+                ? Optional.empty()
+                : Optional.of("there are no control groups"));
   }
 
   private static boolean isVersion1() {

@@ -79,11 +79,10 @@ public final class SampleData {
       throws IOException, InterruptedException, ExecutionException {
     try (Admin admin = Admin.create(adminSettings(bootstrapServers))) {
       List<NewTopic> topics = new ArrayList<>();
-      TOPICS.forEach(
-          (name, policy) ->
-              topics.add(
-                  new NewTopic(name, PARTITIONS, (short) nodes)
-                      .configs(Map.of("cleanup.policy", policy, "segment.bytes", "1048576"))));
+      TOPICS.forEach((name, policy) ->
+          topics.add(
+              new NewTopic(name, PARTITIONS, (short) nodes)
+                  .configs(Map.of("cleanup.policy", policy, "segment.bytes", "1048576"))));
       admin.createTopics(topics).all().get();
       admin.deleteTopics(List.of("deleted")).all().get();
       for (String codec : List.of("none", "gzip", "lz4")) {
@@ -252,10 +251,9 @@ public final class SampleData {
       throws InterruptedException, ExecutionException {
     return admin.describeConfigs(List.of(resource)).all().get().values().stream()
         .flatMap(config -> config.entries().stream())
-        .filter(
-            entry ->
-                entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
-                    || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)
+        .filter(entry ->
+            entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)
         .filter(entry -> resource.type() == ConfigResource.Type.TOPIC || !entry.isDefault())
         .map(entry -> "setting %s %s=%s".formatted(resource, entry.name(), entry.value()))
         .sorted()

@@ -71,11 +71,10 @@ final class GroupCommands {
         .filter(
             it -> it.lag().isPresent() ? it.lag().getAsLong() > 0 : !it.start().equals(it.end()))
         .limit(MAX_NAMED_PARTITIONS)
-        .map(
-            it ->
-                it.lag().isPresent()
-                    ? it.lag().getAsLong() + " in " + it.id()
-                    : "no commit for " + it.id())
+        .map(it ->
+            it.lag().isPresent()
+                ? it.lag().getAsLong() + " in " + it.id()
+                : "no commit for " + it.id())
         .collect(Collectors.joining(", "));
   }
 

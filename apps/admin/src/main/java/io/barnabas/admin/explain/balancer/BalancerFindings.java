@@ -97,10 +97,9 @@ public final class BalancerFindings {
 
   private static Optional<Finding> waiting(BalancerView view) {
     return view.waiting()
-        .map(
-            wait ->
-                Finding.of(BalancerCause.BALANCER_WAITS, BalancerText.waiting(view, wait))
-                    .steps(BalancerText.remedy(wait).stream().toList()));
+        .map(wait ->
+            Finding.of(BalancerCause.BALANCER_WAITS, BalancerText.waiting(view, wait))
+                .steps(BalancerText.remedy(wait).stream().toList()));
   }
 
   private static List<Finding> holds(BalancerView view) {
@@ -113,10 +112,9 @@ public final class BalancerFindings {
               .steps(List.of(BalancerText.resume())));
     }
     BalancerText.stall(view)
-        .map(
-            stall ->
-                Finding.of(BalancerCause.BALANCER_STALLED, BalancerText.stalled(stall))
-                    .steps(List.of(BalancerText.remedy(stall))))
+        .map(stall ->
+            Finding.of(BalancerCause.BALANCER_STALLED, BalancerText.stalled(stall))
+                .steps(List.of(BalancerText.remedy(stall))))
         .ifPresent(findings::add);
     return findings;
   }

@@ -37,9 +37,8 @@ final class AddressFinding {
         .filter(each -> !arrived.contains(each.key()))
         .filter(each -> each.nowMs() - each.report().firstSeenMs() >= PATIENCE_MS)
         .max(Comparator.comparingLong(each -> each.report().lastRequestMs()))
-        .flatMap(
-            client ->
-                of(client, ask.apply(ClientsQuery.all().ofHosts(List.of(client.key().host())))));
+        .flatMap(client ->
+            of(client, ask.apply(ClientsQuery.all().ofHosts(List.of(client.key().host())))));
   }
 
   private static Optional<Finding> of(ClientOnNode client, Responses<ClientsReport> ofHost) {
@@ -80,10 +79,9 @@ final class AddressFinding {
     SortedMap<Integer, String> addresses = new TreeMap<>();
     ofHost
         .byNode()
-        .forEach(
-            (node, report) ->
-                Optional.ofNullable(report.advertised().get(listener))
-                    .ifPresent(address -> addresses.put(node, address)));
+        .forEach((node, report) ->
+            Optional.ofNullable(report.advertised().get(listener))
+                .ifPresent(address -> addresses.put(node, address)));
     addresses.remove(client.node(), client.report().localAddress());
     ClientOnNode.allOf(ofHost).stream()
         .filter(other -> other.key().listener().equals(listener))
@@ -104,9 +102,8 @@ final class AddressFinding {
     String reached = client.report().localAddress();
     return Optional.ofNullable(unproven.get(client.node()))
         .filter(advertised -> Addresses.differ(advertised, reached))
-        .map(
-            advertised ->
-                "It reached node %s at %s, but the node advertises %s."
-                    .formatted(client.node(), reached, advertised));
+        .map(advertised ->
+            "It reached node %s at %s, but the node advertises %s."
+                .formatted(client.node(), reached, advertised));
   }
 }

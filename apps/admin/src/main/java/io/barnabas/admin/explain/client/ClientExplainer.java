@@ -79,11 +79,10 @@ public final class ClientExplainer {
 
   private static boolean isNamedIn(Responses<ClientsReport> responses) {
     return responses.byNode().values().stream()
-        .anyMatch(
-            report ->
-                !report.clients().isEmpty()
-                    || report.failedConnections().stream()
-                        .anyMatch(each -> each.clientId().isPresent()));
+        .anyMatch(report ->
+            !report.clients().isEmpty()
+                || report.failedConnections().stream()
+                    .anyMatch(each -> each.clientId().isPresent()));
   }
 
   private static Finding notSeen(boolean ownOnly, boolean isAddress) {

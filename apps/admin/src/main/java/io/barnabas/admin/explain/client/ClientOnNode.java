@@ -22,11 +22,10 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
     List<ClientOnNode> all = new ArrayList<>();
     responses
         .byNode()
-        .forEach(
-            (node, report) ->
-                report
-                    .clients()
-                    .forEach(client -> all.add(new ClientOnNode(node, report.timeMs(), client))));
+        .forEach((node, report) ->
+            report
+                .clients()
+                .forEach(client -> all.add(new ClientOnNode(node, report.timeMs(), client))));
     return all;
   }
 

@@ -46,18 +46,14 @@ final class ConnectionFindings {
     List<OnNode> all = new ArrayList<>();
     responses
         .byNode()
-        .forEach(
-            (node, report) ->
-                report
-                    .failedConnections()
-                    .forEach(each -> all.add(new OnNode(node, report.timeMs(), each))));
+        .forEach((node, report) ->
+            report
+                .failedConnections()
+                .forEach(each -> all.add(new OnNode(node, report.timeMs(), each))));
     boolean isNamed = all.stream().anyMatch(each -> each.failure().clientId().isPresent());
     return all.stream()
-        .filter(
-            each ->
-                isAddress
-                    || each.failure().clientId().isPresent()
-                    || (!isNamed && mayBeOf(each, seen)))
+        .filter(each ->
+            isAddress || each.failure().clientId().isPresent() || (!isNamed && mayBeOf(each, seen)))
         .sorted(Comparator.comparingLong(OnNode::ageMs))
         .collect(
             Collectors.groupingBy(
@@ -108,14 +104,13 @@ final class ConnectionFindings {
     FailedConnection failure = each.failure();
     return each.ageMs() > ClientOnNode.RECENT_MS
         || seen.stream()
-            .anyMatch(
-                client ->
-                    client.node() == each.node()
-                        && client.key().host().equals(failure.host())
-                        && failure.clientId().filter(client.key().clientId()::equals).isPresent()
-                        && !client.report().onlyBootstrapped()
-                        && client.report().connections() > 0
-                        && client.report().lastRequestMs() > failure.lastMs());
+            .anyMatch(client ->
+                client.node() == each.node()
+                    && client.key().host().equals(failure.host())
+                    && failure.clientId().filter(client.key().clientId()::equals).isPresent()
+                    && !client.report().onlyBootstrapped()
+                    && client.report().connections() > 0
+                    && client.report().lastRequestMs() > failure.lastMs());
   }
 
   private static Finding describe(FailedConnection failure) {

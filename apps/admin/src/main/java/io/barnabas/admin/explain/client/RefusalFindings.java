@@ -131,14 +131,13 @@ final class RefusalFindings {
           && own.anyMatch(
               client -> client.lastRequestMs() > each.refusal().lastMs() + MAX_BACKOFF_MS);
     }
-    return own.anyMatch(
-        client ->
-            (!api.equals(ApiKeys.FETCH.name)
-                    && uses(client.produced(), topic.get(), afterMs)
-                    && client.produceTimes().filter(t -> t.lastMs() > afterMs).isPresent())
-                || (!api.equals(ApiKeys.PRODUCE.name)
-                    && uses(client.fetched(), topic.get(), each.refusal().lastMs())
-                    && client.lastFetchMs().orElse(0) > afterMs));
+    return own.anyMatch(client ->
+        (!api.equals(ApiKeys.FETCH.name)
+                && uses(client.produced(), topic.get(), afterMs)
+                && client.produceTimes().filter(t -> t.lastMs() > afterMs).isPresent())
+            || (!api.equals(ApiKeys.PRODUCE.name)
+                && uses(client.fetched(), topic.get(), each.refusal().lastMs())
+                && client.lastFetchMs().orElse(0) > afterMs));
   }
 
   private static boolean uses(List<TopicTraffic> topics, String topic, long afterMs) {

@@ -137,11 +137,10 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
     Optional<String> target =
         refusal
             .topic()
-            .map(
-                topic ->
-                    refusal.partition().isPresent()
-                        ? topic + "-" + refusal.partition().getAsInt()
-                        : topic);
+            .map(topic ->
+                refusal.partition().isPresent()
+                    ? topic + "-" + refusal.partition().getAsInt()
+                    : topic);
     if (isWrite()) {
       return "Writes" + target.map(" to "::concat).orElse("");
     }

@@ -79,9 +79,8 @@ final class SpeedFindings {
   static List<Finding> of(List<ClientOnNode> seen) {
     Stream<Finding> throttled =
         seen.stream()
-            .flatMap(
-                client ->
-                    client.report().throttling().stream().map(each -> throttled(client, each)));
+            .flatMap(client ->
+                client.report().throttling().stream().map(each -> throttled(client, each)));
     Stream<Finding> slow =
         slowestFirst(seen).stream()
             .filter(each -> each.isSlow() && each.client().isRecent(each.times().lastMs()))

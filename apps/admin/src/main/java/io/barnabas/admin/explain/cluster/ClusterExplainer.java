@@ -98,9 +98,8 @@ public final class ClusterExplainer {
     ClusterHealth health = ClusterHealth.read(probe);
     return health
         .view()
-        .map(
-            view ->
-                new ClusterExplainer("Node " + id, reports, health).node(view, member(view, id)))
+        .map(view ->
+            new ClusterExplainer("Node " + id, reports, health).node(view, member(view, id)))
         .orElseGet(() -> starting("Node " + id, health));
   }
 
@@ -141,11 +140,10 @@ public final class ClusterExplainer {
     health.balancer().map(BalancerFindings::ofCluster).ifPresent(notes::addAll);
     nodes
         .byNode()
-        .forEach(
-            (id, report) ->
-                report.disks().stream()
-                    .filter(UsageFindings::fillsSoon)
-                    .forEach(disk -> notes.add(UsageFindings.disk(id, disk))));
+        .forEach((id, report) ->
+            report.disks().stream()
+                .filter(UsageFindings::fillsSoon)
+                .forEach(disk -> notes.add(UsageFindings.disk(id, disk))));
     if (!nodes.byNode().isEmpty()) {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
@@ -180,9 +178,8 @@ public final class ClusterExplainer {
   private boolean isOnlySlow(ClusterView view) {
     return view.quorum().state() == QuorumView.State.UNKNOWN
         && nodes.byNode().entrySet().stream()
-            .anyMatch(
-                it ->
-                    it.getValue().cluster().activeController().equals(OptionalInt.of(it.getKey())));
+            .anyMatch(it ->
+                it.getValue().cluster().activeController().equals(OptionalInt.of(it.getKey())));
   }
 
   /** The problems that leave every partition served. */
@@ -192,11 +189,8 @@ public final class ClusterExplainer {
     findings.addAll(new StabilityFindings(view.members(), recent.events()).all());
     nodes
         .byNode()
-        .forEach(
-            (id, report) ->
-                report
-                    .disks()
-                    .forEach(it -> UsageFindings.strays(id, it).ifPresent(findings::add)));
+        .forEach((id, report) ->
+            report.disks().forEach(it -> UsageFindings.strays(id, it).ifPresent(findings::add)));
     nodes
         .byNode()
         .forEach((id, it) -> findings.addAll(HeapFindings.of(id, it.heap(), it.timeMs())));
@@ -251,10 +245,9 @@ public final class ClusterExplainer {
     int id = member.id();
     List<Finding> problems =
         problems(view).stream()
-            .filter(
-                each ->
-                    each.node().equals(OptionalInt.of(id))
-                        || each.is(ClusterCause.NO_ACTIVE_CONTROLLER))
+            .filter(each ->
+                each.node().equals(OptionalInt.of(id))
+                    || each.is(ClusterCause.NO_ACTIVE_CONTROLLER))
             .map(each -> each.at(OptionalInt.empty()))
             .toList();
     out.findings(problems);
@@ -287,10 +280,8 @@ public final class ClusterExplainer {
                   Amounts.count(member.replicas(), "replica"),
                   Amounts.count(member.leads(), "partition")));
     }
-    report.ifPresent(
-        it ->
-            out.fact(
-                "It has run for %s.".formatted(Amounts.duration(it.timeMs() - it.startedMs()))));
+    report.ifPresent(it ->
+        out.fact("It has run for %s.".formatted(Amounts.duration(it.timeMs() - it.startedMs()))));
     addGaps(view, node -> node == id);
     return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS).ofNode(id));
   }

@@ -115,17 +115,12 @@ record HealthFindings(
   /** From the nodes' reports, because the view has no disks of a fenced node. */
   private List<Finding> hungDisks() {
     List<Finding> hung = new ArrayList<>();
-    nodes.forEach(
-        (node, report) ->
-            report.disks().stream()
-                .filter(disk -> disk.state() == DiskState.HUNG)
-                .map(
-                    disk ->
-                        diskThat(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
-                .forEach(
-                    finding ->
-                        hung.add(
-                            finding.step("Check the kernel log of node %s.".formatted(node)))));
+    nodes.forEach((node, report) ->
+        report.disks().stream()
+            .filter(disk -> disk.state() == DiskState.HUNG)
+            .map(disk -> diskThat(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
+            .forEach(finding ->
+                hung.add(finding.step("Check the kernel log of node %s.".formatted(node)))));
     return hung;
   }
 

@@ -96,11 +96,9 @@ record StabilityFindings(List<Member> members, List<Event> events) {
         .details(
             byCause.values().stream()
                 .limit(MAX_REASONS)
-                .map(
-                    alike ->
-                        "%s, because %s."
-                            .formatted(
-                                Amounts.count(alike.size(), "time"), alike.getFirst().reason()))
+                .map(alike ->
+                    "%s, because %s."
+                        .formatted(Amounts.count(alike.size(), "time"), alike.getFirst().reason()))
                 .toList());
   }
 

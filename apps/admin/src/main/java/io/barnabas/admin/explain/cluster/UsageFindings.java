@@ -60,26 +60,25 @@ final class UsageFindings {
 
   static Optional<Finding> strays(int node, DiskReport disk) {
     return disk.strays()
-        .map(
-            strays ->
-                Finding.of(
-                        ClusterCause.STRAY_FOLDERS,
-                        "%s on node %s has %s with %s."
-                            .formatted(
-                                disk.directory(),
-                                node,
-                                Amounts.count(strays.folders(), "stray folder"),
-                                Amounts.bytes(strays.bytes())))
-                    .at(OptionalInt.of(node))
-                    .because(
-                        "When the node started, the cluster did not have these replicas on it."
-                            + " Their topics were deleted or they were moved while it was away, or"
-                            + " the metadata was lost.")
-                    .details(strays.some())
-                    .step(
-                        "If that was intended, delete the folders whose names end in -stray. The"
-                            + " node does not use them, and may go on running.")
-                    .step("If not, 'barnabas strays --help' says how to get the topics back."));
+        .map(strays ->
+            Finding.of(
+                    ClusterCause.STRAY_FOLDERS,
+                    "%s on node %s has %s with %s."
+                        .formatted(
+                            disk.directory(),
+                            node,
+                            Amounts.count(strays.folders(), "stray folder"),
+                            Amounts.bytes(strays.bytes())))
+                .at(OptionalInt.of(node))
+                .because(
+                    "When the node started, the cluster did not have these replicas on it."
+                        + " Their topics were deleted or they were moved while it was away, or"
+                        + " the metadata was lost.")
+                .details(strays.some())
+                .step(
+                    "If that was intended, delete the folders whose names end in -stray. The"
+                        + " node does not use them, and may go on running.")
+                .step("If not, 'barnabas strays --help' says how to get the topics back."));
   }
 
   static boolean fillsSoon(DiskReport disk) {
@@ -110,14 +109,13 @@ final class UsageFindings {
   private static Optional<String> forecast(DiskReport disk) {
     return disk.untilFullMs().stream()
         .filter(untilMs -> untilMs < HORIZON_MS)
-        .mapToObj(
-            untilMs ->
-                ("It grew by %s in the last %s. At that rate, and unless retention frees"
-                        + " space, the disk is full in %s.")
-                    .formatted(
-                        Amounts.rate(disk.growthBytesPerSecond()),
-                        Amounts.duration(disk.windowMs()),
-                        Amounts.duration(untilMs)))
+        .mapToObj(untilMs ->
+            ("It grew by %s in the last %s. At that rate, and unless retention frees"
+                    + " space, the disk is full in %s.")
+                .formatted(
+                    Amounts.rate(disk.growthBytesPerSecond()),
+                    Amounts.duration(disk.windowMs()),
+                    Amounts.duration(untilMs)))
         .findFirst();
   }
 
@@ -127,15 +125,14 @@ final class UsageFindings {
             disk.largest().stream().limit(MAX_NAMED), disk.fastestGrowing().stream().limit(1))
         .distinct()
         .filter(each -> each.bytes() > 0)
-        .map(
-            each ->
-                "Topic %s has %s%s."
-                    .formatted(
-                        each.topic(),
-                        Amounts.bytes(each.bytes()),
-                        each.growthBytesPerSecond() >= 1
-                            ? ", and grows by " + Amounts.rate(each.growthBytesPerSecond())
-                            : ""))
+        .map(each ->
+            "Topic %s has %s%s."
+                .formatted(
+                    each.topic(),
+                    Amounts.bytes(each.bytes()),
+                    each.growthBytesPerSecond() >= 1
+                        ? ", and grows by " + Amounts.rate(each.growthBytesPerSecond())
+                        : ""))
         .toList();
   }
 

@@ -84,13 +84,12 @@ final class DeliveryFindings {
   private static List<Finding> denials(
       List<ClientView> clients, Predicate<Refusal> isOfGroup, long nowMs) {
     return clients.stream()
-        .flatMap(
-            client ->
-                client.refusals().stream()
-                    .filter(it -> it.denial().isPresent() && !it.api().equals("Produce"))
-                    .filter(it -> nowMs - it.lastMs() < RECENT_MS && isOfGroup.test(it))
-                    .limit(1)
-                    .map(refusal -> denied(client, refusal)))
+        .flatMap(client ->
+            client.refusals().stream()
+                .filter(it -> it.denial().isPresent() && !it.api().equals("Produce"))
+                .filter(it -> nowMs - it.lastMs() < RECENT_MS && isOfGroup.test(it))
+                .limit(1)
+                .map(refusal -> denied(client, refusal)))
         .limit(3)
         .toList();
   }
@@ -117,18 +116,16 @@ final class DeliveryFindings {
         group.partitions().stream().filter(it -> it.end().isEmpty()).toList();
     return offline.stream()
         .findFirst()
-        .map(
-            first ->
-                Finding.of(
-                        GroupProblem.PARTITION_UNAVAILABLE,
-                        "No leader responds for %s."
-                            .formatted(
-                                Amounts.some(
-                                    offline.stream().map(GroupView.Partition::id).toList())))
-                    .step(
-                        "See why.",
-                        ShellCommand.of(
-                            "explain partition", first.id().topic(), first.id().partition())));
+        .map(first ->
+            Finding.of(
+                    GroupProblem.PARTITION_UNAVAILABLE,
+                    "No leader responds for %s."
+                        .formatted(
+                            Amounts.some(offline.stream().map(GroupView.Partition::id).toList())))
+                .step(
+                    "See why.",
+                    ShellCommand.of(
+                        "explain partition", first.id().topic(), first.id().partition())));
   }
 
   /** A consumer that has passed the last stable offset reads uncommitted records too. */
@@ -155,15 +152,14 @@ final class DeliveryFindings {
                 "These consumers read no further than the first record of an open transaction.");
     return transaction
         .transaction()
-        .map(
-            id ->
-                finding
-                    .step(
-                        "Look at its producer and its timeout.",
-                        ShellCommand.of("transactions describe", id))
-                    .step(
-                        "If the producer is gone, abort it.",
-                        ShellCommand.of("transactions abort", id)))
+        .map(id ->
+            finding
+                .step(
+                    "Look at its producer and its timeout.",
+                    ShellCommand.of("transactions describe", id))
+                .step(
+                    "If the producer is gone, abort it.",
+                    ShellCommand.of("transactions abort", id)))
         .orElseGet(
             () -> finding.step("See whether it hangs.", ShellCommand.of("transactions list")));
   }
@@ -172,10 +168,9 @@ final class DeliveryFindings {
     List<GroupReport.Commit> pending =
         evidence.group().partitions().stream()
             .flatMap(each -> evidence.commit(each).stream())
-            .filter(
-                it ->
-                    it.pendingSinceMs().orElse(evidence.nowMs())
-                        <= evidence.nowMs() - GroupWords.LONG_TRANSACTION_MS)
+            .filter(it ->
+                it.pendingSinceMs().orElse(evidence.nowMs())
+                    <= evidence.nowMs() - GroupWords.LONG_TRANSACTION_MS)
             .toList();
     if (pending.isEmpty()) {
       return Optional.empty();
@@ -243,21 +238,18 @@ final class DeliveryFindings {
   static Finding unused(String group, GroupType type, long unread) {
     return Redrive.ownerOf(group)
         .filter(_ -> type == GroupType.SHARE)
-        .map(
-            redriven ->
-                Finding.of(
-                        GroupProblem.DEAD_LETTERS_WRITTEN,
-                        "This group keeps the progress of redrives, and %s newer than the last one."
-                            .formatted(Amounts.countIs(unread, "dead letter")))
-                    .step(
-                        "See which can be sent back.", ShellCommand.of("groups redrive", redriven)))
-        .orElseGet(
-            () ->
-                Finding.of(
-                        GroupProblem.NO_MEMBERS,
-                        "The group has no members, and %s to read."
-                            .formatted(Amounts.count(unread, "record")))
-                    .step("Start its consumers, or delete the group if it is no longer needed."));
+        .map(redriven ->
+            Finding.of(
+                    GroupProblem.DEAD_LETTERS_WRITTEN,
+                    "This group keeps the progress of redrives, and %s newer than the last one."
+                        .formatted(Amounts.countIs(unread, "dead letter")))
+                .step("See which can be sent back.", ShellCommand.of("groups redrive", redriven)))
+        .orElseGet(() ->
+            Finding.of(
+                    GroupProblem.NO_MEMBERS,
+                    "The group has no members, and %s to read."
+                        .formatted(Amounts.count(unread, "record")))
+                .step("Start its consumers, or delete the group if it is no longer needed."));
   }
 
   /** Why members get nothing although nothing is in their way. */
@@ -316,12 +308,11 @@ final class DeliveryFindings {
     List<GroupView.Partition> uncommitted =
         group.partitions().stream()
             .filter(it -> it.committed().isEmpty() && it.start().orElse(0) < it.end().orElse(0))
-            .filter(
-                it ->
-                    evidence
-                        .fetch(it)
-                        .filter(at -> at.last().offset() >= it.end().orElse(0))
-                        .isPresent())
+            .filter(it ->
+                evidence
+                    .fetch(it)
+                    .filter(at -> at.last().offset() >= it.end().orElse(0))
+                    .isPresent())
             .toList();
     String reread = "To read the earlier records, stop the members and reset the group.";
     ShellCommand reset = ShellCommand.of("groups reset", group.group()).option("--to", "beginning");

@@ -57,12 +57,11 @@ final class GroupEvidence {
 
   private void addFetches(ClientView client) {
     OwnerFetch.allOf(client)
-        .forEach(
-            (id, fetch) -> {
-              if (partition(id).flatMap(this::owner).filter(it -> is(it, client)).isPresent()) {
-                fetches.merge(id, fetch, OwnerFetch.NEWER);
-              }
-            });
+        .forEach((id, fetch) -> {
+          if (partition(id).flatMap(this::owner).filter(it -> is(it, client)).isPresent()) {
+            fetches.merge(id, fetch, OwnerFetch.NEWER);
+          }
+        });
   }
 
   private static boolean is(GroupView.Member member, ClientView client) {

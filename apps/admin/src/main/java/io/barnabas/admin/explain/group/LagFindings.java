@@ -35,17 +35,13 @@ final class LagFindings {
         .trend()
         .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
         .filter(_ -> unread.stream().anyMatch(PartitionProgress::trails))
-        .map(
-            trend ->
-                throttled(evidence, trend)
-                    .or(() -> skewed(evidence, trend, hottest(evidence, behind)))
-                    .orElseGet(() -> tooSlow(evidence.group(), trend))
-                    .since(growingSinceMs(evidence, trend))
-                    .details(
-                        behind.stream()
-                            .limit(MAX_DETAILS)
-                            .map(it -> detail(evidence, it))
-                            .toList()));
+        .map(trend ->
+            throttled(evidence, trend)
+                .or(() -> skewed(evidence, trend, hottest(evidence, behind)))
+                .orElseGet(() -> tooSlow(evidence.group(), trend))
+                .since(growingSinceMs(evidence, trend))
+                .details(
+                    behind.stream().limit(MAX_DETAILS).map(it -> detail(evidence, it)).toList()));
   }
 
   /** The last sample with the lowest lag of the hour. */
@@ -104,11 +100,8 @@ final class LagFindings {
             .toList();
     // An older coordinator has no rates for partitions without a committed offset.
     if (ofTopic.stream()
-        .anyMatch(
-            it ->
-                it.committed().isEmpty()
-                    && it.end().orElse(0) > 0
-                    && evidence.backlog(it).isEmpty())) {
+        .anyMatch(it ->
+            it.committed().isEmpty() && it.end().orElse(0) > 0 && evidence.backlog(it).isEmpty())) {
       return Optional.empty();
     }
     double ofBacklogs = ofTopic.stream().mapToDouble(it -> produced(evidence, it)).sum();

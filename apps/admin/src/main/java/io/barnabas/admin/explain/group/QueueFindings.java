@@ -217,10 +217,9 @@ final class QueueFindings {
         evidence
             .partition(id(partition))
             .filter(it -> it.lagMs().orElse(0) >= SLOW_MS)
-            .filter(
-                it ->
-                    it.end().orElse(0) - partition.startOffset() - it.lag().orElse(0)
-                        > partition.inFlight())
+            .filter(it ->
+                it.end().orElse(0) - partition.startOffset() - it.lag().orElse(0)
+                    > partition.inFlight())
             .isPresent();
     return partition.oldestHolder().isPresent()
         && (partition.oldestDeliveryCount() > 1 || isOldAndOvertaken);

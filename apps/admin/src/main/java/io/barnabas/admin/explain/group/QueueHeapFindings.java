@@ -29,14 +29,13 @@ final class QueueHeapFindings {
   static List<Finding> refusals(Reports reports, String group) {
     return reports.askAll(new QueuesQuery(Optional.of(group), false)).byNode().entrySet().stream()
         .filter(each -> each.getValue().lacksHeap())
-        .map(
-            each ->
-                withSteps(
-                    Finding.of(
-                            GroupProblem.HEAP_LIMITS_DELIVERY,
-                            "Node %s has no heap for further sessions or partitions of the group."
-                                .formatted(each.getKey()))
-                        .because(RULE)))
+        .map(each ->
+            withSteps(
+                Finding.of(
+                        GroupProblem.HEAP_LIMITS_DELIVERY,
+                        "Node %s has no heap for further sessions or partitions of the group."
+                            .formatted(each.getKey()))
+                    .because(RULE)))
         .toList();
   }
 

@@ -124,13 +124,12 @@ final class RebalanceFindings {
         .details(
             byCause.stream()
                 .limit(MAX_DETAILS)
-                .map(
-                    same ->
-                        "%s, last at %s: %s"
-                            .formatted(
-                                Amounts.count(same.size(), "time"),
-                                Amounts.second(same.getFirst().timeMs()),
-                                same.getFirst().reason(group)))
+                .map(same ->
+                    "%s, last at %s: %s"
+                        .formatted(
+                            Amounts.count(same.size(), "time"),
+                            Amounts.second(same.getFirst().timeMs()),
+                            same.getFirst().reason(group)))
                 .toList())
         .step(remedy(main))
         .step(

@@ -143,21 +143,19 @@ final class StuckFindings {
         evidence.unread().stream()
             .filter(it -> it.partition().committed().isPresent() && it.waitedMs() >= BEHIND_MS)
             .filter(it -> it.reading() == PartitionProgress.Reading.KEEPS_UP)
-            .filter(
-                it ->
-                    it.state() == PartitionProgress.State.FINE && !evidence.isHeld(it.partition()))
+            .filter(it ->
+                it.state() == PartitionProgress.State.FINE && !evidence.isHeld(it.partition()))
             .toList();
     return fetched.stream()
         .findFirst()
-        .map(
-            first ->
-                Finding.of(
-                        GroupProblem.RARE_COMMITS,
-                        "The members have fetched the records of %s, but not committed them yet."
-                            .formatted(names(fetched)))
-                    .because(
-                        "The lag counts from the last commit, which was %s."
-                            .formatted(ago(evidence, first.partition().lastCommitMs()))));
+        .map(first ->
+            Finding.of(
+                    GroupProblem.RARE_COMMITS,
+                    "The members have fetched the records of %s, but not committed them yet."
+                        .formatted(names(fetched)))
+                .because(
+                    "The lag counts from the last commit, which was %s."
+                        .formatted(ago(evidence, first.partition().lastCommitMs()))));
   }
 
   /** A slow consumer works through one partition's fetch at a time, while its others wait. */
@@ -166,9 +164,8 @@ final class StuckFindings {
     Set<String> busy =
         evidence.group().partitions().stream()
             .filter(each -> each.lagMs().orElse(0) >= BEHIND_MS)
-            .filter(
-                each ->
-                    evidence.backlog(each).filter(it -> isMoving(evidence, each, it)).isPresent())
+            .filter(each ->
+                evidence.backlog(each).filter(it -> isMoving(evidence, each, it)).isPresent())
             .flatMap(each -> each.member().stream())
             .collect(Collectors.toSet());
     return evidence.unread().stream()

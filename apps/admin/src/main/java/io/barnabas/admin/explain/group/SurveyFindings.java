@@ -35,17 +35,15 @@ final class SurveyFindings {
   /** One finding for each cause. A group counts for its worst problem. */
   static List<Finding> of(Map<String, Explanation> byGroup) {
     Map<GroupProblem, Map<String, Finding>> byCause = new EnumMap<>(GroupProblem.class);
-    byGroup.forEach(
-        (group, explanation) ->
-            worst(explanation)
-                // The group was deleted during the survey.
-                .filter(finding -> !finding.is(GroupProblem.NO_SUCH_GROUP))
-                .ifPresent(
-                    finding ->
-                        byCause
-                            .computeIfAbsent(
-                                GroupProblem.valueOf(finding.cause()), _ -> new LinkedHashMap<>())
-                            .put(group, finding)));
+    byGroup.forEach((group, explanation) ->
+        worst(explanation)
+            // The group was deleted during the survey.
+            .filter(finding -> !finding.is(GroupProblem.NO_SUCH_GROUP))
+            .ifPresent(finding ->
+                byCause
+                    .computeIfAbsent(
+                        GroupProblem.valueOf(finding.cause()), _ -> new LinkedHashMap<>())
+                    .put(group, finding)));
     return byCause.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList();
   }
 

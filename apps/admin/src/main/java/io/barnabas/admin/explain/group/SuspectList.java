@@ -43,11 +43,10 @@ final class SuspectList {
     List<Reported> all = new ArrayList<>();
     responses
         .byNode()
-        .forEach(
-            (node, report) ->
-                report.suspects().stream()
-                    .filter(isWanted)
-                    .forEach(each -> all.add(new Reported(node, report.timeMs(), each))));
+        .forEach((node, report) ->
+            report.suspects().stream()
+                .filter(isWanted)
+                .forEach(each -> all.add(new Reported(node, report.timeMs(), each))));
     SuspectList list = new SuspectList(reports);
     list.readFetches(all);
     return all.stream()

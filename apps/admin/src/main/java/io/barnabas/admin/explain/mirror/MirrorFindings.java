@@ -185,10 +185,8 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
         "The mirror %s cannot use its source at %s.".formatted(view.name(), view.source());
     return view.notesOf(Kind.SOURCE).stream()
         .findFirst()
-        .map(
-            it ->
-                withRemedies(
-                    Finding.of(MirrorCause.MIRROR_SOURCE_FAILS, what).because(it.sentence())));
+        .map(it ->
+            withRemedies(Finding.of(MirrorCause.MIRROR_SOURCE_FAILS, what).because(it.sentence())));
   }
 
   private Optional<Finding> failingFetches() {
@@ -225,11 +223,10 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
   Optional<Finding> nearRetention(TopicConfigs configs) {
     List<String> details =
         view.topics().stream()
-            .flatMap(
-                it ->
-                    Stream.of(
-                        near(it, configs, "delete", "retention.ms"),
-                        near(it, configs, "compact", "delete.retention.ms")))
+            .flatMap(it ->
+                Stream.of(
+                    near(it, configs, "delete", "retention.ms"),
+                    near(it, configs, "compact", "delete.retention.ms")))
             .flatMap(Optional::stream)
             .limit(MAX_DETAILS)
             .toList();
@@ -250,10 +247,9 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
         .value(topic.name(), setting)
         .map(Long::parseLong)
         .filter(ms -> configs.hasPolicy(topic.name(), policy) && ms >= 0 && lagMs > ms / 2)
-        .map(
-            ms ->
-                "%s is %s behind, and its %s is %s."
-                    .formatted(topic.name(), Amounts.duration(lagMs), setting, Times.format(ms)));
+        .map(ms ->
+            "%s is %s behind, and its %s is %s."
+                .formatted(topic.name(), Amounts.duration(lagMs), setting, Times.format(ms)));
   }
 
   private Optional<Finding> paused() {

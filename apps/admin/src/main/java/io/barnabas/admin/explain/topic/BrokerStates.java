@@ -58,14 +58,12 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
   /** A sentence on a fenced broker, with the cause if the history has it. */
   String whyFenced(int node) {
     return fencing(node)
-        .map(
-            event ->
-                event.kind() == EventKind.BROKER_FENCED
-                    ? "Node %s is fenced, because %s."
-                        .formatted(
-                            node, event.reason().replaceFirst("^broker " + node + " ", "it "))
-                    : "Node %s is fenced: it has started, but has not become ready since."
-                        .formatted(node))
+        .map(event ->
+            event.kind() == EventKind.BROKER_FENCED
+                ? "Node %s is fenced, because %s."
+                    .formatted(node, event.reason().replaceFirst("^broker " + node + " ", "it "))
+                : "Node %s is fenced: it has started, but has not become ready since."
+                    .formatted(node))
         .orElse("Node %s is fenced.".formatted(node));
   }
 

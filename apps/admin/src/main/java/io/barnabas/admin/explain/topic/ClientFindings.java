@@ -150,20 +150,18 @@ public final class ClientFindings {
     Finding rated = finding.as(isTooLong ? Severity.WARNING : Severity.NOTE);
     return transaction
         .transaction()
-        .map(
-            id ->
-                rated
-                    .because("The transaction '%s' is open.".formatted(id))
-                    .step(
-                        "If its producer is gone, abort it.",
-                        ShellCommand.of("transactions abort", id)))
-        .orElseGet(
-            () ->
-                rated
-                    .because(
-                        ("The producer %s has an open transaction. It hangs, this user may not"
-                             + " describe its transactional id, or a coordinator does not respond.")
-                            .formatted(transaction.producer()))
-                    .step("See the transactions.", ShellCommand.of("transactions list")));
+        .map(id ->
+            rated
+                .because("The transaction '%s' is open.".formatted(id))
+                .step(
+                    "If its producer is gone, abort it.",
+                    ShellCommand.of("transactions abort", id)))
+        .orElseGet(() ->
+            rated
+                .because(
+                    ("The producer %s has an open transaction. It hangs, this user may not"
+                            + " describe its transactional id, or a coordinator does not respond.")
+                        .formatted(transaction.producer()))
+                .step("See the transactions.", ShellCommand.of("transactions list")));
   }
 }

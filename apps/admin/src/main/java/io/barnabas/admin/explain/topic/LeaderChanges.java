@@ -56,18 +56,16 @@ public final class LeaderChanges {
           .change()
           .filter(_ -> event.topic().equals(Optional.of(topic.topic())))
           .filter(change -> change.leader() == leaders.getOrDefault(partition, Integer.MIN_VALUE))
-          .map(
-              change ->
-                  "%s since %s, because %s."
-                      .formatted(
-                          change.leader() < 0 ? "no leader" : "leader " + change.leader(),
-                          Amounts.second(event.timeMs()),
-                          event.reason()))
-          .ifPresent(
-              text ->
-                  alike
-                      .computeIfAbsent(text, _ -> new ArrayList<>())
-                      .add(new TopicPartition(topic.topic(), partition)));
+          .map(change ->
+              "%s since %s, because %s."
+                  .formatted(
+                      change.leader() < 0 ? "no leader" : "leader " + change.leader(),
+                      Amounts.second(event.timeMs()),
+                      event.reason()))
+          .ifPresent(text ->
+              alike
+                  .computeIfAbsent(text, _ -> new ArrayList<>())
+                  .add(new TopicPartition(topic.topic(), partition)));
     }
     return List.copyOf(alike.entrySet()).reversed().stream()
         .limit(MAX_LINES)

@@ -41,12 +41,11 @@ final class LeaderFindings {
     Map<Key, List<Election>> alike = new LinkedHashMap<>();
     elections.stream()
         .sorted(Comparator.comparingLong((Election each) -> each.event().timeMs()).reversed())
-        .forEach(
-            each ->
-                alike
-                    .computeIfAbsent(
-                        new Key(cause(each), each.event().reason()), _ -> new ArrayList<>())
-                    .add(each));
+        .forEach(each ->
+            alike
+                .computeIfAbsent(
+                    new Key(cause(each), each.event().reason()), _ -> new ArrayList<>())
+                .add(each));
     return alike.values().stream().limit(MAX_FINDINGS).map(LeaderFindings::finding).toList();
   }
 

@@ -190,10 +190,9 @@ public final class ReplicaFindings {
               .filter(event -> event.kind() == EventKind.ISR_SHRANK)
               .filter(_ -> first.key().cause() != TopicCause.BROKER_FENCED)
               .stream()
-              .map(
-                  event ->
-                      "The replica left the ISR of %s because %s."
-                          .formatted(first.id(), event.reason()))
+              .map(event ->
+                  "The replica left the ISR of %s because %s."
+                      .formatted(first.id(), event.reason()))
               .toList());
     }
     return withLastResort(finding, first);

@@ -70,10 +70,9 @@ record RetentionFindings(
         .filter(each -> each.deletion() == Deletion.WITHIN_LIMITS)
         .flatMapToLong(each -> each.expiresAtMs().stream())
         .min()
-        .ifPresent(
-            atMs ->
-                facts.add(
-                    "The oldest segment expires in %s.".formatted(Amounts.duration(atMs - nowMs))));
+        .ifPresent(atMs ->
+            facts.add(
+                "The oldest segment expires in %s.".formatted(Amounts.duration(atMs - nowMs))));
     return facts;
   }
 

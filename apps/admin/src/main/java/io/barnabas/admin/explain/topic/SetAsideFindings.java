@@ -41,9 +41,8 @@ public final class SetAsideFindings {
     found.sort(Comparator.comparingLong((Found each) -> each.folder().timeMs()).reversed());
     return found.stream()
         .findFirst()
-        .map(
-            newest ->
-                (found.size() == 1 ? one(newest) : several(reports, found)).steps(steps(newest)));
+        .map(newest ->
+            (found.size() == 1 ? one(newest) : several(reports, found)).steps(steps(newest)));
   }
 
   private static Finding one(Found only) {

@@ -22,13 +22,12 @@ public final class TieringFindings {
 
   public static Optional<Finding> failure(TieringView view, long nowMs) {
     return view.failure()
-        .map(
-            failure ->
-                Finding.of(TopicCause.TIERING_FAILS, view.failing())
-                    .because(ErrorMessages.sentence(failure.reason()))
-                    .since(nowMs - failure.ageMs())
-                    .details(List.of(view.sizes()))
-                    .step(TieringView.REMEDY, ShellCommand.of("cluster disks")));
+        .map(failure ->
+            Finding.of(TopicCause.TIERING_FAILS, view.failing())
+                .because(ErrorMessages.sentence(failure.reason()))
+                .since(nowMs - failure.ageMs())
+                .details(List.of(view.sizes()))
+                .step(TieringView.REMEDY, ShellCommand.of("cluster disks")));
   }
 
   /**

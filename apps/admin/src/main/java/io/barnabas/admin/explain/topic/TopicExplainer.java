@@ -290,18 +290,17 @@ public final class TopicExplainer {
     return partition.replicas().stream()
         .filter(each -> each.isLeader() && each.highWatermark().isPresent())
         .findFirst()
-        .map(
-            leader ->
-                List.of(
-                    replicas,
-                    ("Node %s leads in epoch %s: log start offset %s, high watermark %s,"
-                            + " log end offset %s.")
-                        .formatted(
-                            leader.node(),
-                            partition.leaderEpoch(),
-                            leader.logStartOffset().orElseThrow(),
-                            leader.highWatermark().orElseThrow(),
-                            leader.logEndOffset().orElseThrow())))
+        .map(leader ->
+            List.of(
+                replicas,
+                ("Node %s leads in epoch %s: log start offset %s, high watermark %s,"
+                        + " log end offset %s.")
+                    .formatted(
+                        leader.node(),
+                        partition.leaderEpoch(),
+                        leader.logStartOffset().orElseThrow(),
+                        leader.highWatermark().orElseThrow(),
+                        leader.logEndOffset().orElseThrow())))
         .orElse(List.of(replicas));
   }
 }

@@ -118,10 +118,9 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
     tiering.byNode().values().stream()
         .flatMap(report -> report.partitions().stream())
         .collect(Collectors.groupingBy(TieredPartition::topic))
-        .forEach(
-            (topic, partitions) ->
-                TieringFindings.failure(TieringView.of(partitions, false), Times.nowMs())
-                    .ifPresent(finding -> problems.put(topic, finding)));
+        .forEach((topic, partitions) ->
+            TieringFindings.failure(TieringView.of(partitions, false), Times.nowMs())
+                .ifPresent(finding -> problems.put(topic, finding)));
     return problems;
   }
 

@@ -225,9 +225,8 @@ class ClientExplainerTest {
             List.of("WARNING SLOW_REPLICAS"),
             new RequestTimes(50, NOW_MS, 1, 1, 1, 0, 200, 0),
             List.of("WARNING SLOW_SENDING"));
-    expected.forEach(
-        (times, causes) ->
-            assertThat(findings(client("app", Optional.of(times), List.of()))).isEqualTo(causes));
+    expected.forEach((times, causes) ->
+        assertThat(findings(client("app", Optional.of(times), List.of()))).isEqualTo(causes));
   }
 
   @Test

@@ -271,13 +271,12 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   private void submit(Proposal proposal, Message message) {
     var _ =
         request(proposal.callId(), RaftClientRequest.writeRequestType(), message)
-            .whenComplete(
-                (reply, thrown) -> {
-                  Throwable refusal = thrown == null ? reply.getException() : thrown;
-                  if (refusal != null) {
-                    proposals.refused(proposal, refusal(refusal));
-                  }
-                });
+            .whenComplete((reply, thrown) -> {
+              Throwable refusal = thrown == null ? reply.getException() : thrown;
+              if (refusal != null) {
+                proposals.refused(proposal, refusal(refusal));
+              }
+            });
   }
 
   private static IOException refusal(Throwable thrown) {
@@ -377,18 +376,17 @@ public final class RatisGroup implements QuorumStateMachine.Events {
                     proposals.nextCallId(),
                     SNAPSHOT_TIMEOUT_MS,
                     1))
-            .whenComplete(
-                (reply, thrown) -> {
-                  responded.run();
-                  Throwable cause = thrown == null ? reply.getException() : thrown;
-                  TaskStatus status = world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS);
-                  if (cause == null) {
-                    status.succeeded();
-                  } else {
-                    status.failed(String.valueOf(cause.getMessage()));
-                    LOG.warn("No snapshot of the quorum's log: {}", cause.getMessage());
-                  }
-                });
+            .whenComplete((reply, thrown) -> {
+              responded.run();
+              Throwable cause = thrown == null ? reply.getException() : thrown;
+              TaskStatus status = world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS);
+              if (cause == null) {
+                status.succeeded();
+              } else {
+                status.failed(String.valueOf(cause.getMessage()));
+                LOG.warn("No snapshot of the quorum's log: {}", cause.getMessage());
+              }
+            });
   }
 
   @Override

@@ -133,12 +133,11 @@ public final class ReplicationProgress {
     long nowMs = clock.wallTimeMillis();
     Map<RaftPeerId, Follower> followers = followers();
     caughtUpMs.keySet().retainAll(followers.keySet());
-    followers.forEach(
-        (id, follower) -> {
-          if (follower.matchIndex() >= committed && follower.silentMs() <= electionTimeoutMaxMs) {
-            caughtUpMs.put(id, nowMs - follower.silentMs());
-          }
-        });
+    followers.forEach((id, follower) -> {
+      if (follower.matchIndex() >= committed && follower.silentMs() <= electionTimeoutMaxMs) {
+        caughtUpMs.put(id, nowMs - follower.silentMs());
+      }
+    });
   }
 
   /** Whether a member responds, and lacks at most what was committed just now. */

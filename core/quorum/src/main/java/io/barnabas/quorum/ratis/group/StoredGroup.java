@@ -116,11 +116,10 @@ public final class StoredGroup implements StoredEntries {
 
   private static Optional<Path> newestSnapshot(Path directory) throws IOException {
     return list(directory)
-        .filter(
-            path ->
-                SimpleStateMachineStorage.SNAPSHOT_REGEX
-                    .matcher(path.getFileName().toString())
-                    .matches())
+        .filter(path ->
+            SimpleStateMachineStorage.SNAPSHOT_REGEX
+                .matcher(path.getFileName().toString())
+                .matches())
         .max(Comparator.comparing(StoredGroup::lastIn));
   }
 
@@ -140,11 +139,10 @@ public final class StoredGroup implements StoredEntries {
       }
     }
     snapshot.ifPresent(file -> end = LogEnd.of(lastIn(file)));
-    forEach(
-        entry -> {
-          end = LogEnd.of(TermIndex.valueOf(entry));
-          lookAt(entry);
-        });
+    forEach(entry -> {
+      end = LogEnd.of(TermIndex.valueOf(entry));
+      lookAt(entry);
+    });
   }
 
   private void lookAt(LogEntryProto entry) {
@@ -288,15 +286,14 @@ public final class StoredGroup implements StoredEntries {
       index[0] = content.index();
       listener.loadSnapshot(content.index(), content.state());
     }
-    forEach(
-        entry -> {
-          if (entry.hasStateMachineLogEntry()) {
-            ByteString data = entry.getStateMachineLogEntry().getLogData();
-            if (QuorumStateMachine.expectedIndex(data) == index[0]) {
-              index[0]++;
-              listener.committed(index[0], QuorumStateMachine.entry(data));
-            }
-          }
-        });
+    forEach(entry -> {
+      if (entry.hasStateMachineLogEntry()) {
+        ByteString data = entry.getStateMachineLogEntry().getLogData();
+        if (QuorumStateMachine.expectedIndex(data) == index[0]) {
+          index[0]++;
+          listener.committed(index[0], QuorumStateMachine.entry(data));
+        }
+      }
+    });
   }
 }

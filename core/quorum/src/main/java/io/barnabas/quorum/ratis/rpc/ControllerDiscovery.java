@@ -127,12 +127,11 @@ public final class ControllerDiscovery {
     Map<Voter, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     Stream.concat(voters.stream().filter(each -> !isBootstrapServer(each)), bootstrapServers())
         .filter(voter -> voter.nodeId() != options.nodeId())
-        .forEach(
-            voter ->
-                asked.put(
-                    voter,
-                    rpc.ask(voter.host(), voter.port(), query, timeoutMs)
-                        .handle((response, _) -> Optional.ofNullable(response))));
+        .forEach(voter ->
+            asked.put(
+                voter,
+                rpc.ask(voter.host(), voter.port(), query, timeoutMs)
+                    .handle((response, _) -> Optional.ofNullable(response))));
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
         .thenApply(_ -> present(asked));
   }

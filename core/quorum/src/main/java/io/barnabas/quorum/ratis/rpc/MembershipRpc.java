@@ -137,9 +137,8 @@ public final class MembershipRpc implements Closeable {
                 (request, observer) -> respond(request, observer, responses.requests())))
         .addMethod(
             READ_INDEX,
-            ServerCalls.asyncUnaryCall(
-                (request, observer) ->
-                    respondToReadIndex(request, observer, responses.readIndexes())))
+            ServerCalls.asyncUnaryCall((request, observer) ->
+                respondToReadIndex(request, observer, responses.readIndexes())))
         .addMethod(WATCH, ServerCalls.asyncServerStreamingCall(new Watchers()))
         .build();
   }
@@ -187,18 +186,17 @@ public final class MembershipRpc implements Closeable {
       found = CompletableFuture.failedFuture(e);
     }
     var _ =
-        found.whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                observer.onNext(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
-                observer.onCompleted();
-              } else {
-                observer.onError(
-                    Status.UNAVAILABLE
-                        .withDescription(JavaUtils.unwrapCompletionException(failure).getMessage())
-                        .asRuntimeException());
-              }
-            });
+        found.whenComplete((index, failure) -> {
+          if (failure == null) {
+            observer.onNext(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+            observer.onCompleted();
+          } else {
+            observer.onError(
+                Status.UNAVAILABLE
+                    .withDescription(JavaUtils.unwrapCompletionException(failure).getMessage())
+                    .asRuntimeException());
+          }
+        });
   }
 
   private record OnlyServers(Recipient self, RaftRequestAdmission gate)

@@ -86,16 +86,15 @@ public final class VoterAddresses {
         var _ =
             greet
                 .apply(present)
-                .whenComplete(
-                    (response, failure) -> {
-                      if (failure != null || !response.self().equals(present)) {
-                        QuorumLogger.LOG.info(
-                            "Node {} has the new address {}:{}", nodeId, next.host(), next.port());
-                        confirmed.put(nodeId, next);
-                      }
-                      reported.remove(nodeId, next);
-                      checking.remove(nodeId);
-                    });
+                .whenComplete((response, failure) -> {
+                  if (failure != null || !response.self().equals(present)) {
+                    QuorumLogger.LOG.info(
+                        "Node {} has the new address {}:{}", nodeId, next.host(), next.port());
+                    confirmed.put(nodeId, next);
+                  }
+                  reported.remove(nodeId, next);
+                  checking.remove(nodeId);
+                });
       }
     }
   }

@@ -124,9 +124,8 @@ public final class RaftRequestAdmission {
 
   /** For how long Raft has been taking the oldest request that it takes; 0 if there is none. */
   public long busyNanos() {
-    return monitor.locked(
-        () ->
-            taking.isEmpty() ? 0 : world.clock().nanoTime() - taking.iterator().next().beganNanos);
+    return monitor.locked(() ->
+        taking.isEmpty() ? 0 : world.clock().nanoTime() - taking.iterator().next().beganNanos);
   }
 
   void began(Call call) {

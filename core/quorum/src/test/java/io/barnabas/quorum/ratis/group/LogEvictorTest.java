@@ -86,10 +86,9 @@ class LogEvictorTest {
 
   private static boolean isIn(Thread thread, String methodOfLog) {
     return Arrays.stream(thread.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(SegmentedRaftLog.class.getName())
-                    && frame.getMethodName().equals(methodOfLog));
+        .anyMatch(frame ->
+            frame.getClassName().equals(SegmentedRaftLog.class.getName())
+                && frame.getMethodName().equals(methodOfLog));
   }
 
   private static void await(TestNodes nodes, BooleanSupplier condition) {

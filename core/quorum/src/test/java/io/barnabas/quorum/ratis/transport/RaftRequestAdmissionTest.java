@@ -25,20 +25,18 @@ class RaftRequestAdmissionTest {
     List<String> events = new CopyOnWriteArrayList<>();
     Thread stop =
         Thread.ofPlatform()
-            .unstarted(
-                () -> {
-                  gate.close();
-                  events.add("stopped");
-                });
-    boolean passed =
-        gate.pass(
-            () -> {
-              stop.start();
-              while (stop.getState() != Thread.State.TIMED_WAITING && stop.isAlive()) {
-                Thread.onSpinWait();
-              }
-              events.add("taken");
+            .unstarted(() -> {
+              gate.close();
+              events.add("stopped");
             });
+    boolean passed =
+        gate.pass(() -> {
+          stop.start();
+          while (stop.getState() != Thread.State.TIMED_WAITING && stop.isAlive()) {
+            Thread.onSpinWait();
+          }
+          events.add("taken");
+        });
     stop.join();
     assertThat(passed).isTrue();
     assertThat(gate.pass(() -> events.add("late"))).isFalse();
@@ -48,28 +46,27 @@ class RaftRequestAdmissionTest {
   @Test
   void aStopCutsAllCallsIfOneHangsAndTheNextStopDoesNotWaitForThat() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.open();
-          List<String> events = new ArrayList<>();
-          gate.began(() -> events.add("cut"));
-          WorldThread hung =
-              world
-                  .threads()
-                  .startVirtual("hung", () -> gate.pass(() -> world.threads().sleep(HOUR_NANOS)));
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(gate.busyNanos()).isPositive();
-          gate.close();
-          assertThat(events).containsExactly("cut");
-          gate.open();
-          long beganNanos = world.clock().nanoTime();
-          gate.close();
-          assertThat(world.clock().nanoTime() - beganNanos).isLessThan(SECOND_NANOS);
-          hung.join();
-          gate.open();
-          assertThat(gate.pass(() -> events.add("taken"))).isTrue();
-          assertThat(events).containsExactly("cut", "taken");
-        });
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      List<String> events = new ArrayList<>();
+      gate.began(() -> events.add("cut"));
+      WorldThread hung =
+          world
+              .threads()
+              .startVirtual("hung", () -> gate.pass(() -> world.threads().sleep(HOUR_NANOS)));
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(gate.busyNanos()).isPositive();
+      gate.close();
+      assertThat(events).containsExactly("cut");
+      gate.open();
+      long beganNanos = world.clock().nanoTime();
+      gate.close();
+      assertThat(world.clock().nanoTime() - beganNanos).isLessThan(SECOND_NANOS);
+      hung.join();
+      gate.open();
+      assertThat(gate.pass(() -> events.add("taken"))).isTrue();
+      assertThat(events).containsExactly("cut", "taken");
+    });
   }
 }

@@ -67,44 +67,41 @@ class RecipientCheckTest {
   @Test
   void aRequestForAVoteThatHangsIsNoticed() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.open();
-          AtomicLong busyNanos = new AtomicLong();
-          RecipientCheck<RequestVoteRequestProto, RequestVoteReplyProto> request =
-              request(
-                  gate,
-                  new ServerCall.Listener<>() {
-                    @Override
-                    public void onHalfClose() {
-                      world.threads().sleep(SECOND_NANOS);
-                      busyNanos.set(gate.busyNanos());
-                    }
-                  });
-          request.onHalfClose();
-          assertThat(busyNanos.get()).isGreaterThanOrEqualTo(SECOND_NANOS);
-          assertThat(gate.busyNanos()).isZero();
-        });
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      AtomicLong busyNanos = new AtomicLong();
+      RecipientCheck<RequestVoteRequestProto, RequestVoteReplyProto> request =
+          request(
+              gate,
+              new ServerCall.Listener<>() {
+                @Override
+                public void onHalfClose() {
+                  world.threads().sleep(SECOND_NANOS);
+                  busyNanos.set(gate.busyNanos());
+                }
+              });
+      request.onHalfClose();
+      assertThat(busyNanos.get()).isGreaterThanOrEqualTo(SECOND_NANOS);
+      assertThat(gate.busyNanos()).isZero();
+    });
   }
 
   /** A leader may go on sending to the member that this node was with its former disk. */
   @Test
   void entriesForAFormerMemberAreNotRefusedByThisOne() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    world.run(
-        () -> {
-          RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.open();
-          for (int i = 0; i < 3; i++) {
-            world.threads().sleep(SECOND_NANOS);
-            new RecipientCheck<>(
-                    SELF, gate, new EndedCall<>(), new ServerCall.Listener<Object>() {})
-                .onMessage(entriesFor("former"));
-          }
-          assertThat(gate.entries().refusedNanos(0)).isZero();
-          assertThat(gate.unledNanos()).isGreaterThan(SECOND_NANOS);
-        });
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      for (int i = 0; i < 3; i++) {
+        world.threads().sleep(SECOND_NANOS);
+        new RecipientCheck<>(SELF, gate, new EndedCall<>(), new ServerCall.Listener<Object>() {})
+            .onMessage(entriesFor("former"));
+      }
+      assertThat(gate.entries().refusedNanos(0)).isZero();
+      assertThat(gate.unledNanos()).isGreaterThan(SECOND_NANOS);
+    });
   }
 
   private static AppendEntriesRequestProto entriesFor(String member) {
@@ -121,24 +118,23 @@ class RecipientCheckTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AtomicLong passedNanos = new AtomicLong(Long.MIN_VALUE);
     long fsyncedNanos = world.clock().nanoTime() + SECOND_NANOS;
-    world.run(
-        () -> {
-          RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.watch(index -> index == underWay && world.clock().nanoTime() < fsyncedNanos);
-          gate.open();
-          ServerCall.Listener<Object> ratis =
-              new ServerCall.Listener<>() {
-                @Override
-                public void onMessage(Object message) {
-                  passedNanos.set(world.clock().nanoTime());
-                }
-              };
-          new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis)
-              .onMessage(
-                  entriesFor("1").toBuilder()
-                      .addEntries(LogEntryProto.newBuilder().setIndex(1).setTerm(2))
-                      .build());
-        });
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.watch(index -> index == underWay && world.clock().nanoTime() < fsyncedNanos);
+      gate.open();
+      ServerCall.Listener<Object> ratis =
+          new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(Object message) {
+              passedNanos.set(world.clock().nanoTime());
+            }
+          };
+      new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis)
+          .onMessage(
+              entriesFor("1").toBuilder()
+                  .addEntries(LogEntryProto.newBuilder().setIndex(1).setTerm(2))
+                  .build());
+    });
     assertThat(passedNanos.get()).isGreaterThanOrEqualTo(fsyncedNanos);
   }
 
@@ -146,20 +142,19 @@ class RecipientCheckTest {
   void requestsOfTwoCallsReachRatisOneAfterTheOther() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     List<String> events = new ArrayList<>();
-    world.run(
-        () -> {
-          RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.open();
-          Runnable slow =
-              () -> {
-                events.add("begins");
-                world.threads().sleep(SECOND_NANOS);
-                events.add("ends");
-              };
-          WorldThread other = world.threads().startVirtual("call", () -> gate.handOver(5, 5, slow));
-          gate.handOver(5, 6, slow);
-          other.join();
-        });
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      Runnable slow =
+          () -> {
+            events.add("begins");
+            world.threads().sleep(SECOND_NANOS);
+            events.add("ends");
+          };
+      WorldThread other = world.threads().startVirtual("call", () -> gate.handOver(5, 5, slow));
+      gate.handOver(5, 6, slow);
+      other.join();
+    });
     assertThat(events).containsExactly("begins", "ends", "begins", "ends");
   }
 
@@ -180,16 +175,15 @@ class RecipientCheckTest {
         InstallSnapshotRequestProto.newBuilder()
             .setServerRequest(entriesFor("1").getServerRequest())
             .build();
-    world.run(
-        () -> {
-          RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.open();
-          Runnable call =
-              () -> new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis).onMessage(snapshot);
-          WorldThread other = world.threads().startVirtual("call", call);
-          call.run();
-          other.join();
-        });
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      Runnable call =
+          () -> new RecipientCheck<>(SELF, gate, new EndedCall<>(), ratis).onMessage(snapshot);
+      WorldThread other = world.threads().startVirtual("call", call);
+      call.run();
+      other.join();
+    });
 
     assertThat(events).containsExactly("begins", "ends", "begins", "ends");
   }

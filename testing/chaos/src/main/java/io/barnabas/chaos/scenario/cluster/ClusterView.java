@@ -88,12 +88,11 @@ public record ClusterView(Map<String, Topic> topics) {
             new DescribeConfigsRequestData()
                 .setResources(
                     topics.stream()
-                        .map(
-                            topic ->
-                                new DescribeConfigsRequestData.DescribeConfigsResource()
-                                    .setResourceType(ConfigResource.Type.TOPIC.id())
-                                    .setResourceName(topic)
-                                    .setConfigurationKeys(List.of("retention.ms")))
+                        .map(topic ->
+                            new DescribeConfigsRequestData.DescribeConfigsResource()
+                                .setResourceType(ConfigResource.Type.TOPIC.id())
+                                .setResourceName(topic)
+                                .setConfigurationKeys(List.of("retention.ms")))
                         .toList()),
             DescribeConfigsResponseData.class);
     Map<String, Long> retention = new HashMap<>();

@@ -32,13 +32,12 @@ final class TopicAudit {
     Map<Integer, ClusterView> views = audit.awaitWhole(cluster);
     views.forEach(audit::compare);
     ClusterView first = views.values().iterator().next();
-    views.forEach(
-        (node, view) -> {
-          if (!view.equals(first)) {
-            report.complain("node " + node + " tells of other topics than the first node");
-            audit.tellDifference(node, view, first);
-          }
-        });
+    views.forEach((node, view) -> {
+      if (!view.equals(first)) {
+        report.complain("node " + node + " tells of other topics than the first node");
+        audit.tellDifference(node, view, first);
+      }
+    });
     report.tell(
         "- compared %,d topics with %,d partitions at %s nodes",
         first.topics().size(),

@@ -33,14 +33,13 @@ public final class TopicWatch implements Closeable {
     seen = result;
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                result.complete(ask(name));
-              } catch (IOException | InterruptedException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            result.complete(ask(name));
+          } catch (IOException | InterruptedException e) {
+            result.completeExceptionally(e);
+          }
+        });
   }
 
   private long ask(String name) throws IOException, InterruptedException {

@@ -135,10 +135,9 @@ record Changes(Release release, Certificates certificates, Admin admin, Report r
         "all replicas are in sync, and the preferred ones lead",
         () ->
             partitions().stream()
-                .allMatch(
-                    each ->
-                        each.isr().size() == each.replicas().size()
-                            && each.replicas().getFirst().equals(each.leader())));
+                .allMatch(each ->
+                    each.isr().size() == each.replicas().size()
+                        && each.replicas().getFirst().equals(each.leader())));
     List<String> restarts = release.ofPods(".status.containerStatuses[0].restartCount");
     expect(restarts.stream().allMatch("0"::equals), "containers have restarted: " + restarts);
   }

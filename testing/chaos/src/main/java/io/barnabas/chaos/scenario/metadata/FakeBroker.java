@@ -127,13 +127,12 @@ final class FakeBroker implements Closeable {
             .setSecurityProtocol(PLAINTEXT));
     BrokerRegistrationRequestData.FeatureCollection features =
         new BrokerRegistrationRequestData.FeatureCollection();
-    FEATURES.forEach(
-        (name, range) ->
-            features.add(
-                new BrokerRegistrationRequestData.Feature()
-                    .setName(name)
-                    .setMinSupportedVersion(range.getFirst().shortValue())
-                    .setMaxSupportedVersion(range.getLast().shortValue())));
+    FEATURES.forEach((name, range) ->
+        features.add(
+            new BrokerRegistrationRequestData.Feature()
+                .setName(name)
+                .setMinSupportedVersion(range.getFirst().shortValue())
+                .setMaxSupportedVersion(range.getLast().shortValue())));
     BrokerRegistrationResponseData response =
         client.call(
             ApiKeys.BROKER_REGISTRATION,

@@ -157,11 +157,10 @@ final class FrozenControllerRun {
 
   private static FutureTask<Boolean> startReader(BrokerProcess node, Requests requests) {
     FutureTask<Boolean> reader =
-        new FutureTask<>(
-            () -> {
-              requests.read(node);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          requests.read(node);
+          return true;
+        });
     Thread.ofPlatform().daemon().start(reader);
     return reader;
   }

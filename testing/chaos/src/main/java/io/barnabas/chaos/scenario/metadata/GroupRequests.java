@@ -100,9 +100,8 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
     ConsumerGroupHeartbeatResponseData response = heartbeat(client, 0);
     if (response.assignment() == null
         || response.assignment().topicPartitions().stream()
-            .noneMatch(
-                held ->
-                    held.topicId().equals(id) && held.partitions().size() == topic.partitions())) {
+            .noneMatch(held ->
+                held.topicId().equals(id) && held.partitions().size() == topic.partitions())) {
       throw new IOException("the member has only " + response.assignment());
     }
     return new Member(INSTANCE, response.memberEpoch());

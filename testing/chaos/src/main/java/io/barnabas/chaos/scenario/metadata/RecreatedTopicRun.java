@@ -167,12 +167,11 @@ final class RecreatedTopicRun {
       threads.add(
           Thread.ofPlatform()
               .daemon()
-              .start(
-                  () -> {
-                    for (SmallGroup group = left.poll(); group != null; group = left.poll()) {
-                      what.accept(group);
-                    }
-                  }));
+              .start(() -> {
+                for (SmallGroup group = left.poll(); group != null; group = left.poll()) {
+                  what.accept(group);
+                }
+              }));
     }
     for (Thread thread : threads) {
       thread.join();

@@ -71,24 +71,22 @@ final class SmallGroup {
 
   /** A member joins, sees where it starts, commits, and leaves. */
   void read(Uuid topic, Offsets committed) {
-    untilDone(
-        client -> {
-          GroupRequests.Member member = requests.join(client);
-          check("starts at", requests.committed(client, member, topic));
-          possible = List.of(possible.getFirst(), committed);
-          requests.commit(client, member, topic, committed);
-          possible = List.of(committed);
-          requests.leave(client, member);
-        });
+    untilDone(client -> {
+      GroupRequests.Member member = requests.join(client);
+      check("starts at", requests.committed(client, member, topic));
+      possible = List.of(possible.getFirst(), committed);
+      requests.commit(client, member, topic, committed);
+      possible = List.of(committed);
+      requests.leave(client, member);
+    });
   }
 
   /** A member of the consumer protocol joins, gets all partitions, commits, and stays. */
   void readAndStay(Uuid topic, Offsets committed) {
-    untilDone(
-        client -> {
-          staying = requests.joinAndHold(client, topic);
-          requests.commit(client, staying, topic, committed);
-        });
+    untilDone(client -> {
+      staying = requests.joinAndHold(client, topic);
+      requests.commit(client, staying, topic, committed);
+    });
   }
 
   /** The member that stayed commits its position in the deleted topic, and names the new topic. */

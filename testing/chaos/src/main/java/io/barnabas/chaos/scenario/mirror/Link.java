@@ -125,14 +125,13 @@ public final class Link implements AutoCloseable {
     for (OffsetSpec kind : List.of(OffsetSpec.earliest(), OffsetSpec.latest())) {
       Map<TopicPartition, Long> copied = Offsets.of(atTarget, topics, kind);
       Offsets.of(atSource, topics, kind)
-          .forEach(
-              (partition, offset) -> {
-                if (!offset.equals(copied.get(partition))) {
-                  report.complain(
-                      "%s begins or ends at %s, and its copy at %s"
-                          .formatted(partition, offset, copied.get(partition)));
-                }
-              });
+          .forEach((partition, offset) -> {
+            if (!offset.equals(copied.get(partition))) {
+              report.complain(
+                  "%s begins or ends at %s, and its copy at %s"
+                      .formatted(partition, offset, copied.get(partition)));
+            }
+          });
     }
     report.table("topic", "records at the source", "at the target");
     for (String topic : topics) {

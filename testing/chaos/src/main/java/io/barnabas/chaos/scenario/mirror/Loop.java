@@ -21,17 +21,16 @@ final class Loop {
   <C extends AutoCloseable> void start(C client, Step<C> step) {
     stopped = false;
     FutureTask<Integer> task =
-        new FutureTask<>(
-            () -> {
-              try (client) {
-                int steps = 0;
-                for (; !stopped || steps < LEAST_STEPS; steps++) {
-                  step.take(client);
-                  Thread.sleep(PAUSE_MS);
-                }
-                return steps;
-              }
-            });
+        new FutureTask<>(() -> {
+          try (client) {
+            int steps = 0;
+            for (; !stopped || steps < LEAST_STEPS; steps++) {
+              step.take(client);
+              Thread.sleep(PAUSE_MS);
+            }
+            return steps;
+          }
+        });
     ended = task;
     Thread.ofPlatform().daemon().start(task);
   }

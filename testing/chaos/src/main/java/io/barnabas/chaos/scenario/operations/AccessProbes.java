@@ -101,10 +101,8 @@ final class AccessProbes {
     }
     // The try without a certificate proves something only if the same try succeeds with one.
     int openWithKey =
-        openNodes(
-            id ->
-                reachesQuorumWithTls(
-                    id, TlsStores.sockets(cluster.keys().settings(cluster.keys()))));
+        openNodes(id ->
+            reachesQuorumWithTls(id, TlsStores.sockets(cluster.keys().settings(cluster.keys()))));
     report.row("CONTROLLER with the nodes' certificate (must be open)", "", openWithKey);
     if (openWithKey < SecuringCluster.NODES) {
       report.complain("the nodes' certificate did not open CONTROLLER at each node");

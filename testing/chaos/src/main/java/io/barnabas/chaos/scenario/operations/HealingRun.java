@@ -139,11 +139,10 @@ final class HealingRun {
   private static boolean isWholeWithout(Admin admin, List<Integer> gone)
       throws InterruptedException, ExecutionException {
     return partitions(admin).stream()
-        .allMatch(
-            each ->
-                each.replicas().size() == REPLICAS
-                    && each.isr().size() == REPLICAS
-                    && each.replicas().stream().map(Node::id).noneMatch(gone::contains));
+        .allMatch(each ->
+            each.replicas().size() == REPLICAS
+                && each.isr().size() == REPLICAS
+                && each.replicas().stream().map(Node::id).noneMatch(gone::contains));
   }
 
   private static long leaders(Admin admin, int broker)

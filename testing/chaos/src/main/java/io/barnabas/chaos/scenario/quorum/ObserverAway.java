@@ -60,14 +60,13 @@ final class ObserverAway {
     AtomicInteger wanted = new AtomicInteger(journey.plan().changes());
     List<BulkChanger> changers =
         IntStream.range(0, CLIENTS)
-            .mapToObj(
-                id ->
-                    new BulkChanger(
-                        id,
-                        journey.cluster().node(id % 3 + 1).bootstrapServers(),
-                        wanted,
-                        journey.plan().batch(),
-                        journey.plan().seed() * 1_000 + id))
+            .mapToObj(id ->
+                new BulkChanger(
+                    id,
+                    journey.cluster().node(id % 3 + 1).bootstrapServers(),
+                    wanted,
+                    journey.plan().batch(),
+                    journey.plan().seed() * 1_000 + id))
             .toList();
     long began = System.nanoTime();
     List<Thread> threads = new ArrayList<>();

@@ -134,10 +134,8 @@ final class OldDirectory {
           () -> {
             var quorum = Journey.quorum(admin);
             return quorum.voters().stream()
-                .anyMatch(
-                    voter ->
-                        voter.replicaId() == other
-                            && voter.logEndOffset() >= quorum.highWatermark());
+                .anyMatch(voter ->
+                    voter.replicaId() == other && voter.logEndOffset() >= quorum.highWatermark());
           });
     }
   }

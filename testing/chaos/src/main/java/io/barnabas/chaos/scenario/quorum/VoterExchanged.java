@@ -168,9 +168,8 @@ final class VoterExchanged {
       Admin admin, Map<TopicPartition, List<Integer>> partitions)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
-    partitions.forEach(
-        (id, replicas) ->
-            moves.put(id, Optional.of(new NewPartitionReassignment(without(replicas)))));
+    partitions.forEach((id, replicas) ->
+        moves.put(id, Optional.of(new NewPartitionReassignment(without(replicas)))));
     Set<TopicPartition> moving = new HashSet<>();
     if (!moves.isEmpty()) {
       for (var each : admin.alterPartitionReassignments(moves).values().entrySet()) {

@@ -103,14 +103,12 @@ final class Archive {
             "4194304",
             "auto.offset.reset",
             "none"));
-    return inParallel(
-        partition -> {
-          MessageDigest digest = sha256();
-          new ClientAccess(settings)
-              .readAll(
-                  new TopicPartition(TOPIC, partition), record -> digest.update(record.value()));
-          return hex(digest);
-        });
+    return inParallel(partition -> {
+      MessageDigest digest = sha256();
+      new ClientAccess(settings)
+          .readAll(new TopicPartition(TOPIC, partition), record -> digest.update(record.value()));
+      return hex(digest);
+    });
   }
 
   /**
@@ -123,19 +121,18 @@ final class Archive {
     List<String> keys = store.keys().stream().filter(key -> key.endsWith(".log")).toList();
     long beganNanos = System.nanoTime();
     List<Long> bytes =
-        inParallel(
-            first -> {
-              byte[] buffer = new byte[1 << 20];
-              long sum = 0;
-              for (int i = first; i < keys.size(); i += PARTITIONS) {
-                try (InputStream object = store.read(keys.get(i))) {
-                  for (int count = object.read(buffer); count >= 0; count = object.read(buffer)) {
-                    sum += count;
-                  }
-                }
+        inParallel(first -> {
+          byte[] buffer = new byte[1 << 20];
+          long sum = 0;
+          for (int i = first; i < keys.size(); i += PARTITIONS) {
+            try (InputStream object = store.read(keys.get(i))) {
+              for (int count = object.read(buffer); count >= 0; count = object.read(buffer)) {
+                sum += count;
               }
-              return sum;
-            });
+            }
+          }
+          return sum;
+        });
     if (keys.isEmpty()) {
       throw new IOException("the bucket has no segments");
     }

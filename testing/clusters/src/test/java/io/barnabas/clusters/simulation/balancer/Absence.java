@@ -112,16 +112,15 @@ final class Absence {
   private boolean staysRightly(ClusterImage image, TopicImage topic) {
     return topic.partitions().entrySet().stream()
         .filter(it -> it.getValue().replicas().contains(node))
-        .allMatch(
-            it ->
-                it.getValue().leader() == PartitionImage.NO_LEADER
-                    || awaitsNode(new TopicPartition(topic.name(), it.getKey()), it.getValue())
-                    || it.getValue().replicas().containsAll(nodes.ids())
-                    || (it.getValue().isReassigning()
-                        && nodes.hasInjected(Fault.REASSIGNMENT)
-                        && !image
-                            .balancer()
-                            .running()
-                            .containsKey(new PartitionId(topic.id(), it.getKey()))));
+        .allMatch(it ->
+            it.getValue().leader() == PartitionImage.NO_LEADER
+                || awaitsNode(new TopicPartition(topic.name(), it.getKey()), it.getValue())
+                || it.getValue().replicas().containsAll(nodes.ids())
+                || (it.getValue().isReassigning()
+                    && nodes.hasInjected(Fault.REASSIGNMENT)
+                    && !image
+                        .balancer()
+                        .running()
+                        .containsKey(new PartitionId(topic.id(), it.getKey()))));
   }
 }

@@ -65,12 +65,11 @@ final class HarmlessMoves implements EventChecker.Listener {
     after
         .balancer()
         .queued()
-        .forEach(
-            (id, move) -> {
-              if (!move.isRequested() && before.balancer().move(id).isEmpty()) {
-                checkPlan(before, id, move);
-              }
-            });
+        .forEach((id, move) -> {
+          if (!move.isRequested() && before.balancer().move(id).isEmpty()) {
+            checkPlan(before, id, move);
+          }
+        });
     for (ClusterEvent event : events) {
       if (event instanceof ClusterEvent.OfPartition each
           && event.kind() == ClusterEvent.Kind.REPLICAS_CHANGED) {

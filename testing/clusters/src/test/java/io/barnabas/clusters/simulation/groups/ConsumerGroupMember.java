@@ -42,12 +42,11 @@ final class ConsumerGroupMember extends HeartbeatMember {
     return client()
         .ask(node, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request)
         .map(ConsumerGroupHeartbeatResponseData.class::cast)
-        .map(
-            it ->
-                new Beat(
-                    Errors.forCode(it.errorCode()),
-                    it.memberEpoch(),
-                    Optional.ofNullable(it.assignment()).map(this::partitions)));
+        .map(it ->
+            new Beat(
+                Errors.forCode(it.errorCode()),
+                it.memberEpoch(),
+                Optional.ofNullable(it.assignment()).map(this::partitions)));
   }
 
   private TopicPartitions inRequest(Map.Entry<String, List<Integer>> topic) {

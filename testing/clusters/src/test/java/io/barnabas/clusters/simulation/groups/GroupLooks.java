@@ -56,23 +56,21 @@ final class GroupLooks {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     found
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        each -> {
-                          TopicPartition partition =
-                              new TopicPartition(topic.name(), each.partitionIndex());
-                          offsets.put(partition, each.committedOffset());
-                          run.groups()
-                              .looked(
-                                  new Place(group, partition),
-                                  each.committedOffset(),
-                                  each.metadata(),
-                                  asked,
-                                  run.told(asked, group));
-                        }));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(each -> {
+                  TopicPartition partition =
+                      new TopicPartition(topic.name(), each.partitionIndex());
+                  offsets.put(partition, each.committedOffset());
+                  run.groups()
+                      .looked(
+                          new Place(group, partition),
+                          each.committedOffset(),
+                          each.metadata(),
+                          asked,
+                          run.told(asked, group));
+                }));
     return offsets;
   }
 }

@@ -273,12 +273,11 @@ abstract class GroupMember implements Runnable {
   }
 
   private void keep(Collection<TopicPartition> partitions) {
-    held.forEach(
-        (partition, hold) -> {
-          if (!partitions.contains(partition)) {
-            lost.add(hold);
-          }
-        });
+    held.forEach((partition, hold) -> {
+      if (!partitions.contains(partition)) {
+        lost.add(hold);
+      }
+    });
     held.keySet().retainAll(partitions);
     positions.keySet().retainAll(partitions);
   }
@@ -345,12 +344,11 @@ abstract class GroupMember implements Runnable {
   }
 
   private void learn(Map<TopicPartition, Long> committed) {
-    committed.forEach(
-        (partition, offset) -> {
-          if (held.containsKey(partition)) {
-            positions.putIfAbsent(partition, Math.max(0, offset));
-          }
-        });
+    committed.forEach((partition, offset) -> {
+      if (held.containsKey(partition)) {
+        positions.putIfAbsent(partition, Math.max(0, offset));
+      }
+    });
   }
 
   private void commit(Hold hold, int epoch, long offset) {

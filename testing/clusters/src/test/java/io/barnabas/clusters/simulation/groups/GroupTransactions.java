@@ -101,19 +101,17 @@ public final class GroupTransactions implements SimulatedFeature {
   private void write() {
     TopicImage offsets = run.nodes().newest().topicByName(OFFSETS).orElseThrow();
     run.nodes()
-        .changeFiles(
-            (node, machine) -> {
-              try (LogDirectory directory =
-                  LogDirectory.open(machine, Path.of(Nodes.DATA), LogDirectoryOptions.defaults())) {
-                for (Map.Entry<Integer, PartitionImage> each : offsets.partitions().entrySet()) {
-                  if (each.getValue().replicas().contains(node)) {
-                    TopicIdPartition id =
-                        new TopicIdPartition(offsets.id(), each.getKey(), OFFSETS);
-                    write(directory.openOrCreate(id, SETTINGS), each.getValue().leaderEpoch());
-                  }
-                }
+        .changeFiles((node, machine) -> {
+          try (LogDirectory directory =
+              LogDirectory.open(machine, Path.of(Nodes.DATA), LogDirectoryOptions.defaults())) {
+            for (Map.Entry<Integer, PartitionImage> each : offsets.partitions().entrySet()) {
+              if (each.getValue().replicas().contains(node)) {
+                TopicIdPartition id = new TopicIdPartition(offsets.id(), each.getKey(), OFFSETS);
+                write(directory.openOrCreate(id, SETTINGS), each.getValue().leaderEpoch());
               }
-            });
+            }
+          }
+        });
     run.await("all nodes are back", () -> run.nodes().running().size() == run.nodes().ids().size());
   }
 
@@ -169,12 +167,11 @@ public final class GroupTransactions implements SimulatedFeature {
     for (Transaction transaction : transactions) {
       client.sleep(client.below(500));
       find(transaction.group())
-          .ifPresent(
-              found -> {
-                if (found.errorCode() != Errors.UNSTABLE_OFFSET_COMMIT.code()) {
-                  throw new AssertionError(transaction + " is open, and there is " + found);
-                }
-              });
+          .ifPresent(found -> {
+            if (found.errorCode() != Errors.UNSTABLE_OFFSET_COMMIT.code()) {
+              throw new AssertionError(transaction + " is open, and there is " + found);
+            }
+          });
       while (!end(transaction)) {
         client.sleep(20);
       }

@@ -294,9 +294,8 @@ public final class Groups implements SimulatedFeature {
   private Optional<PartitionImage> coordinator(ClusterImage image, String group) {
     return image
         .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
-        .map(
-            topic ->
-                topic.partitions().get(Coordinator.partitionOf(group, topic.partitions().size())));
+        .map(topic ->
+            topic.partitions().get(Coordinator.partitionOf(group, topic.partitions().size())));
   }
 
   /** The coordinator's node; -1 if there is none. */

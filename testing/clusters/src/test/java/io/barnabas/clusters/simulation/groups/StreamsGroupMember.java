@@ -40,21 +40,19 @@ final class StreamsGroupMember extends HeartbeatMember {
               .setSubtopologies(
                   cluster().subscribed().stream().map(StreamsGroupMember::reading).toList()));
     }
-    owned.ifPresent(
-        it ->
-            request
-                .setActiveTasks(it.entrySet().stream().map(StreamsGroupMember::tasks).toList())
-                .setStandbyTasks(List.of())
-                .setWarmupTasks(List.of()));
+    owned.ifPresent(it ->
+        request
+            .setActiveTasks(it.entrySet().stream().map(StreamsGroupMember::tasks).toList())
+            .setStandbyTasks(List.of())
+            .setWarmupTasks(List.of()));
     return client()
         .ask(node, ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, request)
         .map(StreamsGroupHeartbeatResponseData.class::cast)
-        .map(
-            it ->
-                new Beat(
-                    Errors.forCode(it.errorCode()),
-                    it.memberEpoch(),
-                    Optional.ofNullable(it.activeTasks()).map(StreamsGroupMember::partitions)));
+        .map(it ->
+            new Beat(
+                Errors.forCode(it.errorCode()),
+                it.memberEpoch(),
+                Optional.ofNullable(it.activeTasks()).map(StreamsGroupMember::partitions)));
   }
 
   private static Subtopology reading(String topic) {

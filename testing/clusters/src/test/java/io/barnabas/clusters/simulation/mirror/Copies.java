@@ -43,10 +43,8 @@ final class Copies {
   /** The partitions of the present copy of a topic. */
   List<MirroredPartition> of(String topic) {
     return target.copy(topic).stream()
-        .flatMap(
-            copy ->
-                target.partitions(topic).stream()
-                    .map(it -> new Part(copy.sourceId(), it.partition())))
+        .flatMap(copy ->
+            target.partitions(topic).stream().map(it -> new Part(copy.sourceId(), it.partition())))
         .map(part -> requireNonNull(partitions.get(part)))
         .toList();
   }

@@ -66,11 +66,8 @@ final class CutOver {
     if (isForced) {
       preview
           .topics()
-          .forEach(
-              it ->
-                  image
-                      .topicByName(it)
-                      .ifPresent(copy -> previews.putIfAbsent(copy.id(), preview)));
+          .forEach(it ->
+              image.topicByName(it).ifPresent(copy -> previews.putIfAbsent(copy.id(), preview)));
     }
     // The source's tombstones expire within a second.
     return preview.execute(reports, /* ignoresMissedTombstones= */ true, LIMIT, _ -> {});
@@ -120,11 +117,10 @@ final class CutOver {
         && copies.of(topic).stream().allMatch(MirroredPartition::hasSourcesEnd)
         && target.tools().attempt(it -> Mirrors.named(it, NAME)).stream()
             .flatMap(view -> view.topics().stream())
-            .anyMatch(
-                it ->
-                    it.name().equals(topic)
-                        && it.failing() == 0
-                        && it.lag().lagRecords().equals(Optional.of(0L)));
+            .anyMatch(it ->
+                it.name().equals(topic)
+                    && it.failing() == 0
+                    && it.lag().lagRecords().equals(Optional.of(0L)));
   }
 
   private void promoteAsPlanned() {
@@ -261,10 +257,8 @@ final class CutOver {
       throw new AssertionError("a new producer has the id of one that may move here: " + late.id());
     }
     for (MirroredPartition partition : all) {
-      producers.forEach(
-          it ->
-              target.await(
-                  "a producer writes after the promotion", () -> it.write(partition.name())));
+      producers.forEach(it ->
+          target.await("a producer writes after the promotion", () -> it.write(partition.name())));
     }
     target.await("its transaction ends", late::finish);
     copies.awaitSettled();

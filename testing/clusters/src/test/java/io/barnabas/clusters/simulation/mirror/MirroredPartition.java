@@ -73,12 +73,11 @@ final class MirroredPartition {
     Map<Integer, Replica> atSource = source.replicas(name());
     atSource
         .values()
-        .removeIf(
-            it ->
-                last.isPresent()
-                    || !it.id().equals(id)
-                    || !it.isLeader()
-                    || it.highWatermark() <= committedEnd());
+        .removeIf(it ->
+            last.isPresent()
+                || !it.id().equals(id)
+                || !it.isLeader()
+                || it.highWatermark() <= committedEnd());
     atSource.forEach(
         (node, replica) -> read(node, replica, ReadLimit.HIGH_WATERMARK, this::noteOriginal));
     Map<Integer, Replica> here = target.replicas(name());
@@ -185,15 +184,14 @@ final class MirroredPartition {
             : stop.reason() == MirrorStop.Reason.TRUNCATED ? stop.sourceOffset() : 0;
     copy.entries()
         .headMap(Math.max(agreesTo, copy.start()))
-        .forEach(
-            (offset, entry) -> {
-              Entry original = last.get().entries().get(offset);
-              require(
-                  original == null || isSame(original, entry),
-                  "a copy differs from its source, and has the stop " + stop,
-                  copy,
-                  offset);
-            });
+        .forEach((offset, entry) -> {
+          Entry original = last.get().entries().get(offset);
+          require(
+              original == null || isSame(original, entry),
+              "a copy differs from its source, and has the stop " + stop,
+              copy,
+              offset);
+        });
   }
 
   /** After a planned promotion. */
@@ -275,13 +273,12 @@ final class MirroredPartition {
     long from = Math.max(copy.start(), Math.min(first, deletedTo));
     committed
         .subMap(Math.min(from, copiedEnd), copiedEnd)
-        .forEach(
-            (offset, entry) ->
-                require(
-                    copy.entries().containsKey(offset) || mayBeCompacted(copy, offset, entry),
-                    "record skipped",
-                    copy,
-                    offset));
+        .forEach((offset, entry) ->
+            require(
+                copy.entries().containsKey(offset) || mayBeCompacted(copy, offset, entry),
+                "record skipped",
+                copy,
+                offset));
   }
 
   private boolean isSame(Entry original, Entry copied) {

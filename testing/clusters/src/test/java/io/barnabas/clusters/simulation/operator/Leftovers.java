@@ -64,15 +64,14 @@ public final class Leftovers {
   private void noteTaken(TopicImage topic, ClusterImage after) {
     topic
         .partitions()
-        .forEach(
-            (number, state) -> {
-              Optional<PartitionImage> next = after.partition(topic.id(), number);
-              for (int id : state.replicas()) {
-                if (next.filter(it -> it.replicas().contains(id) && !it.isLost(id)).isEmpty()) {
-                  taken.add("%s:%s-%s".formatted(id, topic.name(), number));
-                }
-              }
-            });
+        .forEach((number, state) -> {
+          Optional<PartitionImage> next = after.partition(topic.id(), number);
+          for (int id : state.replicas()) {
+            if (next.filter(it -> it.replicas().contains(id) && !it.isLost(id)).isEmpty()) {
+              taken.add("%s:%s-%s".formatted(id, topic.name(), number));
+            }
+          }
+        });
   }
 
   public void awaitNone() {

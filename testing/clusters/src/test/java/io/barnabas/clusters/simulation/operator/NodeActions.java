@@ -96,14 +96,13 @@ public final class NodeActions implements SimulatedFeature {
     nodes.start(id);
     return run.awaitBriefly(PATIENCE_MS, () -> nodes.newest().broker(id).isPresent())
         && run.somePartition()
-            .filter(
-                partition ->
-                    operator.reassign(
-                        partition,
-                        Stream.concat(Stream.of(id), run.assigned(partition).stream().skip(1))
-                            .distinct()
-                            .limit(3)
-                            .toList()))
+            .filter(partition ->
+                operator.reassign(
+                    partition,
+                    Stream.concat(Stream.of(id), run.assigned(partition).stream().skip(1))
+                        .distinct()
+                        .limit(3)
+                        .toList()))
             .isPresent();
   }
 

@@ -87,14 +87,11 @@ final class QueueFaults {
   private void awaitWrite() {
     ApiKeys api = run.below(3) == 0 ? ApiKeys.PRODUCE : ApiKeys.WRITE_SHARE_GROUP_STATE;
     CompletableFuture<Void> due = new CompletableFuture<>();
-    run.observe(
-        event -> {
-          if (!due.isDone()
-              && event.machine().startsWith("n")
-              && AimedFaults.isRequest(event, api)) {
-            due.complete(null);
-          }
-        });
+    run.observe(event -> {
+      if (!due.isDone() && event.machine().startsWith("n") && AimedFaults.isRequest(event, api)) {
+        due.complete(null);
+      }
+    });
     nodes.later(100, () -> due.complete(null));
     due.join();
     run.sleep(run.below(8));
@@ -184,14 +181,13 @@ final class QueueFaults {
   private void delayStateResponses(int node, int forMs) {
     long endNanos = run.now() + forMs * ClusterRun.MILLISECOND_NANOS;
     nodes.injected(Fault.NETWORK, node);
-    run.observe(
-        event -> {
-          if (run.now() < endNanos
-              && event instanceof Sent sent
-              && sent.machine().equals(Nodes.machine(node))
-              && AimedFaults.isRequest(sent, ApiKeys.WRITE_SHARE_GROUP_STATE)) {
-            sent.reply().accept(Math.max(0, endNanos - run.now()));
-          }
-        });
+    run.observe(event -> {
+      if (run.now() < endNanos
+          && event instanceof Sent sent
+          && sent.machine().equals(Nodes.machine(node))
+          && AimedFaults.isRequest(sent, ApiKeys.WRITE_SHARE_GROUP_STATE)) {
+        sent.reply().accept(Math.max(0, endNanos - run.now()));
+      }
+    });
   }
 }

@@ -77,23 +77,22 @@ final class QueueHistory {
 
   /** Compares the deliveries of each record with each other. */
   void checkDeliveries() {
-    deliveries.forEach(
-        (position, all) -> {
-          for (int i = 0; i < all.size(); i++) {
-            QueueDelivery one = all.get(i);
-            forbid(
-                one.count() < 1 || one.count() > settings.deliveryLimit(),
-                "delivery count out of bounds",
-                position);
-            for (QueueDelivery earlier : all.subList(0, i)) {
-              checkPair(earlier, one, position);
-              checkPair(one, earlier, position);
-            }
-            if (i > 0) {
-              countRedelivery(all.get(i - 1), one);
-            }
-          }
-        });
+    deliveries.forEach((position, all) -> {
+      for (int i = 0; i < all.size(); i++) {
+        QueueDelivery one = all.get(i);
+        forbid(
+            one.count() < 1 || one.count() > settings.deliveryLimit(),
+            "delivery count out of bounds",
+            position);
+        for (QueueDelivery earlier : all.subList(0, i)) {
+          checkPair(earlier, one, position);
+          checkPair(one, earlier, position);
+        }
+        if (i > 0) {
+          countRedelivery(all.get(i - 1), one);
+        }
+      }
+    });
   }
 
   private void countRedelivery(QueueDelivery previous, QueueDelivery next) {
@@ -134,19 +133,18 @@ final class QueueHistory {
   /** Counts the records that were held at the same time, for each partition and leadership. */
   void checkWindows() {
     Map<List<Integer>, Map<Long, Integer>> changes = new HashMap<>();
-    deliveries.forEach(
-        (position, all) -> {
-          for (QueueDelivery each : all) {
-            if (each.leaderEpoch() != QueueDelivery.UNKNOWN_EPOCH
-                && each.heldUntilNanos() > each.fetch().receivedNanos()) {
-              Map<Long, Integer> byTime =
-                  changes.computeIfAbsent(
-                      List.of(position.partition(), each.leaderEpoch()), _ -> new TreeMap<>());
-              byTime.merge(each.fetch().receivedNanos(), 1, Integer::sum);
-              byTime.merge(each.heldUntilNanos(), -1, Integer::sum);
-            }
-          }
-        });
+    deliveries.forEach((position, all) -> {
+      for (QueueDelivery each : all) {
+        if (each.leaderEpoch() != QueueDelivery.UNKNOWN_EPOCH
+            && each.heldUntilNanos() > each.fetch().receivedNanos()) {
+          Map<Long, Integer> byTime =
+              changes.computeIfAbsent(
+                  List.of(position.partition(), each.leaderEpoch()), _ -> new TreeMap<>());
+          byTime.merge(each.fetch().receivedNanos(), 1, Integer::sum);
+          byTime.merge(each.heldUntilNanos(), -1, Integer::sum);
+        }
+      }
+    });
     for (Map<Long, Integer> byTime : changes.values()) {
       int held = 0;
       for (int change : byTime.values()) {
@@ -202,23 +200,21 @@ final class QueueHistory {
           "wrong value in dead letter",
           letter.source());
     }
-    deliveries.forEach(
-        (position, all) ->
-            forbid(
-                all.stream().anyMatch(it -> isWrong.test(position, it.record().value().orElse(""))),
-                "wrong value or false gap",
-                position));
+    deliveries.forEach((position, all) ->
+        forbid(
+            all.stream().anyMatch(it -> isWrong.test(position, it.record().value().orElse(""))),
+            "wrong value or false gap",
+            position));
   }
 
   /** Checks the names of all records that were delivered, also of those that are gone. */
   void checkNoneAborted(Predicate<String> isAborted) {
-    deliveries.forEach(
-        (position, all) ->
-            forbid(
-                settings.readCommitted()
-                    && all.stream().flatMap(it -> it.record().value().stream()).anyMatch(isAborted),
-                "aborted read",
-                position));
+    deliveries.forEach((position, all) ->
+        forbid(
+            settings.readCommitted()
+                && all.stream().flatMap(it -> it.record().value().stream()).anyMatch(isAborted),
+            "aborted read",
+            position));
   }
 
   private void checkJob(Job job, List<DeadLetter> letters, boolean mayBeGone) {

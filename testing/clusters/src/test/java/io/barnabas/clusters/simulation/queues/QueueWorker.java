@@ -248,9 +248,8 @@ final class QueueWorker implements Runnable {
     leaders.keySet().removeAll(reply.fetchErrors().keySet());
     link.held()
         .keySet()
-        .removeIf(
-            position ->
-                !link.session().isOpen() || reply.fetchErrors().containsKey(position.partition()));
+        .removeIf(position ->
+            !link.session().isOpen() || reply.fetchErrors().containsKey(position.partition()));
   }
 
   private void count(byte type, Errors error) {

@@ -61,21 +61,20 @@ public final class QueuesFeature implements SimulatedFeature {
     for (TopicImage topic : after.topicByName(JOBS).stream().toList()) {
       topic
           .partitions()
-          .forEach(
-              (number, now) -> {
-                boolean goesOn =
-                    before
-                            .partition(topic.id(), number)
-                            .filter(it -> it.leader() == now.leader())
-                            .isPresent()
-                        && before
-                            .broker(now.leader())
-                            .map(BrokerImage::epoch)
-                            .equals(after.broker(now.leader()).map(BrokerImage::epoch));
-                if (!goesOn) {
-                  leaderships.computeIfAbsent(number, _ -> new TreeSet<>()).add(now.leaderEpoch());
-                }
-              });
+          .forEach((number, now) -> {
+            boolean goesOn =
+                before
+                        .partition(topic.id(), number)
+                        .filter(it -> it.leader() == now.leader())
+                        .isPresent()
+                    && before
+                        .broker(now.leader())
+                        .map(BrokerImage::epoch)
+                        .equals(after.broker(now.leader()).map(BrokerImage::epoch));
+            if (!goesOn) {
+              leaderships.computeIfAbsent(number, _ -> new TreeSet<>()).add(now.leaderEpoch());
+            }
+          });
     }
   }
 
@@ -177,12 +176,11 @@ public final class QueuesFeature implements SimulatedFeature {
     List<QueueLogs.Job> all = new ArrayList<>();
     simulation
         .logs()
-        .forEach(
-            (part, log) -> {
-              if (part.topic().equals(jobs)) {
-                all.addAll(QueueLogs.jobs(part.number(), log));
-              }
-            });
+        .forEach((part, log) -> {
+          if (part.topic().equals(jobs)) {
+            all.addAll(QueueLogs.jobs(part.number(), log));
+          }
+        });
     QueueLogs logs = new QueueLogs(all, QueueLogs.deadLetters(operator.log(DEAD_LETTERS, 0)));
     queue.checkDeliveries();
     queue.checkWindows();

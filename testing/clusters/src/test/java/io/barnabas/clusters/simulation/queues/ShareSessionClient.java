@@ -127,20 +127,19 @@ final class ShareSessionClient {
 
   private ShareFetchRequestData.FetchTopic fetchTopic(Map<Integer, List<Batch>> named) {
     var result = new ShareFetchRequestData.FetchTopic().setTopicId(topic);
-    named.forEach(
-        (number, batches) -> {
-          var partition = new ShareFetchRequestData.FetchPartition().setPartitionIndex(number);
-          for (Batch batch : batches) {
-            partition
-                .acknowledgementBatches()
-                .add(
-                    new ShareFetchRequestData.AcknowledgementBatch()
-                        .setFirstOffset(batch.firstOffset())
-                        .setLastOffset(batch.lastOffset())
-                        .setAcknowledgeTypes(batch.wireTypes()));
-          }
-          result.partitions().add(partition);
-        });
+    named.forEach((number, batches) -> {
+      var partition = new ShareFetchRequestData.FetchPartition().setPartitionIndex(number);
+      for (Batch batch : batches) {
+        partition
+            .acknowledgementBatches()
+            .add(
+                new ShareFetchRequestData.AcknowledgementBatch()
+                    .setFirstOffset(batch.firstOffset())
+                    .setLastOffset(batch.lastOffset())
+                    .setAcknowledgeTypes(batch.wireTypes()));
+      }
+      result.partitions().add(partition);
+    });
     return result;
   }
 

@@ -40,11 +40,10 @@ public final class Compaction implements SimulatedFeature {
     if (run.plan().has("compacted internal topics", 15)) {
       run.nodes().set("log.roll.ms", Integer.toString(2 * SEGMENT_MS));
       run.nodes()
-          .onEntry(
-              (_, after, _) ->
-                  after.topicIds().keySet().stream()
-                      .filter(name -> name.startsWith("__"))
-                      .forEach(run::expectCompaction));
+          .onEntry((_, after, _) ->
+              after.topicIds().keySet().stream()
+                  .filter(name -> name.startsWith("__"))
+                  .forEach(run::expectCompaction));
     }
     producer = new Producer(run, "keys", new Task(topic.name(), 0, -1, true, true), run::isOver);
     producer.pauseWhile(() -> run.nodes().isHealed() && replicas().allMatch(this::hasEnough));

@@ -106,17 +106,16 @@ final class Consumer implements Runnable {
       String topic = shared.name();
       client
           .routes(topic)
-          .forEach(
-              (partition, route) -> {
-                if (route.leader() >= 0) {
-                  Part part = new Part(route.topic(), partition);
-                  long from = client.below(20) == 0 ? 0 : next.getOrDefault(part, 0L);
-                  byLeader
-                      .computeIfAbsent(
-                          nearer.getOrDefault(part, route.leader()), leader -> new ArrayList<>())
-                      .add(new Asked(topic, partition, route, from));
-                }
-              });
+          .forEach((partition, route) -> {
+            if (route.leader() >= 0) {
+              Part part = new Part(route.topic(), partition);
+              long from = client.below(20) == 0 ? 0 : next.getOrDefault(part, 0L);
+              byLeader
+                  .computeIfAbsent(
+                      nearer.getOrDefault(part, route.leader()), leader -> new ArrayList<>())
+                  .add(new Asked(topic, partition, route, from));
+            }
+          });
     }
     if (byLeader.isEmpty()) {
       return;

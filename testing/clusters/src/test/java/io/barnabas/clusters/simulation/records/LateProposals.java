@@ -65,13 +65,12 @@ public final class LateProposals implements SimulatedFeature {
     ClusterImage image = run.nodes().newest();
     List<Known> due =
         known.stream()
-            .filter(
-                each ->
-                    image
-                        .partition(each.part().topic(), each.part().number())
-                        .filter(now -> now.leaderEpoch() == each.state().leaderEpoch())
-                        .filter(now -> now.partitionEpoch() > each.state().partitionEpoch())
-                        .isPresent())
+            .filter(each ->
+                image
+                    .partition(each.part().topic(), each.part().number())
+                    .filter(now -> now.leaderEpoch() == each.state().leaderEpoch())
+                    .filter(now -> now.partitionEpoch() > each.state().partitionEpoch())
+                    .isPresent())
             .limit(5)
             .toList();
     due.forEach(known::remove);
@@ -107,9 +106,8 @@ public final class LateProposals implements SimulatedFeature {
         .filter(response -> response.errorCode() == Errors.NONE.code())
         .map(response -> response.topics().getFirst().partitions().getFirst())
         .filter(result -> result.errorCode() == Errors.NONE.code())
-        .map(
-            result ->
-                new InSyncChange(late.part(), partition.partitionEpoch(), result.partitionEpoch()))
+        .map(result ->
+            new InSyncChange(late.part(), partition.partitionEpoch(), result.partitionEpoch()))
         .ifPresent(run.history()::add);
   }
 }

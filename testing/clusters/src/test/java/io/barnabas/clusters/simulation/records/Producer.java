@@ -238,10 +238,9 @@ public final class Producer implements Runnable {
     long nowMs = client.machine().clock().wallTimeMillis();
     SimpleRecord[] records =
         batch.values.stream()
-            .map(
-                value ->
-                    new SimpleRecord(
-                        nowMs, Utils.utf8(value.replaceFirst("/.*", "")), Utils.utf8(value)))
+            .map(value ->
+                new SimpleRecord(
+                    nowMs, Utils.utf8(value.replaceFirst("/.*", "")), Utils.utf8(value)))
             .toArray(SimpleRecord[]::new);
     ProduceRequestData request =
         new ProduceRequestData()
@@ -272,14 +271,13 @@ public final class Producer implements Runnable {
   /** Whether all is well. */
   private boolean take(Route route, Batch batch, Optional<ApiMessage> body) {
     Optional<PartitionProduceResponse> response =
-        body.map(
-            message ->
-                ((ProduceResponseData) message)
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .getFirst());
+        body.map(message ->
+            ((ProduceResponseData) message)
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst());
     Errors error =
         response.map(r -> Errors.forCode(r.errorCode())).orElse(Errors.NETWORK_EXCEPTION);
     lastError = error;

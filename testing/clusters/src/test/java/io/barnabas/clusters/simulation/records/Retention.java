@@ -98,11 +98,10 @@ public final class Retention implements SimulatedFeature {
 
   private long trimmedByOperator(Part part) {
     return run.history().events().stream()
-        .mapToLong(
-            event ->
-                event instanceof Trim trim && trim.part().equals(part) && !own.contains(trim)
-                    ? trim.offset()
-                    : 0)
+        .mapToLong(event ->
+            event instanceof Trim trim && trim.part().equals(part) && !own.contains(trim)
+                ? trim.offset()
+                : 0)
         .max()
         .orElse(0);
   }
@@ -116,12 +115,11 @@ public final class Retention implements SimulatedFeature {
   public void check() {
     isChecked = true;
     run.logs()
-        .forEach(
-            (part, content) -> {
-              if (part.topic().equals(id)) {
-                check(part, content);
-              }
-            });
+        .forEach((part, content) -> {
+          if (part.topic().equals(id)) {
+            check(part, content);
+          }
+        });
   }
 
   private void check(Part part, PartitionContent content) {

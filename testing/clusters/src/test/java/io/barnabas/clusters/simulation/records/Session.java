@@ -22,23 +22,19 @@ final class Session {
   /** Has a request say what is wanted: all of it at the beginning, then what is another. */
   void ask(FetchRequestData request, Map<Part, FetchPartition> wanted) {
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
-    wanted.forEach(
-        (part, partition) -> {
-          if (!partition.equals(told.put(part, partition))) {
-            topics
-                .computeIfAbsent(part.topic(), topic -> new FetchTopic().setTopicId(topic))
-                .partitions()
-                .add(partition);
-          }
-        });
+    wanted.forEach((part, partition) -> {
+      if (!partition.equals(told.put(part, partition))) {
+        topics
+            .computeIfAbsent(part.topic(), topic -> new FetchTopic().setTopicId(topic))
+            .partitions()
+            .add(partition);
+      }
+    });
     List<ForgottenTopic> forgotten =
         told.keySet().stream()
             .filter(part -> !wanted.containsKey(part))
-            .map(
-                part ->
-                    new ForgottenTopic()
-                        .setTopicId(part.topic())
-                        .setPartitions(List.of(part.number())))
+            .map(part ->
+                new ForgottenTopic().setTopicId(part.topic()).setPartitions(List.of(part.number())))
             .toList();
     told.keySet().retainAll(wanted.keySet());
     request

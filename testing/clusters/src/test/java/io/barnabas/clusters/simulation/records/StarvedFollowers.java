@@ -46,16 +46,15 @@ public final class StarvedFollowers {
     long endNanos = run.now() + forMs * ClusterRun.MILLISECOND_NANOS;
     List<String> machines = run.nodes().ids().stream().map(Nodes::machine).toList();
     run.nodes().injected(Fault.NETWORK, leader);
-    run.observe(
-        event -> {
-          if (run.now() < endNanos
-              && event instanceof Sent sent
-              && AimedFaults.isRequest(sent, ApiKeys.FETCH)
-              && sent.to().getHostString().equals(Nodes.machine(leader))
-              && machines.contains(sent.machine())) {
-            sent.reply().accept(endNanos - run.now());
-          }
-        });
+    run.observe(event -> {
+      if (run.now() < endNanos
+          && event instanceof Sent sent
+          && AimedFaults.isRequest(sent, ApiKeys.FETCH)
+          && sent.to().getHostString().equals(Nodes.machine(leader))
+          && machines.contains(sent.machine())) {
+        sent.reply().accept(endNanos - run.now());
+      }
+    });
   }
 
   List<Action> actions() {

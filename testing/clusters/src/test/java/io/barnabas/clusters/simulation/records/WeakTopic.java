@@ -45,12 +45,11 @@ public final class WeakTopic implements SimulatedFeature {
     weak.topic.set("flush.messages", Long.toString(Long.MAX_VALUE));
     weak.topic.acceptLosses();
     run.nodes()
-        .onEntry(
-            (_, _, _) -> {
-              if (run.nodes().isPowerLost()) {
-                run.expectLosses(PARTITION.topic());
-              }
-            });
+        .onEntry((_, _, _) -> {
+          if (run.nodes().isPowerLost()) {
+            run.expectLosses(PARTITION.topic());
+          }
+        });
     return weak;
   }
 

@@ -33,11 +33,10 @@ record RegistryClient(Function<ApiMessage, Optional<DescribeClusterResponseData>
 
   /** Waits longer than a failover takes. */
   static RegistryClient patient(Client client) {
-    return new RegistryClient(
-        request ->
-            client
-                .ask(client.anyNode(), ApiKeys.DESCRIBE_CLUSTER, 2, request, 3 * Client.TIMEOUT_MS)
-                .map(DescribeClusterResponseData.class::cast));
+    return new RegistryClient(request ->
+        client
+            .ask(client.anyNode(), ApiKeys.DESCRIBE_CLUSTER, 2, request, 3 * Client.TIMEOUT_MS)
+            .map(DescribeClusterResponseData.class::cast));
   }
 
   /** Empty if there was no response, or one with status 503. */

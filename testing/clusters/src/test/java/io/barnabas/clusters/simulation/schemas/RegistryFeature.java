@@ -151,11 +151,10 @@ public final class RegistryFeature implements SimulatedFeature {
   /** What the nodes list. A node that does not respond differs from all others. */
   private Set<String> listings() {
     return nodes.ids().stream()
-        .map(
-            id ->
-                RegistryClient.of(run.operator(), id)
-                    .demand("GET", "/schemas?deleted=true", "")
-                    .orElse("no response of node " + id))
+        .map(id ->
+            RegistryClient.of(run.operator(), id)
+                .demand("GET", "/schemas?deleted=true", "")
+                .orElse("no response of node " + id))
         .collect(Collectors.toSet());
   }
 

@@ -44,19 +44,17 @@ final class SchemaIds {
   boolean confirm(Kept version, RegistryClient registry) {
     return registry
         .demand("GET", "/schemas/ids/%s/schema".formatted(version.id()), "")
-        .flatMap(
-            text -> {
-              note(version.id(), text);
-              return registry.register(version.subject(), text);
-            })
-        .map(
-            id -> {
-              if (id != version.id()) {
-                throw new AssertionError(
-                    "a schema has changed its ID: %s has %s".formatted(version, id));
-              }
-              return id;
-            })
+        .flatMap(text -> {
+          note(version.id(), text);
+          return registry.register(version.subject(), text);
+        })
+        .map(id -> {
+          if (id != version.id()) {
+            throw new AssertionError(
+                "a schema has changed its ID: %s has %s".formatted(version, id));
+          }
+          return id;
+        })
         .isPresent();
   }
 }

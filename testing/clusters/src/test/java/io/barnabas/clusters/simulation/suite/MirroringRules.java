@@ -177,9 +177,8 @@ public final class MirroringRules {
     public static ByteBuffer stamped(MemoryRecords fetched) {
       fetched
           .batches()
-          .forEach(
-              batch ->
-                  batch.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, batch.maxTimestamp() + 1));
+          .forEach(batch ->
+              batch.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, batch.maxTimestamp() + 1));
       return fetched.buffer();
     }
   }

@@ -44,16 +44,13 @@ final class Restoration {
     for (String topic : topics) {
       source
           .partitions(topic)
-          .forEach(
-              it ->
-                  originals.put(
-                      it, PartitionContent.await(source, source.operator().client(), it)));
+          .forEach(it ->
+              originals.put(it, PartitionContent.await(source, source.operator().client(), it)));
     }
     originals
         .keySet()
-        .forEach(
-            it ->
-                committed.put(it, CommittedNames.readAll(source, source.operator().client(), it)));
+        .forEach(it ->
+            committed.put(it, CommittedNames.readAll(source, source.operator().client(), it)));
     IntStream.range(0, 3)
         .forEach(i -> producers.add(new SimpleProducer(cluster, "restored" + i, false)));
   }

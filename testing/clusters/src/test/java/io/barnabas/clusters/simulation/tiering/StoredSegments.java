@@ -71,11 +71,8 @@ public final class StoredSegments {
   private boolean hasDueObjects() {
     Map<TopicPartition, Long> due = dueCounts();
     Map<TopicPartition, Long> found = new HashMap<>(objectCounts());
-    found.replaceAll(
-        (partition, count) ->
-            run.mayLack(partition.topic())
-                ? Math.min(count, due.getOrDefault(partition, 0L))
-                : count);
+    found.replaceAll((partition, count) ->
+        run.mayLack(partition.topic()) ? Math.min(count, due.getOrDefault(partition, 0L)) : count);
     found.values().removeIf(count -> count == 0);
     return found.equals(due);
   }

@@ -85,9 +85,8 @@ final class TieringClient {
           .assignments()
           .add(new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(replicas));
     }
-    settings.forEach(
-        (key, value) ->
-            topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+    settings.forEach((key, value) ->
+        topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
     var request = new CreateTopicsRequestData().setTimeoutMs(Client.TIMEOUT_MS);
     request.topics().add(topic);
     run.await(

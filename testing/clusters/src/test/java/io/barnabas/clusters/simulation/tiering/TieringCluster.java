@@ -88,11 +88,10 @@ public class TieringCluster extends ClusterRun {
     assertThat(
             cluster
                 .world()
-                .run(
-                    () -> {
-                      cluster.runAll();
-                      script.accept(cluster);
-                    }))
+                .run(() -> {
+                  cluster.runAll();
+                  script.accept(cluster);
+                }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
@@ -203,10 +202,9 @@ public class TieringCluster extends ClusterRun {
     TieringClient.Content content = client.readAll();
     assertThat(
             writes.stream()
-                .filter(
-                    write ->
-                        write.offset() >= content.start()
-                            && !write.value().equals(content.values().get(write.offset()))))
+                .filter(write ->
+                    write.offset() >= content.start()
+                        && !write.value().equals(content.values().get(write.offset()))))
         .as("lost records")
         .isEmpty();
     assertThat(content.values().values()).as("duplicates").doesNotHaveDuplicates();

@@ -239,14 +239,12 @@ public final class TieringFeature implements SimulatedFeature {
     states.forEach(this::giveUpGap);
     return states.size() == tiered().stream().mapToInt(it -> simulation.partitions(it).size()).sum()
         && states.stream()
-            .allMatch(
-                it ->
-                    it.failure().isEmpty()
-                        && simulation
-                            .logEnd(new TopicPartition(it.topic(), it.partition()))
-                            .equals(
-                                OptionalLong.of(
-                                    Math.max(it.tieredEndOffset(), it.logStartOffset()))));
+            .allMatch(it ->
+                it.failure().isEmpty()
+                    && simulation
+                        .logEnd(new TopicPartition(it.topic(), it.partition()))
+                        .equals(
+                            OptionalLong.of(Math.max(it.tieredEndOffset(), it.logStartOffset()))));
   }
 
   /**

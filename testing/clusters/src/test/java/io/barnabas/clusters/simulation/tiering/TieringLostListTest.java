@@ -137,11 +137,10 @@ class TieringLostListTest {
         cluster -> {
           cluster
               .bucket()
-              .refuse(
-                  (method, key) ->
-                      method.equals("put")
-                          && key.contains("/segments-")
-                          && !cluster.objects().isEmpty());
+              .refuse((method, key) ->
+                  method.equals("put")
+                      && key.contains("/segments-")
+                      && !cluster.objects().isEmpty());
           fillAndLose(cluster, Loss.ALL);
           cluster.awaitUploaded();
           String source = Namespaces.of(cluster.nodes().newest()).orElseThrow();

@@ -287,9 +287,8 @@ class TieringRestoreTest {
                 .client()
                 .ask(find, ApiMessage.class)
                 .flatMap(_ -> cluster.client().ask(request, OffsetCommitResponseData.class))
-                .filter(
-                    response ->
-                        response.topics().getFirst().partitions().getFirst().errorCode() == 0)
+                .filter(response ->
+                    response.topics().getFirst().partitions().getFirst().errorCode() == 0)
                 .isPresent());
   }
 

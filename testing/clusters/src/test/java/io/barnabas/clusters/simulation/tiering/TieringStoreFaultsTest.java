@@ -294,14 +294,10 @@ public class TieringStoreFaultsTest {
     var request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(100 * Client.TIMEOUT_MS);
     var image = cluster.nodes().newest();
     var fromStart = List.of(new FetchPartition().setPartitionMaxBytes(1 << 18));
-    topics.forEach(
-        name ->
-            request
-                .topics()
-                .add(
-                    new FetchTopic()
-                        .setTopicId(image.topicIds().get(name))
-                        .setPartitions(fromStart)));
+    topics.forEach(name ->
+        request
+            .topics()
+            .add(new FetchTopic().setTopicId(image.topicIds().get(name)).setPartitions(fromStart)));
     var response = cluster.client().ask(1, request, FetchResponseData.class).orElseThrow();
     assertThat(response.responses())
         .allMatch(topic -> topic.partitions().getFirst().errorCode() == 0);

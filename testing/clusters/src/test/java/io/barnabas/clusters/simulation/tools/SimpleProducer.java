@@ -89,9 +89,8 @@ public final class SimpleProducer {
               .ask(coordinator(), ApiKeys.INIT_PRODUCER_ID, 5, request)
               .map(InitProducerIdResponseData.class::cast)
               .filter(response -> response.errorCode() == 0)
-              .map(
-                  response ->
-                      new ProducerIdAndEpoch(response.producerId(), response.producerEpoch())));
+              .map(response ->
+                  new ProducerIdAndEpoch(response.producerId(), response.producerEpoch())));
     }
     return identity.isPresent();
   }
@@ -118,19 +117,17 @@ public final class SimpleProducer {
   public boolean endTransaction(boolean commits) {
     become(
         identity
-            .map(
-                self ->
-                    new EndTxnRequestData()
-                        .setTransactionalId(transactionalId)
-                        .setProducerId(self.producerId)
-                        .setProducerEpoch(self.epoch)
-                        .setCommitted(commits))
+            .map(self ->
+                new EndTxnRequestData()
+                    .setTransactionalId(transactionalId)
+                    .setProducerId(self.producerId)
+                    .setProducerEpoch(self.epoch)
+                    .setCommitted(commits))
             .flatMap(request -> client.ask(coordinator(), ApiKeys.END_TXN, 5, request))
             .map(EndTxnResponseData.class::cast)
             .filter(response -> response.errorCode() == 0)
-            .map(
-                response ->
-                    new ProducerIdAndEpoch(response.producerId(), response.producerEpoch())));
+            .map(response ->
+                new ProducerIdAndEpoch(response.producerId(), response.producerEpoch())));
     return identity.isPresent();
   }
 
@@ -171,14 +168,13 @@ public final class SimpleProducer {
     Optional<PartitionProduceResponse> result =
         run.leader(partition.topic(), partition.partition())
             .flatMap(node -> client.ask(node, ApiKeys.PRODUCE, 12, request))
-            .map(
-                response ->
-                    ((ProduceResponseData) response)
-                        .responses()
-                        .iterator()
-                        .next()
-                        .partitionResponses()
-                        .getFirst())
+            .map(response ->
+                ((ProduceResponseData) response)
+                    .responses()
+                    .iterator()
+                    .next()
+                    .partitionResponses()
+                    .getFirst())
             .filter(response -> response.errorCode() == 0);
     if (result.isPresent()) {
       acknowledged.add(

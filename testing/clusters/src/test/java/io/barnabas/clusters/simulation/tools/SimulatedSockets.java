@@ -94,12 +94,11 @@ final class SimulatedSockets implements AdminWorld.Sockets {
 
   /** The events of a connection that the client has closed meanwhile are dropped. */
   private void post(String id, Channel channel, Runnable event) {
-    events.add(
-        () -> {
-          if (channels.get(id) == channel) {
-            event.run();
-          }
-        });
+    events.add(() -> {
+      if (channels.get(id) == channel) {
+        event.run();
+      }
+    });
     signal.wake();
   }
 

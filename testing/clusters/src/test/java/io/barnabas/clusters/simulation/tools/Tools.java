@@ -70,12 +70,11 @@ public final class Tools {
   private <T> T run(int limitMs, Function<Reports, T> command) {
     Terminal terminal = new Terminal(run.now() + limitMs * ClusterRun.MILLISECOND_NANOS);
     return ScopedValue.where(AdminWorld.BOUND, terminal)
-        .call(
-            () -> {
-              try (Reports reports = new Reports(config())) {
-                return command.apply(reports);
-              }
-            });
+        .call(() -> {
+          try (Reports reports = new Reports(config())) {
+            return command.apply(reports);
+          }
+        });
   }
 
   /** Kafka's admin client, which all commands share. */

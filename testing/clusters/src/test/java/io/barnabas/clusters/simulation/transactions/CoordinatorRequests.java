@@ -124,9 +124,8 @@ final class CoordinatorRequests {
         ApiKeys.ADD_OFFSETS_TO_TXN,
         () ->
             ask(ApiKeys.ADD_OFFSETS_TO_TXN, 3, request)
-                .map(
-                    response ->
-                        Errors.forCode(((AddOffsetsToTxnResponseData) response).errorCode()))
+                .map(response ->
+                    Errors.forCode(((AddOffsetsToTxnResponseData) response).errorCode()))
                 .orElse(Errors.NETWORK_EXCEPTION));
   }
 
@@ -153,15 +152,14 @@ final class CoordinatorRequests {
             ApiKeys.TXN_OFFSET_COMMIT,
             hasOwnEpochs ? 5 : 3,
             request)
-        .map(
-            response ->
-                Errors.forCode(
-                    ((TxnOffsetCommitResponseData) response)
-                        .topics()
-                        .getFirst()
-                        .partitions()
-                        .getFirst()
-                        .errorCode()))
+        .map(response ->
+            Errors.forCode(
+                ((TxnOffsetCommitResponseData) response)
+                    .topics()
+                    .getFirst()
+                    .partitions()
+                    .getFirst()
+                    .errorCode()))
         .orElse(Errors.NETWORK_EXCEPTION);
   }
 }

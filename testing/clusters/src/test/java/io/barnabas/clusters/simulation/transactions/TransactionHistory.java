@@ -184,17 +184,16 @@ final class TransactionHistory {
     List<Transaction> undecided =
         transactions.stream().filter(each -> isUndecided(each, visible)).toList();
     Set<String> anomalies = new LinkedHashSet<>();
-    ends.forEach(
-        (partition, end) -> {
-          Expected expected = new Expected(partition, committed, undecided);
-          expected.byOffset.tailMap(end).values().forEach(w -> anomalies.add("lost write: " + w));
-          anomalies.addAll(expected.clashes);
-          for (int i = 0; i < reads.size(); i++) {
-            if (reads.get(i).partition().equals(partition)) {
-              expected.check(reads.get(i), i).ifPresent(anomalies::add);
-            }
-          }
-        });
+    ends.forEach((partition, end) -> {
+      Expected expected = new Expected(partition, committed, undecided);
+      expected.byOffset.tailMap(end).values().forEach(w -> anomalies.add("lost write: " + w));
+      anomalies.addAll(expected.clashes);
+      for (int i = 0; i < reads.size(); i++) {
+        if (reads.get(i).partition().equals(partition)) {
+          expected.check(reads.get(i), i).ifPresent(anomalies::add);
+        }
+      }
+    });
     anomalies.addAll(checkOffsets(committed, undecided, offsets));
     return List.copyOf(anomalies);
   }
@@ -303,18 +302,16 @@ final class TransactionHistory {
       }
     }
     List<String> anomalies = new ArrayList<>();
-    offsets.forEach(
-        (client, offset) -> {
-          long wanted = expected.getOrDefault(client, -1L);
-          boolean isUndecided =
-              offset > wanted
-                  && undecided.stream()
-                      .anyMatch(it -> it.client.equals(client) && it.number == offset);
-          if (offset != wanted && !isUndecided) {
-            anomalies.add(
-                "offsets of %s: %s is committed, and not %s".formatted(client, offset, wanted));
-          }
-        });
+    offsets.forEach((client, offset) -> {
+      long wanted = expected.getOrDefault(client, -1L);
+      boolean isUndecided =
+          offset > wanted
+              && undecided.stream().anyMatch(it -> it.client.equals(client) && it.number == offset);
+      if (offset != wanted && !isUndecided) {
+        anomalies.add(
+            "offsets of %s: %s is committed, and not %s".formatted(client, offset, wanted));
+      }
+    });
     return anomalies;
   }
 }

@@ -314,23 +314,18 @@ final class TransactionalProducer implements Runnable {
       client
           .route(partition.topic(), partition.partition())
           .filter(route -> route.leader() >= 0)
-          .ifPresent(
-              route ->
-                  byLeader
-                      .computeIfAbsent(route.leader(), _ -> new LinkedHashMap<>())
-                      .put(partition, route));
+          .ifPresent(route ->
+              byLeader
+                  .computeIfAbsent(route.leader(), _ -> new LinkedHashMap<>())
+                  .put(partition, route));
     }
     List<Sent> sent = new ArrayList<>();
-    byLeader.forEach(
-        (leader, routes) ->
-            sent.add(
-                new Sent(
-                    routes,
-                    client.send(
-                        leader,
-                        ApiKeys.PRODUCE,
-                        hasOwnEpochs ? 13 : 11,
-                        request(routes, batches)))));
+    byLeader.forEach((leader, routes) ->
+        sent.add(
+            new Sent(
+                routes,
+                client.send(
+                    leader, ApiKeys.PRODUCE, hasOwnEpochs ? 13 : 11, request(routes, batches)))));
     return sent;
   }
 
@@ -341,16 +336,15 @@ final class TransactionalProducer implements Runnable {
             .setAcks((short) -1)
             .setTimeoutMs(Client.TIMEOUT_MS - 50)
             .setTransactionalId(client.name());
-    routes.forEach(
-        (partition, route) -> {
-          TopicProduceData added = topic(partition, route);
-          TopicProduceData topic = request.topicData().find(added.name(), added.topicId());
-          if (topic == null) {
-            topic = added;
-            request.topicData().add(topic);
-          }
-          topic.partitionData().add(data(partition, requireNonNull(batches.get(partition))));
-        });
+    routes.forEach((partition, route) -> {
+      TopicProduceData added = topic(partition, route);
+      TopicProduceData topic = request.topicData().find(added.name(), added.topicId());
+      if (topic == null) {
+        topic = added;
+        request.topicData().add(topic);
+      }
+      topic.partitionData().add(data(partition, requireNonNull(batches.get(partition))));
+    });
     return request;
   }
 

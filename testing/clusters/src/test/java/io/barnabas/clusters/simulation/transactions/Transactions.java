@@ -209,13 +209,12 @@ public final class Transactions implements SimulatedFeature {
   @Override
   public void check() {
     ClusterImage image = run.nodes().newest();
-    transactions.allowDeletions(
-        partition ->
-            run.history()
-                .trimmedTo(
-                    new Part(
-                        image.topicByName(partition.topic()).orElseThrow().id(),
-                        partition.partition())));
+    transactions.allowDeletions(partition ->
+        run.history()
+            .trimmedTo(
+                new Part(
+                    image.topicByName(partition.topic()).orElseThrow().id(),
+                    partition.partition())));
     List<String> anomalies = transactions.anomalies(ends, offsets);
     if (!anomalies.isEmpty()) {
       throw new AssertionError(anomalies.stream().limit(3).collect(Collectors.joining("; ")));

@@ -84,9 +84,8 @@ final class HungConsumer {
         () ->
             client
                 .ask(coordinator(), leave, ConsumerGroupHeartbeatResponseData.class)
-                .filter(
-                    it ->
-                        !(Errors.forCode(it.errorCode()).exception() instanceof RetriableException))
+                .filter(it ->
+                    !(Errors.forCode(it.errorCode()).exception() instanceof RetriableException))
                 .isPresent());
   }
 
@@ -129,11 +128,8 @@ final class HungConsumer {
         if (response.get().assignment() != null) {
           owned =
               response.get().assignment().topicPartitions().stream()
-                  .map(
-                      it ->
-                          new TopicPartitions()
-                              .setTopicId(it.topicId())
-                              .setPartitions(it.partitions()))
+                  .map(it ->
+                      new TopicPartitions().setTopicId(it.topicId()).setPartitions(it.partitions()))
                   .toList();
         }
       }

@@ -119,14 +119,13 @@ public final class Verdicts {
   }
 
   private Optional<Look> look(int node) {
-    return tools.attempt(
-        reports -> {
-          try (NodeProbe probe = tools.probe(node)) {
-            // explain begins by reading the status, so one reading serves both.
-            ClusterHealth status = ClusterHealth.read(probe);
-            return new Look(status, ClusterExplainer.cluster(status, tools.admin(), reports));
-          }
-        });
+    return tools.attempt(reports -> {
+      try (NodeProbe probe = tools.probe(node)) {
+        // explain begins by reading the status, so one reading serves both.
+        ClusterHealth status = ClusterHealth.read(probe);
+        return new Look(status, ClusterExplainer.cluster(status, tools.admin(), reports));
+      }
+    });
   }
 
   /**
@@ -144,10 +143,9 @@ public final class Verdicts {
     run.sleep(PAUSE_MS);
     Optional<Look> again =
         lookAround()
-            .filter(
-                it ->
-                    (it.hasHealthyStatus() && first.get().hasHealthyStatus())
-                        || (it.explainsNothing() && first.get().explainsNothing()));
+            .filter(it ->
+                (it.hasHealthyStatus() && first.get().hasHealthyStatus())
+                    || (it.explainsNothing() && first.get().explainsNothing()));
     run.sleep(PAUSE_MS);
     if (again.isPresent() && lasts.getAsBoolean()) {
       throw new AssertionError("healthy although %s: %s".formatted(trouble, again.get()));

@@ -128,9 +128,8 @@ public final class DataNode {
       records.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    settings.forEach(
-        (key, value) ->
-            records.add(new MetadataRecord.ConfigChanged(resource, key, Optional.of(value))));
+    settings.forEach((key, value) ->
+        records.add(new MetadataRecord.ConfigChanged(resource, key, Optional.of(value))));
     apply(records);
     return id;
   }

@@ -60,23 +60,20 @@ public final class FakeCoordinator implements CoordinatorLink {
         new AddPartitionsToTxnResult().setTransactionalId(transaction.transactionalId());
     transaction
         .topics()
-        .forEach(
-            topic -> {
-              AddPartitionsToTxnTopicResult responded =
-                  new AddPartitionsToTxnTopicResult().setName(topic.name());
-              topic
-                  .partitions()
-                  .forEach(
-                      partition ->
-                          responded
-                              .resultsByPartition()
-                              .add(
-                                  new AddPartitionsToTxnResponseData
-                                          .AddPartitionsToTxnPartitionResult()
-                                      .setPartitionIndex(partition)
-                                      .setPartitionErrorCode(error.code())));
-              result.topicResults().add(responded);
-            });
+        .forEach(topic -> {
+          AddPartitionsToTxnTopicResult responded =
+              new AddPartitionsToTxnTopicResult().setName(topic.name());
+          topic
+              .partitions()
+              .forEach(partition ->
+                  responded
+                      .resultsByPartition()
+                      .add(
+                          new AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult()
+                              .setPartitionIndex(partition)
+                              .setPartitionErrorCode(error.code())));
+          result.topicResults().add(responded);
+        });
     return result;
   }
 }

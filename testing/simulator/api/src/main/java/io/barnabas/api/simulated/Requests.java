@@ -65,9 +65,8 @@ public final class Requests {
             .setName(name)
             .setNumPartitions(partitions)
             .setReplicationFactor((short) replicas);
-    configs.forEach(
-        (key, value) ->
-            topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+    configs.forEach((key, value) ->
+        topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
     return topic;
   }
 

@@ -172,12 +172,11 @@ final class Member {
     append
         .snapshot()
         .filter(snapshot -> snapshot.base().position() > committed)
-        .ifPresent(
-            snapshot -> {
-              log.beginAfter(snapshot.base());
-              this.snapshot = append.snapshot();
-              committed = snapshot.base().position();
-            });
+        .ifPresent(snapshot -> {
+          log.beginAfter(snapshot.base());
+          this.snapshot = append.snapshot();
+          committed = snapshot.base().position();
+        });
     long base = log.base().position();
     long before = append.before();
     if (before >= base && (!log.has(before) || log.termAt(before) != append.termBefore())) {

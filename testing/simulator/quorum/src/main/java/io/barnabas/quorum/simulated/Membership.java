@@ -27,10 +27,9 @@ final class Membership {
         quorum
             .known(added)
             .filter(known -> leader.missing(known).orElse(1) == 0)
-            .orElseThrow(
-                () ->
-                    new MembershipException(
-                        Reason.NOT_NOW, "Node %s does not follow".formatted(added.nodeId())));
+            .orElseThrow(() ->
+                new MembershipException(
+                    Reason.NOT_NOW, "Node %s does not follow".formatted(added.nodeId())));
     if (quorum.voters().contains(member)) {
       throw new MembershipException(
           Reason.DUPLICATE_VOTER, "Node %s is a voter".formatted(added.nodeId()));
@@ -47,9 +46,8 @@ final class Membership {
     checkLeads(leader);
     List<Member> voters = new ArrayList<>(quorum.voters());
     boolean removed =
-        voters.removeIf(
-            voter ->
-                voter.nodeId() == nodeId && voter.identity().directoryId().equals(directoryId));
+        voters.removeIf(voter ->
+            voter.nodeId() == nodeId && voter.identity().directoryId().equals(directoryId));
     if (!removed) {
       throw new MembershipException(
           Reason.VOTER_NOT_FOUND, "There is no voter %s".formatted(nodeId));

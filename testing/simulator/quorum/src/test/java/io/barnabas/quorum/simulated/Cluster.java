@@ -209,12 +209,11 @@ final class Cluster {
           node(id)
               .quorum
               .readIndex()
-              .thenAccept(
-                  index -> {
-                    if (index < acknowledged) {
-                      violations.add("read %s of %s".formatted(index, acknowledged));
-                    }
-                  });
+              .thenAccept(index -> {
+                if (index < acknowledged) {
+                  violations.add("read %s of %s".formatted(index, acknowledged));
+                }
+              });
     }
   }
 

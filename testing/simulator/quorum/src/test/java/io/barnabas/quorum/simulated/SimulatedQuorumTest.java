@@ -272,14 +272,13 @@ class SimulatedQuorumTest {
   private static long traceOf(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     Cluster cluster = new Cluster(world, SimulatedQuorumOptions.defaults(), 3);
-    world.run(
-        () -> {
-          cluster.startAll();
-          int leader = cluster.awaitActive();
-          cluster.propose(leader, 0, "e").join();
-          cluster.crash(leader);
-          cluster.awaitActive();
-        });
+    world.run(() -> {
+      cluster.startAll();
+      int leader = cluster.awaitActive();
+      cluster.propose(leader, 0, "e").join();
+      cluster.crash(leader);
+      cluster.awaitActive();
+    });
     return world.traceHash();
   }
 

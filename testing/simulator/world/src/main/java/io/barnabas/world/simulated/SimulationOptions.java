@@ -59,11 +59,10 @@ public record SimulationOptions(
 
   /** See {@link #diskDelay()} and {@link #fsyncDelay()}. */
   public SimulationOptions withDiskDelays(DelayRange disk, DelayRange fsync) {
-    return with(
-        c -> {
-          c.diskDelay = disk;
-          c.fsyncDelay = fsync;
-        });
+    return with(c -> {
+      c.diskDelay = disk;
+      c.fsyncDelay = fsync;
+    });
   }
 
   /** See {@link #diskBytes()}. */
@@ -73,11 +72,10 @@ public record SimulationOptions(
 
   /** See {@link #networkDelay()} and {@link #networkBufferBytes()}. */
   public SimulationOptions withNetwork(DelayRange delay, int bufferBytes) {
-    return with(
-        c -> {
-          c.networkDelay = delay;
-          c.networkBufferBytes = bufferBytes;
-        });
+    return with(c -> {
+      c.networkDelay = delay;
+      c.networkBufferBytes = bufferBytes;
+    });
   }
 
   /** See {@link #connectionCutOneIn()}. */
@@ -87,11 +85,10 @@ public record SimulationOptions(
 
   /** See {@link #yieldOneIn()} and {@link #spuriousWakeOneIn()}. */
   public SimulationOptions withInterleaving(int yieldOneIn, int spuriousWakeOneIn) {
-    return with(
-        c -> {
-          c.yieldOneIn = yieldOneIn;
-          c.spuriousWakeOneIn = spuriousWakeOneIn;
-        });
+    return with(c -> {
+      c.yieldOneIn = yieldOneIn;
+      c.spuriousWakeOneIn = spuriousWakeOneIn;
+    });
   }
 
   /** See {@link #recordEvents()}. */

@@ -55,18 +55,16 @@ class SimulatedDiskTest {
         SimulationOptions.defaults()
             .withDiskDelays(DelayRange.NONE, new DelayRange(second, second));
     SimulatedWorld world = new SimulatedWorld(8, options);
-    world.run(
-        () -> {
-          DiskFile file = world.disk().openForAppend(Path.of("/file"));
-          world.disk().fsyncDirectory(Path.of("/"));
-          file.append(buffer("before"));
-          WorldThread fsyncing =
-              world.threads().startPlatform("forcing", () -> fsyncUnchecked(file));
-          world.threads().sleep(second / 2);
-          file.append(buffer(" during"));
-          fsyncing.join();
-          world.crash(CrashMode.LOSE_UNFLUSHED);
-        });
+    world.run(() -> {
+      DiskFile file = world.disk().openForAppend(Path.of("/file"));
+      world.disk().fsyncDirectory(Path.of("/"));
+      file.append(buffer("before"));
+      WorldThread fsyncing = world.threads().startPlatform("forcing", () -> fsyncUnchecked(file));
+      world.threads().sleep(second / 2);
+      file.append(buffer(" during"));
+      fsyncing.join();
+      world.crash(CrashMode.LOSE_UNFLUSHED);
+    });
     assertThat(world.disk().content(Path.of("/file"))).isEqualTo(bytes("before"));
   }
 
@@ -117,16 +115,15 @@ class SimulatedDiskTest {
     for (long seed : Seeds.atLeast(300)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       SimulatedDisk crashing = world.disk();
-      world.run(
-          () -> {
-            crashing.createDirectories(HOME);
-            DiskFile file = crashing.openForAppend(FILE);
-            crashing.fsyncDirectory(HOME);
-            file.append(buffer(fsynced));
-            file.fsync();
-            file.append(buffer(written));
-            world.crash(CrashMode.RANDOM);
-          });
+      world.run(() -> {
+        crashing.createDirectories(HOME);
+        DiskFile file = crashing.openForAppend(FILE);
+        crashing.fsyncDirectory(HOME);
+        file.append(buffer(fsynced));
+        file.fsync();
+        file.append(buffer(written));
+        world.crash(CrashMode.RANDOM);
+      });
       kinds.add(kind(fsynced, written, crashing.content(FILE)));
     }
     assertThat(kinds).containsExactlyInAnyOrder("whole", "none", "torn", "spoiled");
@@ -150,15 +147,14 @@ class SimulatedDiskTest {
       world.disk().crashAtOperation(cut, CrashMode.LOSE_UNFLUSHED);
       boolean[] returned = new boolean[1];
       RunEnd end =
-          world.run(
-              () -> {
-                world.disk().createDirectories(HOME);
-                DiskFile file = world.disk().openForAppend(FILE);
-                world.disk().fsyncDirectory(HOME);
-                file.append(buffer("x"));
-                file.fsync();
-                returned[0] = true;
-              });
+          world.run(() -> {
+            world.disk().createDirectories(HOME);
+            DiskFile file = world.disk().openForAppend(FILE);
+            world.disk().fsyncDirectory(HOME);
+            file.append(buffer("x"));
+            file.fsync();
+            returned[0] = true;
+          });
       assertThat(end).isEqualTo(RunEnd.CRASHED);
       assertThat(returned[0]).isFalse();
       assertThat(world.disk().isDirectory(HOME)).isEqualTo(cut > 0);
@@ -193,15 +189,13 @@ class SimulatedDiskTest {
   void twoThreadsMustNotChangeAFileAtOnce() {
     SimulatedWorld world = new SimulatedWorld(5, SimulationOptions.defaults());
     world.disk().slowDown(DelayRange.ofMicros(100, 200));
-    assertThatThrownBy(
-            () ->
-                world.run(
-                    () -> {
-                      DiskFile file = world.disk().openForAppend(Path.of("/file"));
-                      world.threads().startVirtual("other", () -> appendUnchecked(file));
-                      file.append(buffer("a"));
-                      world.threads().sleep(1_000_000);
-                    }))
+    assertThatThrownBy(() ->
+            world.run(() -> {
+              DiskFile file = world.disk().openForAppend(Path.of("/file"));
+              world.threads().startVirtual("other", () -> appendUnchecked(file));
+              file.append(buffer("a"));
+              world.threads().sleep(1_000_000);
+            }))
         .hasMessageContaining("two threads change the file at once");
   }
 
@@ -218,17 +212,16 @@ class SimulatedDiskTest {
     SimulatedWorld world = new SimulatedWorld(6, SimulationOptions.defaults());
     long second = 1_000_000_000;
     world.disk().slowDown(new DelayRange(second, second));
-    world.run(
-        () -> {
-          DiskFile file = world.disk().openForAppend(Path.of("/file"));
-          long begin = world.clock().nanoTime();
-          file.append(buffer("a"));
-          file.fsync();
-          assertThat(world.clock().nanoTime() - begin).isBetween(2 * second, 3 * second);
-          world.disk().heal();
-          file.fsync();
-          assertThat(world.clock().nanoTime() - begin).isLessThan(3 * second);
-        });
+    world.run(() -> {
+      DiskFile file = world.disk().openForAppend(Path.of("/file"));
+      long begin = world.clock().nanoTime();
+      file.append(buffer("a"));
+      file.fsync();
+      assertThat(world.clock().nanoTime() - begin).isBetween(2 * second, 3 * second);
+      world.disk().heal();
+      file.fsync();
+      assertThat(world.clock().nanoTime() - begin).isLessThan(3 * second);
+    });
   }
 
   @Test

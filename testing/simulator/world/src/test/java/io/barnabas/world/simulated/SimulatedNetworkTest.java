@@ -34,22 +34,21 @@ class SimulatedNetworkTest {
     Set<Integer> sizes = new HashSet<>();
     for (long seed : Seeds.atLeast(50)) {
       SimulatedWorld world = new SimulatedWorld(seed, OPTIONS.withNetwork(slow(), 100));
-      world.run(
-          () -> {
-            Path path = Path.of("/file");
-            DiskFile file = world.disk().openForAppend(path);
-            file.append(ByteBuffer.wrap(numbers(0, 500)));
-            Pair pair = connect(world, world.machine("n1"));
-            long begin = world.clock().nanoTime();
-            world.threads().startVirtual("writer", () -> write(pair.client, file));
-            ByteBuffer read = ByteBuffer.allocate(1_000);
-            for (int n = pair.server.read(read); n > 0; n = pair.server.read(read)) {
-              sizes.add(n);
-            }
-            assertThat(read.array()).isEqualTo(numbers(0, 1_000));
-            assertThat(read.hasRemaining()).isFalse();
-            assertThat(world.clock().nanoTime() - begin).isGreaterThan(slow().minNanos());
-          });
+      world.run(() -> {
+        Path path = Path.of("/file");
+        DiskFile file = world.disk().openForAppend(path);
+        file.append(ByteBuffer.wrap(numbers(0, 500)));
+        Pair pair = connect(world, world.machine("n1"));
+        long begin = world.clock().nanoTime();
+        world.threads().startVirtual("writer", () -> write(pair.client, file));
+        ByteBuffer read = ByteBuffer.allocate(1_000);
+        for (int n = pair.server.read(read); n > 0; n = pair.server.read(read)) {
+          sizes.add(n);
+        }
+        assertThat(read.array()).isEqualTo(numbers(0, 1_000));
+        assertThat(read.hasRemaining()).isFalse();
+        assertThat(world.clock().nanoTime() - begin).isGreaterThan(slow().minNanos());
+      });
     }
     assertThat(sizes).hasSizeGreaterThan(20).allMatch(size -> size <= 100);
   }
@@ -72,49 +71,46 @@ class SimulatedNetworkTest {
   void aWriterWaitsForItsReader() {
     SimulatedWorld world = new SimulatedWorld(1, OPTIONS.withNetwork(slow(), 100));
     boolean[] written = new boolean[1];
-    world.run(
-        () -> {
-          Pair pair = connect(world, world.machine("n1"));
-          world
-              .threads()
-              .startVirtual(
-                  "writer",
-                  () -> {
-                    assertThatThrownBy(() -> pair.client.write(ByteBuffer.allocate(101)))
-                        .isInstanceOf(ClosedChannelException.class);
-                    written[0] = true;
-                  });
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(written[0]).isFalse();
-          pair.client.close();
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(written[0]).isTrue();
-        });
+    world.run(() -> {
+      Pair pair = connect(world, world.machine("n1"));
+      world
+          .threads()
+          .startVirtual(
+              "writer",
+              () -> {
+                assertThatThrownBy(() -> pair.client.write(ByteBuffer.allocate(101)))
+                    .isInstanceOf(ClosedChannelException.class);
+                written[0] = true;
+              });
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(written[0]).isFalse();
+      pair.client.close();
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(written[0]).isTrue();
+    });
   }
 
   @Test
   void anObserverSeesWhatAMachineSendsAndCanHoldTheReplyBack() {
     SimulatedWorld world = new SimulatedWorld(7, OPTIONS);
     List<String> sent = new ArrayList<>();
-    world.run(
-        () -> {
-          Pair pair = connect(world, world.machine("n1"));
-          world.observe(
-              event -> {
-                if (event instanceof WorldEvent.Sent each) {
-                  sent.add(each.machine() + " to " + each.to().getHostString());
-                  each.reply().accept(SECOND_NANOS);
-                }
-              });
-          pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
-          world.observe(event -> {});
-          long begin = world.clock().nanoTime();
-          assertThat(pair.server.read(ByteBuffer.allocate(1))).isOne();
-          assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS / 2);
-          pair.server.write(ByteBuffer.wrap(numbers(0, 1)));
-          assertThat(pair.client.read(ByteBuffer.allocate(1))).isOne();
-          assertThat(world.clock().nanoTime() - begin).isGreaterThan(SECOND_NANOS / 2);
-        });
+    world.run(() -> {
+      Pair pair = connect(world, world.machine("n1"));
+      world.observe(event -> {
+        if (event instanceof WorldEvent.Sent each) {
+          sent.add(each.machine() + " to " + each.to().getHostString());
+          each.reply().accept(SECOND_NANOS);
+        }
+      });
+      pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
+      world.observe(event -> {});
+      long begin = world.clock().nanoTime();
+      assertThat(pair.server.read(ByteBuffer.allocate(1))).isOne();
+      assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS / 2);
+      pair.server.write(ByteBuffer.wrap(numbers(0, 1)));
+      assertThat(pair.client.read(ByteBuffer.allocate(1))).isOne();
+      assertThat(world.clock().nanoTime() - begin).isGreaterThan(SECOND_NANOS / 2);
+    });
     assertThat(sent).containsExactly("local to n1");
   }
 
@@ -122,130 +118,123 @@ class SimulatedNetworkTest {
   void refusalsAreThoseOfARealNetwork() {
     SimulatedWorld world = new SimulatedWorld(2, OPTIONS);
     SimulatedMachine server = world.machine("n1");
-    world.run(
-        () -> {
-          assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
-              .isInstanceOf(ConnectException.class);
-          Listener listener = server.network().listen(new InetSocketAddress(9092));
-          assertThatThrownBy(() -> server.network().listen(new InetSocketAddress(9092)))
-              .isInstanceOf(BindException.class);
-          assertThatThrownBy(() -> world.network().listen(SERVER))
-              .isInstanceOf(BindException.class);
-          long begin = world.clock().nanoTime();
-          InetSocketAddress nowhere = InetSocketAddress.createUnresolved("nowhere", 1);
-          assertThatThrownBy(() -> world.network().connect(nowhere, SECOND_NANOS))
-              .isInstanceOf(SocketTimeoutException.class);
-          assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
-          Listener other = server.network().listen(new InetSocketAddress(0));
-          assertThat(other.localAddress().getPort()).isNotZero();
-          server.threads().startVirtual("closer", listener::close);
-          assertThatThrownBy(listener::accept).isInstanceOf(ClosedChannelException.class);
-          server.network().listen(new InetSocketAddress(9092)).close();
-        });
+    world.run(() -> {
+      assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
+          .isInstanceOf(ConnectException.class);
+      Listener listener = server.network().listen(new InetSocketAddress(9092));
+      assertThatThrownBy(() -> server.network().listen(new InetSocketAddress(9092)))
+          .isInstanceOf(BindException.class);
+      assertThatThrownBy(() -> world.network().listen(SERVER)).isInstanceOf(BindException.class);
+      long begin = world.clock().nanoTime();
+      InetSocketAddress nowhere = InetSocketAddress.createUnresolved("nowhere", 1);
+      assertThatThrownBy(() -> world.network().connect(nowhere, SECOND_NANOS))
+          .isInstanceOf(SocketTimeoutException.class);
+      assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
+      Listener other = server.network().listen(new InetSocketAddress(0));
+      assertThat(other.localAddress().getPort()).isNotZero();
+      server.threads().startVirtual("closer", listener::close);
+      assertThatThrownBy(listener::accept).isInstanceOf(ClosedChannelException.class);
+      server.network().listen(new InetSocketAddress(9092)).close();
+    });
   }
 
   @Test
   void cutsBreakAndSilenceOnlyDelays() {
     SimulatedWorld world = new SimulatedWorld(3, OPTIONS);
-    world.run(
-        () -> {
-          SimulatedMachine server = world.machine("n1");
-          Pair pair = connect(world, server);
-          world.silence("local", "n1");
-          pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
-          assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
-              .isInstanceOf(SocketTimeoutException.class);
-          world.clock().schedule(SECOND_NANOS, () -> world.heal("n1", "local"));
-          long begin = world.clock().nanoTime();
-          assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
-          assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
-          world.cut("local", "n1");
-          ByteBuffer target = ByteBuffer.allocate(3);
-          assertThatThrownBy(() -> pair.server.read(target)).hasMessage("Connection reset");
-          assertThatThrownBy(() -> pair.client.write(target)).hasMessage("Connection reset");
-          assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
-              .isInstanceOf(SocketTimeoutException.class);
-        });
+    world.run(() -> {
+      SimulatedMachine server = world.machine("n1");
+      Pair pair = connect(world, server);
+      world.silence("local", "n1");
+      pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
+      assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
+          .isInstanceOf(SocketTimeoutException.class);
+      world.clock().schedule(SECOND_NANOS, () -> world.heal("n1", "local"));
+      long begin = world.clock().nanoTime();
+      assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
+      assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
+      world.cut("local", "n1");
+      ByteBuffer target = ByteBuffer.allocate(3);
+      assertThatThrownBy(() -> pair.server.read(target)).hasMessage("Connection reset");
+      assertThatThrownBy(() -> pair.client.write(target)).hasMessage("Connection reset");
+      assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
+          .isInstanceOf(SocketTimeoutException.class);
+    });
   }
 
   @Test
   void oneWayCanBeSilentAlone() {
     SimulatedWorld world = new SimulatedWorld(6, OPTIONS);
-    world.run(
-        () -> {
-          Pair pair = connect(world, world.machine("n1"));
-          world.silenceOneWay("local", "n1");
-          assertThat(world.areConnected("n1", "local")).isFalse();
-          long begin = world.clock().nanoTime();
-          pair.server.write(ByteBuffer.wrap(numbers(0, 3)));
-          assertThat(pair.client.read(ByteBuffer.allocate(3))).isPositive();
-          assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS);
-          pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
-          world.clock().schedule(SECOND_NANOS, () -> world.heal("n1", "local"));
-          assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
-          assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
-        });
+    world.run(() -> {
+      Pair pair = connect(world, world.machine("n1"));
+      world.silenceOneWay("local", "n1");
+      assertThat(world.areConnected("n1", "local")).isFalse();
+      long begin = world.clock().nanoTime();
+      pair.server.write(ByteBuffer.wrap(numbers(0, 3)));
+      assertThat(pair.client.read(ByteBuffer.allocate(3))).isPositive();
+      assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS);
+      pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
+      world.clock().schedule(SECOND_NANOS, () -> world.heal("n1", "local"));
+      assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
+      assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
+    });
   }
 
   @Test
   void aLinkCanBeSlow() {
     SimulatedWorld world = new SimulatedWorld(7, OPTIONS);
-    world.run(
-        () -> {
-          Pair pair = connect(world, world.machine("n1"));
-          world.slowDown("n1", "local", new DelayRange(SECOND_NANOS, SECOND_NANOS));
-          long begin = world.clock().nanoTime();
-          pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
-          assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
-          assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
-          world.heal("local", "n1");
-          pair.server.write(ByteBuffer.wrap(numbers(0, 3)));
-          assertThat(pair.client.read(ByteBuffer.allocate(3))).isPositive();
-          assertThat(world.clock().nanoTime() - begin).isLessThan(2 * SECOND_NANOS);
-        });
+    world.run(() -> {
+      Pair pair = connect(world, world.machine("n1"));
+      world.slowDown("n1", "local", new DelayRange(SECOND_NANOS, SECOND_NANOS));
+      long begin = world.clock().nanoTime();
+      pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
+      assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
+      assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
+      world.heal("local", "n1");
+      pair.server.write(ByteBuffer.wrap(numbers(0, 3)));
+      assertThat(pair.client.read(ByteBuffer.allocate(3))).isPositive();
+      assertThat(world.clock().nanoTime() - begin).isLessThan(2 * SECOND_NANOS);
+    });
   }
 
   @Test
   void aPausedMachineStandsStillAndGoesOn() {
     SimulatedWorld world = new SimulatedWorld(8, OPTIONS);
     int[] ticks = new int[1];
-    world.run(
-        () -> {
-          SimulatedMachine machine = world.machine("n1");
-          Pair pair = connect(world, machine);
-          machine.threads().startVirtual("ticker", () -> tick(machine, ticks));
-          world.threads().sleep(SECOND_NANOS);
-          machine.pause();
-          int ticksBefore = ticks[0];
-          assertThat(ticksBefore).isPositive();
-          pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(ticks[0]).isEqualTo(ticksBefore);
-          assertThat(world.areConnected("n1", "local")).isFalse();
-          machine.resume();
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(ticks[0]).isGreaterThan(ticksBefore);
-          assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
-          machine.pause();
-          machine.crash(CrashMode.KEEP_ALL);
-          assertThat(world.restart("n1").isPaused()).isFalse();
-        });
+    world.run(() -> {
+      SimulatedMachine machine = world.machine("n1");
+      Pair pair = connect(world, machine);
+      machine.threads().startVirtual("ticker", () -> tick(machine, ticks));
+      world.threads().sleep(SECOND_NANOS);
+      machine.pause();
+      int ticksBefore = ticks[0];
+      assertThat(ticksBefore).isPositive();
+      pair.client.write(ByteBuffer.wrap(numbers(0, 3)));
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(ticks[0]).isEqualTo(ticksBefore);
+      assertThat(world.areConnected("n1", "local")).isFalse();
+      machine.resume();
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(ticks[0]).isGreaterThan(ticksBefore);
+      assertThat(pair.server.read(ByteBuffer.allocate(3))).isPositive();
+      machine.pause();
+      machine.crash(CrashMode.KEEP_ALL);
+      assertThat(world.restart("n1").isPaused()).isFalse();
+    });
   }
 
   @Test
   void aCrashDuringASilenceIsNoticedAfterIt() {
     SimulatedWorld world = new SimulatedWorld(5, OPTIONS);
-    world.run(
-        () -> {
-          Pair pair = connect(world, world.machine("n1"));
-          world.silence("local", "n1");
-          world.machine("n1").crash(CrashMode.LOSE_UNFLUSHED);
-          long begin = world.clock().nanoTime();
-          world.clock().schedule(SECOND_NANOS, () -> world.heal("local", "n1"));
-          assertThatThrownBy(() -> pair.client.read(ByteBuffer.allocate(1)))
-              .hasMessage("Connection reset");
-          assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
-        });
+    world.run(() -> {
+      Pair pair = connect(world, world.machine("n1"));
+      world.silence("local", "n1");
+      world.machine("n1").crash(CrashMode.LOSE_UNFLUSHED);
+      long begin = world.clock().nanoTime();
+      world.clock().schedule(SECOND_NANOS, () -> world.heal("local", "n1"));
+      assertThatThrownBy(() -> pair.client.read(ByteBuffer.allocate(1)))
+          .hasMessage("Connection reset");
+      assertThat(world.clock().nanoTime() - begin).isGreaterThanOrEqualTo(SECOND_NANOS);
+    });
   }
 
   @Test
@@ -255,18 +244,17 @@ class SimulatedNetworkTest {
     for (long seed : seeds) {
       SimulatedWorld world = new SimulatedWorld(seed, OPTIONS.withConnectionCutOneIn(20));
       broken +=
-          world.call(
-              () -> {
-                Pair pair = connect(world, world.machine("n1"));
-                try {
-                  for (int i = 0; i < 10; i++) {
-                    pair.client.write(ByteBuffer.allocate(10));
-                  }
-                  return 0;
-                } catch (IOException e) {
-                  return 1;
-                }
-              });
+          world.call(() -> {
+            Pair pair = connect(world, world.machine("n1"));
+            try {
+              for (int i = 0; i < 10; i++) {
+                pair.client.write(ByteBuffer.allocate(10));
+              }
+              return 0;
+            } catch (IOException e) {
+              return 1;
+            }
+          });
     }
     assertThat(broken).isBetween(seeds.count() / 10, seeds.count() * 9 / 10);
   }
@@ -275,27 +263,26 @@ class SimulatedNetworkTest {
   void aMachineCrashesAloneAndRestartsWithItsDisk() {
     SimulatedWorld world = new SimulatedWorld(4, OPTIONS);
     int[] ticks = new int[1];
-    world.run(
-        () -> {
-          SimulatedMachine before = world.machine("n1");
-          Pair pair = connect(world, before);
-          before.disk().createDirectories(Path.of("/data"));
-          before.disk().openForAppend(Path.of("/data/lost"));
-          before.threads().startVirtual("ticker", () -> tick(before, ticks));
-          world.threads().sleep(SECOND_NANOS);
-          before.crash(CrashMode.LOSE_UNFLUSHED);
-          int ticksBefore = ticks[0];
-          assertThat(ticksBefore).isPositive();
-          assertThatThrownBy(() -> pair.client.read(ByteBuffer.allocate(1)))
-              .isInstanceOf(IOException.class);
-          assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
-              .isInstanceOf(SocketTimeoutException.class);
-          SimulatedMachine after = world.restart("n1");
-          assertThat(after.disk().isDirectory(Path.of("/data"))).isTrue();
-          assertThat(after.disk().exists(Path.of("/data/lost"))).isFalse();
-          connect(world, after);
-          assertThat(ticks[0]).isEqualTo(ticksBefore);
-        });
+    world.run(() -> {
+      SimulatedMachine before = world.machine("n1");
+      Pair pair = connect(world, before);
+      before.disk().createDirectories(Path.of("/data"));
+      before.disk().openForAppend(Path.of("/data/lost"));
+      before.threads().startVirtual("ticker", () -> tick(before, ticks));
+      world.threads().sleep(SECOND_NANOS);
+      before.crash(CrashMode.LOSE_UNFLUSHED);
+      int ticksBefore = ticks[0];
+      assertThat(ticksBefore).isPositive();
+      assertThatThrownBy(() -> pair.client.read(ByteBuffer.allocate(1)))
+          .isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> world.network().connect(SERVER, SECOND_NANOS))
+          .isInstanceOf(SocketTimeoutException.class);
+      SimulatedMachine after = world.restart("n1");
+      assertThat(after.disk().isDirectory(Path.of("/data"))).isTrue();
+      assertThat(after.disk().exists(Path.of("/data/lost"))).isFalse();
+      connect(world, after);
+      assertThat(ticks[0]).isEqualTo(ticksBefore);
+    });
   }
 
   private static void tick(World world, int[] ticks) {

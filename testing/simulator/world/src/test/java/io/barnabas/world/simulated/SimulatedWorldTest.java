@@ -72,12 +72,11 @@ class SimulatedWorldTest {
     SimulatedWorld world = new SimulatedWorld(7, OPTIONS);
     long wall = world.clock().wallTimeMillis();
     long passed =
-        world.call(
-            () -> {
-              long begin = world.clock().nanoTime();
-              world.threads().sleep(HOUR_NANOS);
-              return world.clock().nanoTime() - begin;
-            });
+        world.call(() -> {
+          long begin = world.clock().nanoTime();
+          world.threads().sleep(HOUR_NANOS);
+          return world.clock().nanoTime() - begin;
+        });
     assertThat(passed).isBetween(HOUR_NANOS, HOUR_NANOS + 1_000_000_000);
     assertThat(world.clock().wallTimeMillis() - wall).isBetween(3_600_000L, 3_601_000L);
     world.jumpWallClock(-7_200_000);
@@ -88,22 +87,21 @@ class SimulatedWorldTest {
   void aMonitorWaitEndsAtItsDeadlineAndTimersCanBeCancelled() {
     SimulatedWorld world = new SimulatedWorld(3, OPTIONS);
     List<String> fired = new ArrayList<>();
-    world.run(
-        () -> {
-          Monitor monitor = world.threads().newMonitor();
-          long deadline = world.clock().nanoTime() + HOUR_NANOS;
-          world.clock().schedule(HOUR_NANOS / 2, () -> fired.add("kept"));
-          world.clock().schedule(HOUR_NANOS / 2, () -> fired.add("cancelled")).cancel();
-          monitor.lock();
-          monitor.lock();
-          while (monitor.awaitUntil(deadline)) {
-            assertThat(world.clock().nanoTime()).isLessThan(deadline);
-          }
-          monitor.unlock();
-          monitor.unlock();
-          assertThat(world.clock().nanoTime()).isGreaterThanOrEqualTo(deadline);
-          assertThatThrownBy(monitor::unlock).isInstanceOf(IllegalMonitorStateException.class);
-        });
+    world.run(() -> {
+      Monitor monitor = world.threads().newMonitor();
+      long deadline = world.clock().nanoTime() + HOUR_NANOS;
+      world.clock().schedule(HOUR_NANOS / 2, () -> fired.add("kept"));
+      world.clock().schedule(HOUR_NANOS / 2, () -> fired.add("cancelled")).cancel();
+      monitor.lock();
+      monitor.lock();
+      while (monitor.awaitUntil(deadline)) {
+        assertThat(world.clock().nanoTime()).isLessThan(deadline);
+      }
+      monitor.unlock();
+      monitor.unlock();
+      assertThat(world.clock().nanoTime()).isGreaterThanOrEqualTo(deadline);
+      assertThatThrownBy(monitor::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    });
     assertThat(fired).containsExactly("kept");
   }
 
@@ -119,11 +117,10 @@ class SimulatedWorldTest {
             world.disk().exists(SampleProgram.FILE);
             counter[0] = before + 1;
           };
-      world.run(
-          () -> {
-            world.threads().startVirtual("a", increment);
-            world.threads().startPlatform("b", increment);
-          });
+      world.run(() -> {
+        world.threads().startVirtual("a", increment);
+        world.threads().startPlatform("b", increment);
+      });
       world.runUntilIdle();
       results.add(counter[0]);
     }
@@ -133,14 +130,12 @@ class SimulatedWorldTest {
   @Test
   void aDeadlockNamesTheThreadsAndTheSeed() {
     SimulatedWorld world = new SimulatedWorld(42, OPTIONS);
-    assertThatThrownBy(
-            () ->
-                world.run(
-                    () -> {
-                      CompletableFuture<String> never = new CompletableFuture<>();
-                      world.threads().startVirtual("stuck", never::join);
-                      never.join();
-                    }))
+    assertThatThrownBy(() ->
+            world.run(() -> {
+              CompletableFuture<String> never = new CompletableFuture<>();
+              world.threads().startVirtual("stuck", never::join);
+              never.join();
+            }))
         .isInstanceOf(SimulationException.class)
         .hasMessageContainingAll("deadlock", "main#", "stuck#", "CompletableFuture", "seed 42");
   }
@@ -148,18 +143,16 @@ class SimulatedWorldTest {
   @Test
   void anExceptionInAnyThreadFailsTheRun() {
     SimulatedWorld world = new SimulatedWorld(43, OPTIONS);
-    assertThatThrownBy(
-            () ->
-                world.run(
-                    () ->
-                        world
-                            .threads()
-                            .startVirtual(
-                                "bad",
-                                () -> {
-                                  throw new IllegalArgumentException("oops");
-                                })
-                            .join()))
+    assertThatThrownBy(() ->
+            world.run(() ->
+                world
+                    .threads()
+                    .startVirtual(
+                        "bad",
+                        () -> {
+                          throw new IllegalArgumentException("oops");
+                        })
+                    .join()))
         .isInstanceOf(SimulationException.class)
         .hasMessageContainingAll("bad#", "oops", "seed 43")
         .hasCauseInstanceOf(IllegalArgumentException.class);
@@ -175,23 +168,19 @@ class SimulatedWorldTest {
   @Tag("slow")
   void endlessRunsAndRealWaitsAreRefused() {
     SimulatedWorld spinning = new SimulatedWorld(1, OPTIONS.withMaxSteps(1_000));
-    assertThatThrownBy(
-            () ->
-                spinning.run(
-                    () -> {
-                      while (!spinning.isCrashed()) {
-                        spinning.threads().sleep(1);
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            spinning.run(() -> {
+              while (!spinning.isCrashed()) {
+                spinning.threads().sleep(1);
+              }
+            }))
         .hasMessageContaining("no end after 1000 steps");
     SimulatedWorld locking = new SimulatedWorld(1, OPTIONS);
-    assertThatThrownBy(
-            () ->
-                locking.run(
-                    () -> {
-                      locking.threads().startVirtual("second", () -> sleepLocked(locking));
-                      sleepLocked(locking);
-                    }))
+    assertThatThrownBy(() ->
+            locking.run(() -> {
+              locking.threads().startVirtual("second", () -> sleepLocked(locking));
+              sleepLocked(locking);
+            }))
         .hasMessageContaining("synchronized around something that waits");
     SimulatedWorld waiting = new SimulatedWorld(1, OPTIONS);
     assertThatThrownBy(() -> waiting.run(() -> LockSupport.parkNanos(HOUR_NANOS)))
@@ -207,26 +196,24 @@ class SimulatedWorldTest {
     AtomicBoolean entered = new AtomicBoolean();
     Thread outside =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  synchronized (lock) {
-                    held.countDown();
-                    while (simulated.get() == null
-                        || simulated.get().getState() != Thread.State.BLOCKED) {
-                      Thread.onSpinWait();
-                    }
-                  }
-                });
+            .start(() -> {
+              synchronized (lock) {
+                held.countDown();
+                while (simulated.get() == null
+                    || simulated.get().getState() != Thread.State.BLOCKED) {
+                  Thread.onSpinWait();
+                }
+              }
+            });
     held.await();
     RunEnd end =
         new SimulatedWorld(1, OPTIONS)
-            .run(
-                () -> {
-                  simulated.set(Thread.currentThread());
-                  synchronized (lock) {
-                    entered.set(true);
-                  }
-                });
+            .run(() -> {
+              simulated.set(Thread.currentThread());
+              synchronized (lock) {
+                entered.set(true);
+              }
+            });
     outside.join();
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(entered).isTrue();
@@ -241,16 +228,15 @@ class SimulatedWorldTest {
     AtomicBoolean over = new AtomicBoolean();
     Thread outside =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  while (!over.get()) {
-                    synchronized (lock) {
-                      while (!over.get() && simulated.get().getState() != Thread.State.BLOCKED) {
-                        Thread.onSpinWait();
-                      }
-                    }
+            .start(() -> {
+              while (!over.get()) {
+                synchronized (lock) {
+                  while (!over.get() && simulated.get().getState() != Thread.State.BLOCKED) {
+                    Thread.onSpinWait();
                   }
-                });
+                }
+              }
+            });
     try {
       for (int run = 0; run < 50; run++) {
         assertThat(takeOften(lock, simulated)).isEqualTo(undisturbed);

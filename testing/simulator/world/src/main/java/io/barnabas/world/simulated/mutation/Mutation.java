@@ -44,13 +44,12 @@ public record Mutation(Map<String, Change> changes) {
   /** Both bugs at once, for a rule that the program keeps in several places. */
   public Mutation and(Mutation other) {
     Map<String, Change> both = new HashMap<>(changes);
-    other.changes.forEach(
-        (className, change) ->
-            both.merge(
-                className,
-                change,
-                (first, second) ->
-                    (original, number) -> second.apply(first.apply(original, number), number)));
+    other.changes.forEach((className, change) ->
+        both.merge(
+            className,
+            change,
+            (first, second) ->
+                (original, number) -> second.apply(first.apply(original, number), number)));
     return new Mutation(Map.copyOf(both));
   }
 
