@@ -77,7 +77,7 @@
     <selenium.version>4.55.0</selenium.version>
     <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
-    <!-- Raise these three only together with the sources: later versions warn of more, and format differently. -->
+    <!-- Raise these three only together with the sources: a later version may warn of more, or format differently. -->
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -738,6 +738,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <!-- Later versions of this plugin, and of exec and flatten, need Maven 3.9. -->
         <version>3.6.1</version>
         <configuration>
           <!-- The simulated world needs the first two options; its package-info says why. -->

@@ -37,6 +37,7 @@ final class ChangedSettings {
     hosts.limit(ConnectionSettings.arrivals(known));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   void accept(ClusterImage image) {
     NodeSettings now = settings.asOf(image);
     if (now != known || image.security().quotas() != knownSecurity.quotas()) {

@@ -161,7 +161,7 @@ final class NamedHosts implements AutoCloseable {
       List<String> addresses = new ArrayList<>();
       world.network().addresses(name).forEach(each -> addresses.add(each.getHostAddress()));
       world.tasks().of(BackgroundTask.HOST_LOOKUPS).succeeded(name);
-      return addresses;
+      return List.copyOf(addresses);
     } catch (UnknownHostException e) {
       world.tasks().of(BackgroundTask.HOST_LOOKUPS).failed(name, "The host has no known address.");
       LOG.warn(

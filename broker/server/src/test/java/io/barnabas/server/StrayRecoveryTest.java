@@ -50,7 +50,7 @@ class StrayRecoveryTest {
   private Uuid orders = Uuid.ZERO_UUID;
 
   /** The state of the metadata after the folders were renamed. */
-  private enum Metadata {
+  enum Metadata {
     /** The operator has restored the old metadata. */
     PUT_BACK,
     /**

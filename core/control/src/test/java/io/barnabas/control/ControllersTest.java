@@ -100,18 +100,17 @@ class ControllersTest {
           controller
               .submit(setting(name))
               .whenComplete((number, failure) -> {
-                if (failure == null) {
-                  numbers.add(number);
-                  acknowledged.add(name);
-                  if (!controller.image().configsOf(TOPIC).containsKey(name)) {
-                    violations.add(name + " is not seen where it was acknowledged");
+                switch (failure) {
+                  case null -> {
+                    numbers.add(number);
+                    acknowledged.add(name);
+                    if (!controller.image().configsOf(TOPIC).containsKey(name)) {
+                      violations.add(name + " is not seen where it was acknowledged");
+                    }
                   }
-                } else if (failure instanceof NotControllerException) {
-                  refused.add(name);
-                } else if (failure instanceof TimeoutException) {
-                  unknown.add(name);
-                } else {
-                  violations.add(name + " failed: " + failure);
+                  case NotControllerException _ -> refused.add(name);
+                  case TimeoutException _ -> unknown.add(name);
+                  default -> violations.add(name + " failed: " + failure);
                 }
               });
     }

@@ -47,7 +47,7 @@ class LostRecordsTest {
   /** For the only in-sync replica of a partition in leader epoch 1. */
   private static final Opening LAST = new Opening(Opening.Tail.TRUNCATE, 1, true, true);
 
-  private enum Stop {
+  enum Stop {
     CLEAN,
     /** After the high watermark was checkpointed, and before the recovery point was. */
     CRASH,

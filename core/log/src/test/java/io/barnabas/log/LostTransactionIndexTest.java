@@ -42,7 +42,7 @@ class LostTransactionIndexTest {
   private final List<Long> committed = new ArrayList<>();
   private final int[] sequences = new int[3];
 
-  private enum Loss {
+  enum Loss {
     REMOVED,
     EMPTIED,
     OLDER_COPY,

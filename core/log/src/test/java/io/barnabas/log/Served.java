@@ -61,7 +61,7 @@ final class Served {
       times.add(log.offsetForTimestamp(fromMs + i * stepMs));
     }
     List<ActiveProducer> producers = new ArrayList<>(log.producers());
-    producers.sort(Comparator.comparing(ActiveProducer::producerId));
+    producers.sort(Comparator.comparingLong(ActiveProducer::producerId));
     LogView view = log.view();
     long stable = log.lastStableOffset(view.logEndOffset());
     return new Responses(

@@ -63,7 +63,7 @@ public final class StoredCopy implements StoredEntries {
         QuorumFileNames.listSnapshotsInAnyDigits(disk, folder).stream()
             .filter(file -> QuorumFileNames.index(file) >= run.firstIndex - 1)
             .filter(file -> QuorumFileNames.index(file) < run.nextIndex())
-            .max(Comparator.comparing(QuorumFileNames::index))
+            .max(Comparator.comparingLong(QuorumFileNames::index))
             .orElseThrow(() ->
                 new IOException(
                     "%s has the entries from %s on, but no snapshot of those before"

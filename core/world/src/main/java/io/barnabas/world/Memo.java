@@ -42,6 +42,7 @@ public final class Memo<S, K, V> {
   }
 
   /** The function's result. */
+  @SuppressWarnings("ReferenceEquality") // To compare sources would cost more than it saves.
   public V get(S source, K key) {
     Results<S, K, V> known = results;
     if (known == null || known.source() != source) {

@@ -41,7 +41,7 @@ class SmallHeapTest extends SmallNode {
   private static final boolean RESTARTS_AFTER_EACH =
       "each".equals(System.getProperty("heap.restarts"));
 
-  private interface Load {
+  interface Load {
     void putOn(SmallHeapTest test) throws Exception;
   }
 

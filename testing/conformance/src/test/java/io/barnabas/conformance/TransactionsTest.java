@@ -210,6 +210,7 @@ class TransactionsTest {
 
   /** As at a cluster that was upgraded, and with clients before Kafka 4.0. */
   @Test
+  @SuppressWarnings("JUnitMethodInvoked") // The same checks must hold at the older level.
   void transactionsWithoutEpochsOfTheirOwn() throws Exception {
     setVersion(0, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
     try {

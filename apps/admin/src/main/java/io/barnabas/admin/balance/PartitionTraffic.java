@@ -8,6 +8,7 @@ import io.barnabas.reports.node.Rates;
 import io.barnabas.reports.replicas.TopicsQuery;
 import io.barnabas.reports.replicas.TopicsReport;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class PartitionTraffic {
     } catch (RetriableException leaderIsGone) {
       return Map.of();
     }
-    return traffic;
+    return Collections.unmodifiableMap(traffic);
   }
 
   private static Map<TopicPartition, ListOffsetsResultInfo> offsets(
@@ -91,6 +92,6 @@ final class PartitionTraffic {
         perRecord.put(topic, bytes / rate.recordsInPerSecond());
       }
     });
-    return perRecord;
+    return Collections.unmodifiableMap(perRecord);
   }
 }

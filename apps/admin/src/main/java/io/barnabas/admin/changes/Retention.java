@@ -80,7 +80,7 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
           "The counts leave out %s without a leader."
               .formatted(Amounts.count(content.unknownPartitions(), "partition")));
     }
-    return losses;
+    return List.copyOf(losses);
   }
 
   private String age() {

@@ -66,7 +66,7 @@ public final class GroupTable {
               lag,
               node == null ? GroupHealth.UNKNOWN : judge.of(each.group(), each.type(), node, lag)));
     }
-    return rows;
+    return List.copyOf(rows);
   }
 
   private static Map<String, OptionalLong> lags(

@@ -108,7 +108,7 @@ public record TransactionSummary(
       // The list needs every broker. Without it, the producers' ids name the transactions.
     }
     all.addAll(byProducer(unknown, TransactionState.UNKNOWN.toString()));
-    return all;
+    return List.copyOf(all);
   }
 
   /** Such as {@code the transaction billing-1}, to go on in a sentence. */

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 final class BalancerCommands {
   private BalancerCommands() {}
 
-  private abstract static class Request extends ClientCommand {
+  abstract static class Request extends ClientCommand {
     @Spec private @Nullable CommandSpec spec;
 
     abstract BalancerView send(BalancerControl balancer);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {ClusterConfig.Get.class, ClusterConfig.Set.class, ClusterConfig.Unset.class})
 final class ClusterConfig extends CommandGroup {
   /** A command about the values for all nodes, or for one. */
-  private abstract static class OfNodes extends ClientCommand {
+  abstract static class OfNodes extends ClientCommand {
     @Option(
         names = "--node",
         paramLabel = "NODE",
@@ -64,7 +64,7 @@ final class ClusterConfig extends CommandGroup {
   }
 
   /** A command that changes values, and so perhaps the retention that topics inherit. */
-  private abstract static class Change extends OfNodes {
+  abstract static class Change extends OfNodes {
     @Mixin private Confirmation confirmation = new Confirmation();
 
     final void change(

@@ -37,7 +37,7 @@ final class ClusterFeatures extends CommandGroup {
   }
 
   /** Changes levels in one direction, all or nothing. */
-  private abstract static class Change extends ClientCommand.WithAdmin {
+  abstract static class Change extends ClientCommand.WithAdmin {
     @Parameters(arity = "1..*", paramLabel = "FEATURE=LEVEL", description = "The new levels.")
     private Map<String, Short> levels = new LinkedHashMap<>();
 

@@ -37,7 +37,7 @@ final class ClusterPins extends CommandGroup {
     }
   }
 
-  private abstract static class Change extends ClientCommand.WithReports {
+  abstract static class Change extends ClientCommand.WithReports {
     @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "The topic.")
     private Optional<String> topic = Optional.empty();
 

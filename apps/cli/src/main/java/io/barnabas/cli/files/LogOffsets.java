@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 final class LogOffsets extends FilesCommand {
   private static final Comparator<Path> BY_OFFSET =
       Comparator.comparing((Path file) -> String.valueOf(file.toAbsolutePath().getParent()))
-          .thenComparing(file -> FileKind.baseOffset(file).orElse(Long.MAX_VALUE));
+          .thenComparingLong(file -> FileKind.baseOffset(file).orElse(Long.MAX_VALUE));
 
   @ArgGroup private @Nullable Wanted wanted;
 

@@ -58,7 +58,7 @@ final class TopicsConfig extends CommandGroup {
   }
 
   /** A command that changes a topic's own settings, and prints them. */
-  private abstract static class Change extends ClientCommand {
+  abstract static class Change extends ClientCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
 

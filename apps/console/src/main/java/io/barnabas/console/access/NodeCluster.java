@@ -159,7 +159,7 @@ public final class NodeCluster implements Cluster {
   private Route toBrokers(ClusterImage image, Peer peer) {
     List<InetSocketAddress> brokers =
         image.brokers().values().stream()
-            .sorted(Comparator.comparing(BrokerImage::fenced).thenComparing(BrokerImage::id))
+            .sorted(Comparator.comparing(BrokerImage::fenced).thenComparingInt(BrokerImage::id))
             .flatMap(broker ->
                 forClients(broker)
                     .filter(each -> each.securityProtocol().equals(PLAINTEXT))

@@ -38,7 +38,7 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     if (!isRunning) {
       checkMetadataLog(directories.getFirst());
     }
-    return directories;
+    return List.copyOf(directories);
   }
 
   private Optional<String> obstacle(KafkaDirectory directory) throws IOException {

@@ -156,6 +156,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     return error.exception() instanceof AuthorizationException;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private void respondIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
     CompletableFuture<Void> _ =
         controller

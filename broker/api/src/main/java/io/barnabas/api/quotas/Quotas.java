@@ -109,6 +109,7 @@ public final class Quotas {
         .map(found -> new Limit(Holder.of(asked.kind(), found), found.value()));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private Set<QuotaKind> kindsInUse(SecurityImage security) {
     InUse known = inUse;
     if (known.quotas() != security.quotas()) {

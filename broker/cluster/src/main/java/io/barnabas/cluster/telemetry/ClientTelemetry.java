@@ -103,6 +103,7 @@ public final class ClientTelemetry {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private ClientInstance instance(PushingClient client, long now) {
     ClusterImage newest = image.get();
     if (newest.configs() != seen.configs()) {

@@ -80,6 +80,7 @@ public final class ConsumerHeartbeats {
 
   // --- being there
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private ConsumerGroupHeartbeatResponseData heartbeat(
       GroupStep step, GroupCommand.ConsumerHeartbeat command) {
     ConsumerGroupHeartbeatRequestData request = command.request();

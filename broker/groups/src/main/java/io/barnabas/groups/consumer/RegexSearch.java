@@ -40,6 +40,7 @@ public final class RegexSearch {
       String regex, ClusterImage image, CompletableFuture<Optional<RegexMatches>> found) {
 
     /** Topics that are the same object have the same names; images differ in much else. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isFor(String wanted, ClusterImage over) {
       return regex.equals(wanted) && image.topicIds() == over.topicIds();
     }

@@ -101,6 +101,7 @@ final class RegexTopics {
   }
 
   /** Compares only the names that are new since the expression was last compared. */
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private static Set<String> matching(
       ConsumerGroup group, String regex, ClusterImage before, ConsumerMembership.Seen seen) {
     ClusterImage now = seen.image();

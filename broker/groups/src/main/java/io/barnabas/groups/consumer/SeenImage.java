@@ -25,6 +25,7 @@ final class SeenImage {
     return new SeenImage(image, regexes);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   boolean isComparedWith(String regex, ClusterImage now) {
     return regexes.contains(regex) && image.security().acls() == now.security().acls();
   }
@@ -34,6 +35,7 @@ final class SeenImage {
   }
 
   /** Whether neither topics nor brokers have changed since. */
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   boolean isStill(ClusterImage now) {
     return image.topics() == now.topics() && image.brokers() == now.brokers();
   }

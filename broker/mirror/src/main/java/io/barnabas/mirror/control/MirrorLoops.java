@@ -32,6 +32,7 @@ public final class MirrorLoops implements AutoCloseable {
   }
 
   /** Notes that the metadata or the leadership has changed. Never waits. */
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   public void look() {
     lock.lock();
     try {

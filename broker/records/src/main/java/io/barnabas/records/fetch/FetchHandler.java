@@ -11,6 +11,7 @@ import io.barnabas.net.Call;
 import io.barnabas.replica.FollowerFetch;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -190,7 +191,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
         found.add(broker.id());
       }
     }
-    return found;
+    return Collections.unmodifiableSet(found);
   }
 
   /** The broker epoch that proves a follower's identity. It counts only at a listener for nodes. */

@@ -82,7 +82,7 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     } catch (TlsException | KeyStoreException e) {
       throw new StartupException(StartupException.sentence(e), e);
     }
-    return principals;
+    return List.copyOf(principals);
   }
 
   private static String name(SslPrincipalMapper names, String subject) {

@@ -17,6 +17,7 @@ import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.Values;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -241,7 +242,7 @@ final class SaslReader {
             .forEach((name, value) -> options.put(name, new Password((String) value)));
       }
     }
-    return options;
+    return Collections.unmodifiableMap(options);
   }
 
   private static String module(String mechanism) {

@@ -129,6 +129,7 @@ public final class BackupWriter {
   }
 
   /** States are immutable, so an unchanged one is the same object. */
+  @SuppressWarnings("ReferenceEquality")
   private boolean isDue(String name, Value value) {
     Written last = written.get(name);
     return last == null

@@ -68,7 +68,7 @@ final class S3Store implements ObjectStore {
 
   private static InputStream stream(List<FileRegion> content) {
     return new BufferedInputStream(new RegionStream(content), COPY_BYTES) {
-      /** The SDK must ask for a new stream to repeat a body. */
+      // The SDK must ask for a new stream to repeat a body.
       @Override
       public boolean markSupported() {
         return false;

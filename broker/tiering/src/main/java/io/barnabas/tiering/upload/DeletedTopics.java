@@ -49,6 +49,7 @@ public final class DeletedTopics {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private boolean noteDeletions(ClusterImage image) {
     ClusterImage before = last.orElse(image);
     last = Optional.of(image);

@@ -150,6 +150,7 @@ public final class MarkerQueues {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Each request has a list of its own.
   private void responded(
       int broker, List<Waiting> batch, @Nullable WriteTxnMarkersResponseData response) {
     lock.lock();

@@ -19,7 +19,7 @@ public final class TransactionPartitions {
   public static final TransactionPartitions NONE = new TransactionPartitions(List.of());
 
   private static final Comparator<TopicPartition> ORDER =
-      Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   private static final int PARTITION_BYTES = 40;
 

@@ -443,6 +443,7 @@ final class CommandProcessor<S, C, T> {
   }
 
   /** Whether the refusal concerns the whole partition, and not these records. */
+  @SuppressWarnings("ReferenceEquality") // Other reasons are passed on as they are.
   private static boolean isOfPartition(ApiException reason) {
     return forClients(reason) != reason;
   }

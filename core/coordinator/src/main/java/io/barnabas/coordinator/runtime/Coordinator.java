@@ -136,6 +136,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   }
 
   /** The deleted topics, including those whose name belongs to a new topic now. */
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
     Set<NamedTopic> deleted = new HashSet<>();
     if (before != now) {

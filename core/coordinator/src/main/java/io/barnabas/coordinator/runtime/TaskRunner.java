@@ -60,6 +60,7 @@ final class TaskRunner<S, C, T> {
   }
 
   /** Takes the newest replicated state, and starts its tasks. Waits for nothing. */
+  @SuppressWarnings("ReferenceEquality") // Tasks that have not changed are the same object.
   void accept(S replicated) {
     Set<T> now;
     try {

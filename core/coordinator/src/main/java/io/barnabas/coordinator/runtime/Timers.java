@@ -20,7 +20,8 @@ final class Timers<T> {
   private final Map<T, Timer<T>> byKey = new ConcurrentHashMap<>();
   private final TreeSet<Timer<T>> byDeadline =
       new TreeSet<>(
-          Comparator.<Timer<T>>comparingLong(Timer::deadlineNanos).thenComparing(Timer::number));
+          Comparator.<Timer<T>>comparingLong(Timer::deadlineNanos)
+              .thenComparingLong(Timer::number));
   private long next;
 
   void set(T key, long nowNanos, long delayNanos) {

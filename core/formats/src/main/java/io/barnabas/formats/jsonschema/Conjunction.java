@@ -111,7 +111,7 @@ final class Conjunction {
         }
       }
     }
-    return parts;
+    return List.copyOf(parts);
   }
 
   /** Whether a part has the alternatives of a {@code oneOf}. */

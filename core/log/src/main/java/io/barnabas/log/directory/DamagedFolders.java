@@ -1,6 +1,6 @@
 package io.barnabas.log.directory;
 
-import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
 
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
@@ -84,7 +84,7 @@ public final class DamagedFolders {
   /** The newest first. Never waits. */
   public List<Damaged> all() {
     return known.values().stream()
-        .sorted(comparing(Damaged::timeMs).thenComparing(Damaged::folder).reversed())
+        .sorted(comparingLong(Damaged::timeMs).thenComparing(Damaged::folder).reversed())
         .toList();
   }
 

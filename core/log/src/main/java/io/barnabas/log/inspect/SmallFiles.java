@@ -210,7 +210,7 @@ public final class SmallFiles {
       }
       entries.add(new Line(path, line.position, line.text, parts));
     }
-    return entries;
+    return List.copyOf(entries);
   }
 
   private static List<Line> lines(Disk disk, Path path) throws IOException {

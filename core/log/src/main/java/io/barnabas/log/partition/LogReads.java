@@ -154,6 +154,7 @@ public final class LogReads {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // States share what has not changed.
   private <T> T inLatestState(Look<T> look, Consumer<T> discard) throws IOException {
     LogState before = segments.state();
     T found = look.at(before);

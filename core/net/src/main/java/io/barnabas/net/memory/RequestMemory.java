@@ -197,6 +197,7 @@ public final class RequestMemory {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // A ticket is only its identity.
   private void awaitTurn(Lane lane, int step, int capacity, BooleanSupplier givenUp)
       throws ClosedChannelException {
     Object ticket = new Object();

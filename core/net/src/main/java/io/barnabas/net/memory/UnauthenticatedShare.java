@@ -32,6 +32,7 @@ public final class UnauthenticatedShare {
    * @param givenUp whether the caller no longer needs the place; see {@link #wakeWaiters}
    * @throws ClosedChannelException if the caller has given up
    */
+  @SuppressWarnings("ReferenceEquality") // A ticket is only its identity.
   public void enter(BooleanSupplier givenUp) throws ClosedChannelException {
     Object ticket = new Object();
     monitor.lock();

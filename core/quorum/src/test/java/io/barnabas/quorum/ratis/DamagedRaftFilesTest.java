@@ -195,7 +195,7 @@ class DamagedRaftFilesTest {
       }
     }
     all.removeIf(file -> !file.getFileName().toString().matches(kind.pattern));
-    all.sort(Comparator.comparing(DamagedRaftFilesTest::index));
+    all.sort(Comparator.comparingLong(DamagedRaftFilesTest::index));
     return kind == Kind.WHOLE_FOLDER || all.isEmpty() ? all : List.of(all.getLast());
   }
 

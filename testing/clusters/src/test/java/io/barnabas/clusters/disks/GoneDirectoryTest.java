@@ -41,7 +41,7 @@ class GoneDirectoryTest {
       Map.of("log.dirs", "/a,/b", "metadata.log.dir", "/m", "min.insync.replicas", "1");
 
   /** The way in which a node ends. */
-  private enum End {
+  enum End {
     IN_GOOD_ORDER,
     KILLED
   }

@@ -35,7 +35,7 @@ class OldDirectoryTest {
   private static final int LIMIT_MS = 10_000;
 
   /** The way in which a broker ends. */
-  private enum End {
+  enum End {
     IN_GOOD_ORDER,
     KILLED
   }

@@ -51,7 +51,7 @@ public class RestoredClusterTest {
   private static final int LIMIT_MS = 30_000;
 
   /** The state of a node when it is copied. */
-  private enum Copied {
+  enum Copied {
     STOPPED,
     /** As in a snapshot of the file system, or after a power loss. */
     RUNNING

@@ -199,7 +199,7 @@ public final class Operator {
     List<Integer> replicas = new ArrayList<>();
     int count = Math.min(client.below(4) == 0 ? 2 : 3, all.size());
     while (replicas.size() < count) {
-      replicas.add(all.remove(client.below(all.size())));
+      replicas.add(all.remove(/* index */ client.below(all.size())));
     }
     boolean cancels =
         run.partition(partition).filter(PartitionImage::isReassigning).isPresent()

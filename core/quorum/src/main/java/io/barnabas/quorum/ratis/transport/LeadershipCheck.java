@@ -106,6 +106,7 @@ public final class LeadershipCheck {
     return query.confirmed.whenComplete((none, failure) -> timer.cancel());
   }
 
+  @SuppressWarnings("ReferenceEquality") // A former sender of the same follower does not count.
   void responded(LogAppender sender, AppendEntriesReplyProto response) {
     synchronized (this) {
       RaftPeerId follower = sender.getFollowerId();

@@ -314,6 +314,7 @@ abstract class GroupMember implements Runnable {
    * Somebody else has something from now on. This one must not have it then, but for what it was
    * not told, as it has been silent for longer than a coordinator waits.
    */
+  @SuppressWarnings("ReferenceEquality") // Members have no value.
   private void notNowAs(Hold hold, GroupMember who) {
     Hold mine = held.get(hold.place().partition());
     if (who == this || mine == null || !mine.place().equals(hold.place()) || !mine.isBefore(hold)) {
