@@ -23,7 +23,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- kafka-configs is in it. -->
+    <!-- Programs written for apache/kafka may start its classes with kafka-run-class. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AdminToolsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final int MAX_WAIT_MS = 60_000;
-  private static final String CONFIGS = "kafka.admin.ConfigCommand";
+  private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
   private static final String ACLS = "org.apache.kafka.tools.AclCommand";
   private static final String FEATURES = "org.apache.kafka.tools.FeatureCommand";
   private static final String METRICS = "org.apache.kafka.tools.ClientMetricsCommand";

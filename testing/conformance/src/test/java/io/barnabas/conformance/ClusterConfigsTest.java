@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @OnEveryCluster
 class ClusterConfigsTest {
 
-  private static final String TOOL = "kafka.admin.ConfigCommand";
+  private static final String TOOL = "org.apache.kafka.tools.ConfigCommand";
 
   private final ClusterSubject subject;
 

@@ -275,7 +275,10 @@ class ClusterReassignmentTest {
   private void awaitNoSetting(String setting, int node, String... described) throws Exception {
     ClusterSubject.await(
         "no " + setting,
-        () -> !subject.tool(node, "kafka.admin.ConfigCommand", described).contains(setting));
+        () ->
+            !subject
+                .tool(node, "org.apache.kafka.tools.ConfigCommand", described)
+                .contains(setting));
   }
 
   private void awaitReplicas(Topic topic, Map<Integer, List<Integer>> replicas) throws Exception {

@@ -234,7 +234,12 @@ class SecuredNodeTest {
                 .exitCode())
         .isZero();
     assertThat(
-            tool("kafka.admin.ConfigCommand", USER, "--describe", "--entity-type", "users")
+            tool(
+                    "org.apache.kafka.tools.ConfigCommand",
+                    USER,
+                    "--describe",
+                    "--entity-type",
+                    "users")
                 .output())
         .contains("SCRAM-SHA-256");
     assertThat(

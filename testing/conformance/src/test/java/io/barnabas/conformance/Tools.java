@@ -47,8 +47,9 @@ final class Tools {
         new URLClassLoader(
             urls(ClassPaths.ofBuild().kafka()), ClassLoader.getPlatformClassLoader());
     try {
-      Class<?> exit = loader.loadClass("org.apache.kafka.common.utils.Exit");
-      Class<?> procedure = loader.loadClass("org.apache.kafka.common.utils.Exit$Procedure");
+      Class<?> exit = loader.loadClass("org.apache.kafka.common.utils.internals.Exit");
+      Class<?> procedure =
+          loader.loadClass("org.apache.kafka.common.utils.internals.Exit$Procedure");
       Object ending =
           Proxy.newProxyInstance(
               loader,

@@ -57,7 +57,7 @@ class ToolsTest {
   @Test
   void configs() throws Exception {
     Topic topic = subject.newTopic(1, Map.of());
-    String tool = "kafka.admin.ConfigCommand";
+    String tool = "org.apache.kafka.tools.ConfigCommand";
     List<String> entity = List.of("--entity-type", "topics", "--entity-name", topic.name());
     tool(tool, plus(entity, "--alter", "--add-config", "retention.ms=777"));
     assertThat(tool(tool, plus(entity, "--describe"))).contains("retention.ms=777");

@@ -21,7 +21,7 @@ import java.util.stream.StreamSupport;
 public record Footprint(
     long residentBytes, long heapBytes, long snapshotBytes, long metadataBytes) {
   private static final Pattern USED =
-      Pattern.compile("(?:def new|tenured|DefNew|Tenured)[^\\n]*used (\\d+)K");
+      Pattern.compile("(?:def new|tenured|DefNew|Tenured|garbage-first heap)[^\\n]*used (\\d+)K");
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
 
   /** Kafka's, and Barnabas's for one node and for several. */
@@ -41,7 +41,11 @@ public record Footprint(
   }
 
   private static long sum(Matcher numbers) {
-    return numbers.results().mapToLong(found -> Long.parseLong(found.group(1))).sum();
+    return numbers
+        .results()
+        .map(found -> Long.parseLong(found.group(1)))
+        .reduce(Long::sum)
+        .orElseThrow(() -> new IllegalStateException("No figure matches " + numbers.pattern()));
   }
 
   private static long snapshot(Path data) throws IOException {
