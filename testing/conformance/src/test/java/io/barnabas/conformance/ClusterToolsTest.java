@@ -53,7 +53,7 @@ class ClusterToolsTest {
   void features(int node) {
     List<String> features = subject.tool(node, FEATURES, "describe").lines().toList();
     assertThat(features)
-        .anyMatch(line -> line.matches("Feature: metadata.version .*Level: UNKNOWN 33 .*"))
+        .anyMatch(line -> line.matches("Feature: metadata.version .*Level: 4\\.4-IV2 .*"))
         .anyMatch(line -> line.matches("Feature: eligible.leader.replicas.version .*Level: 1 .*"))
         .anyMatch(line -> line.matches("Feature: group.version .*FinalizedVersionLevel: 1 .*"))
         .anyMatch(line -> line.matches("Feature: transaction.version .*Level: 2 .*"));
