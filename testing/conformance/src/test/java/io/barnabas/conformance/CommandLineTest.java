@@ -217,8 +217,9 @@ class CommandLineTest {
     assertThat(oneOfTwo.errors()).contains("There is no group no-" + group);
     assertThat(oneOfTwo.output()).startsWith("[{\"group\":\"" + group + "\",").endsWith("]\n");
 
+    String problem = subject.isBarnabas() ? "(-|No members)" : "Cannot tell";
     assertThat(good("groups", "list", "--state", "empty", "--type", "classic").lines())
-        .anyMatch(line -> line.matches(group + " +Classic +- +Empty +\\d+ +(-|No members)"));
+        .anyMatch(line -> line.matches(group + " +Classic +- +Empty +\\d+ +" + problem));
     assertThat(good("groups", "list", "--state", "stable,dead")).doesNotContain(group);
     assertThat(good("groups", "list", "--type", "consumer")).doesNotContain(group);
     assertThat(good("groups", "delete", group)).isEqualTo("Deleted " + group + ".\n");

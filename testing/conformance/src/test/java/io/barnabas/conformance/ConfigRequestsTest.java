@@ -56,6 +56,8 @@ class ConfigRequestsTest {
           "consumer.heartbeat.interval.ms",
           "share.heartbeat.interval.ms");
 
+  private static final String GIVEN_TO_KAFKAS_GROUPS = "share.assignment.interval.ms";
+
   private final Subject subject;
   private final RawClient client;
 
@@ -241,9 +243,12 @@ class ConfigRequestsTest {
     assertThat(all).hasSize(subject.isBarnabas() ? inBarnabas : inKafka);
     assertThat(all)
         .allSatisfy(setting -> {
+          boolean isGiven =
+              GIVEN_TO_GROUPS.contains(setting.name())
+                  || (!subject.isBarnabas() && setting.name().equals(GIVEN_TO_KAFKAS_GROUPS));
           assertThat(setting.configSource())
               .as(setting.name())
-              .isEqualTo(GIVEN_TO_GROUPS.contains(setting.name()) ? GIVEN : DEFAULT);
+              .isEqualTo(isGiven ? GIVEN : DEFAULT);
           assertThat(setting.readOnly()).isFalse();
           assertThat(setting.isSensitive()).isFalse();
           assertThat(setting.documentation()).isNotBlank();
