@@ -111,7 +111,7 @@ class CheckingToolsTest {
         CheckingTool consumer =
             tool("VerifiableConsumer", common + "--verbose --group-id " + GROUP)) {
       awaitCommits(producer, consumer);
-      faults.strike(FAULTS, List.of("numbers", GROUPS), () -> awaitCommits(producer, consumer));
+      faults.strike(FAULTS, List.of("numbers", GROUPS), _ -> awaitCommits(producer, consumer));
       producer.stop();
       long end = Offsets.sum(admin, "numbers", OffsetSpec.latest());
       Until.holds("the group has read everything", () -> committed() == end);
@@ -195,8 +195,18 @@ class CheckingToolsTest {
                 + " --transaction-size 5 --enable-random-aborts");
     try (copier) {
       awaitCommits(copier);
-      faults.strike(FAULTS, List.of("output", TRANSACTIONS, GROUPS), () -> awaitCommits(copier));
-      copier.assertRunning();
+      faults.strike(
+          FAULTS,
+          List.of("output", TRANSACTIONS, GROUPS),
+          fault -> {
+            // A frozen node only loses its leaderships. The copier's clients wait 30 s for it on
+            // each
+            // of their connections, and give up after 60. No option changes that.
+            if (fault != LeaderFaults.Fault.FREEZE) {
+              awaitCommits(copier);
+            }
+          });
+      awaitCommits(copier);
     }
     admin.fenceProducers(Set.of("copier")).all().get();
     Until.holds("its last transaction has ended", () -> isStable("output"));
@@ -235,7 +245,7 @@ class CheckingToolsTest {
       FutureTask<Boolean> written = new FutureTask<>(() -> pauseBeforeItReads(tester));
       Thread.startVirtualThread(written);
       Until.holds("it writes", () -> Offsets.sum(admin, topic, OffsetSpec.latest()) > 0);
-      faults.strike(FAULTS, List.of(topic), () -> {});
+      faults.strike(FAULTS, List.of(topic), _ -> {});
       assertThat(written.get()).as("paused in time").isTrue();
       Until.holds("the leader has compacted", () -> firstOffset(topic) > 0);
       tester.resume();

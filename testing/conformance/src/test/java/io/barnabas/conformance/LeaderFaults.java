@@ -12,7 +12,7 @@ import org.apache.kafka.common.Node;
 
 /** Kills, freezes and stops the leaders of topics with one partition, one node at a time. */
 record LeaderFaults(ClusterProcess cluster, Admin admin) {
-  private enum Fault {
+  enum Fault {
     KILL,
     FREEZE,
     STOP
@@ -21,7 +21,7 @@ record LeaderFaults(ClusterProcess cluster, Admin admin) {
   /** What must happen while a node is away. */
   @FunctionalInterface
   interface Meanwhile {
-    void await() throws Exception;
+    void await(Fault fault) throws Exception;
   }
 
   /** Makes so many faults. Three for each topic give its leader each kind once. */
@@ -45,7 +45,7 @@ record LeaderFaults(ClusterProcess cluster, Admin admin) {
     }
     try {
       var _ = awaitLeader(topic, victim);
-      meanwhile.await();
+      meanwhile.await(fault);
     } finally {
       if (fault == Fault.FREEZE) {
         node.resume();
