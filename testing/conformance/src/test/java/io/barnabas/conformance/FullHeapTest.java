@@ -95,10 +95,7 @@ class FullHeapTest extends SmallNode {
 
   @Override
   ApiMessage call(ApiMessage request) throws IOException {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    return early.isEmpty()
-        ? super.call(request)
-        : early.get().call(api, version(api), request, ApiMessage.class);
+    return early.isEmpty() ? super.call(request) : call(early.get(), request);
   }
 
   /** The shares that come first borrow what the later ones then lack. */

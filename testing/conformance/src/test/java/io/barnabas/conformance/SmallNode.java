@@ -100,8 +100,14 @@ abstract class SmallNode {
   }
 
   ApiMessage call(ApiMessage request) throws IOException {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
     try (RawClient client = RawClient.connect(node.address())) {
+      return call(client, request);
+    }
+  }
+
+  ApiMessage call(RawClient client, ApiMessage request) throws IOException {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    try {
       return client.call(api, version(api), request, ApiMessage.class);
     } catch (IOException e) {
       throw new IOException("No response to " + api + ". The node says: " + node.lastLine(), e);
