@@ -21,6 +21,7 @@ public final class FetchWait<R extends FetchSource.Result> {
 
   private enum State {
     WAITING,
+    /** Also during the pause after a read. */
     READING,
     /** Reading, and woken again meanwhile. */
     READ_AGAIN,
@@ -96,7 +97,7 @@ public final class FetchWait<R extends FetchSource.Result> {
       switch (now) {
         case WAITING -> {
           if (state.compareAndSet(now, State.READING)) {
-            world.threads().startVirtual("barnabas-fetch", this::read);
+            startReading();
             return;
           }
         }
@@ -112,6 +113,10 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
   }
 
+  private void startReading() {
+    world.threads().startVirtual("barnabas-fetch", this::read);
+  }
+
   private void read() {
     try {
       readUntilEnough();
@@ -123,7 +128,7 @@ public final class FetchWait<R extends FetchSource.Result> {
   }
 
   private void readUntilEnough() {
-    while (true) {
+    do {
       boolean last = expired;
       R result = source.read();
       if (last || result.isEnough(minBytes)) {
@@ -134,24 +139,32 @@ public final class FetchWait<R extends FetchSource.Result> {
       if (result.hasNews()) {
         delayedWatermark.tell(this::expire);
       }
-      pause();
-      if (state.compareAndSet(State.READING, State.WAITING)) {
-        return;
-      }
-      if (!state.compareAndSet(State.READ_AGAIN, State.READING)) {
-        return;
-      }
-    }
+    } while (!beginPause() && mustReadAgain());
   }
 
   /**
    * Pauses a fetch that waits for many bytes, so that it does not read again after every record.
+   * The thread ends meanwhile: one record may wake thousands of fetches, and their stacks are heap.
    */
-  private void pause() {
-    long left = deadlineNanos - world.clock().nanoTime();
-    if (minBytes > 1 && left > 0) {
-      world.threads().sleep(Math.min(left, PAUSE_NANOS));
+  private boolean beginPause() {
+    long leftNanos = deadlineNanos - world.clock().nanoTime();
+    boolean pauses = minBytes > 1 && leftNanos > 0;
+    if (pauses) {
+      var _ = world.clock().schedule(Math.min(leftNanos, PAUSE_NANOS), this::endPause);
     }
+    return pauses;
+  }
+
+  private void endPause() {
+    if (mustReadAgain()) {
+      startReading();
+    }
+  }
+
+  /** Whether it was woken since its last read began. If not, it waits again. */
+  private boolean mustReadAgain() {
+    return !state.compareAndSet(State.READING, State.WAITING)
+        && state.compareAndSet(State.READ_AGAIN, State.READING);
   }
 
   private void end(R result) {

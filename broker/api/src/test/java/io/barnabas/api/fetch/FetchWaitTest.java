@@ -7,6 +7,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /** A fetch that waits, with reads made by hand. */
@@ -34,6 +35,66 @@ class FetchWaitTest {
     public void ignore() {
       calls.add("ignores");
     }
+  }
+
+  /** Never has enough. It notes the thread of each read. */
+  private record Trickle(List<Thread> readers, List<Runnable> listeners)
+      implements FetchSource<Trickle>, FetchSource.Result {
+    @Override
+    public Trickle readFirst() {
+      return this;
+    }
+
+    @Override
+    public Trickle read() {
+      readers.add(Thread.currentThread());
+      return this;
+    }
+
+    @Override
+    public void listen(Runnable wake) {
+      listeners.add(wake);
+    }
+
+    @Override
+    public void ignore() {
+      listeners.clear();
+    }
+
+    @Override
+    public boolean isEnough(int minBytes) {
+      return false;
+    }
+
+    @Override
+    public boolean hasNews() {
+      return false;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aFetchOfManyBytesPausesBetweenReadsWithoutAThread() {
+    Trickle source = new Trickle(new ArrayList<>(), new ArrayList<>());
+    List<Trickle> responses = new ArrayList<>();
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    RunEnd end =
+        world.run(() -> {
+          DelayedWatermark watermark = new DelayedWatermark(world.clock());
+          new FetchWait<>(world, source, 1_000, watermark, responses::add, Assertions::fail)
+              .start(1_000, false);
+          for (int record = 0; record < 1_000; record++) {
+            source.listeners().forEach(Runnable::run);
+            world.threads().sleep(SECOND_NANOS / 10_000);
+          }
+          assertThat(responses).isEmpty();
+          world.threads().sleep(SECOND_NANOS);
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    assertThat(source.readers()).hasSizeBetween(10, 50).doesNotHaveDuplicates();
+    assertThat(responses).hasSize(1);
   }
 
   @Test
