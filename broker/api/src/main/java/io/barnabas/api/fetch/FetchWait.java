@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A fetch that waits until there is enough to read, or its time is up. Holds no files meanwhile.
- * Replicas and the clock only wake it. It reads on a thread of its own, one read at a time, and
+ * Replicas and the clock only wake it. It reads through {@link WokenReads}, one read at a time, and
  * hands over the last result once.
  */
 public final class FetchWait<R extends FetchSource.Result> {
@@ -21,7 +21,7 @@ public final class FetchWait<R extends FetchSource.Result> {
 
   private enum State {
     WAITING,
-    /** Also during the pause after a read. */
+    /** Also while a read waits for its turn, and during the pause after it. */
     READING,
     /** Reading, and woken again meanwhile. */
     READ_AGAIN,
@@ -29,6 +29,7 @@ public final class FetchWait<R extends FetchSource.Result> {
   }
 
   private final World world;
+  private final WokenReads reads;
   private final FetchSource<R> source;
   private final int minBytes;
   private final DelayedWatermark delayedWatermark;
@@ -48,12 +49,14 @@ public final class FetchWait<R extends FetchSource.Result> {
    */
   public FetchWait(
       World world,
+      WokenReads reads,
       FetchSource<R> source,
       int minBytes,
       DelayedWatermark delayedWatermark,
       Consumer<R> response,
       Consumer<String> close) {
     this.world = world;
+    this.reads = reads;
     this.source = source;
     this.minBytes = minBytes;
     this.delayedWatermark = delayedWatermark;
@@ -97,7 +100,7 @@ public final class FetchWait<R extends FetchSource.Result> {
       switch (now) {
         case WAITING -> {
           if (state.compareAndSet(now, State.READING)) {
-            startReading();
+            reads.start(this::read);
             return;
           }
         }
@@ -113,13 +116,9 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
   }
 
-  private void startReading() {
-    world.threads().startVirtual("barnabas-fetch", this::read);
-  }
-
   private void read() {
     try {
-      readUntilEnough();
+      readOnce();
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error("A defect: a fetch that waited could not be answered", e);
       abandon();
@@ -127,44 +126,37 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
   }
 
-  private void readUntilEnough() {
-    do {
-      boolean last = expired;
-      R result = source.read();
-      if (last || result.isEnough(minBytes)) {
-        end(result);
-        return;
-      }
-      result.close();
-      if (result.hasNews()) {
-        delayedWatermark.tell(this::expire);
-      }
-    } while (!beginPause() && mustReadAgain());
-  }
-
-  /**
-   * Pauses a fetch that waits for many bytes, so that it does not read again after every record.
-   * The thread ends meanwhile: one record may wake thousands of fetches, and their stacks are heap.
-   */
-  private boolean beginPause() {
+  private void readOnce() {
+    boolean last = expired;
+    R result;
+    try {
+      result = source.read();
+    } finally {
+      // Before the response, which may wait for a client that does not read.
+      reads.endTurn();
+    }
+    if (last || result.isEnough(minBytes)) {
+      end(result);
+      return;
+    }
+    result.close();
+    if (result.hasNews()) {
+      delayedWatermark.tell(this::expire);
+    }
     long leftNanos = deadlineNanos - world.clock().nanoTime();
-    boolean pauses = minBytes > 1 && leftNanos > 0;
-    if (pauses) {
-      var _ = world.clock().schedule(Math.min(leftNanos, PAUSE_NANOS), this::endPause);
-    }
-    return pauses;
-  }
-
-  private void endPause() {
-    if (mustReadAgain()) {
-      startReading();
+    if (minBytes > 1 && leftNanos > 0) {
+      // A fetch that waits for many bytes would else read again after every record.
+      var _ = world.clock().schedule(Math.min(leftNanos, PAUSE_NANOS), this::waitOrReadAgain);
+    } else {
+      waitOrReadAgain();
     }
   }
 
-  /** Whether it was woken since its last read began. If not, it waits again. */
-  private boolean mustReadAgain() {
-    return !state.compareAndSet(State.READING, State.WAITING)
-        && state.compareAndSet(State.READ_AGAIN, State.READING);
+  private void waitOrReadAgain() {
+    if (!state.compareAndSet(State.READING, State.WAITING)
+        && state.compareAndSet(State.READ_AGAIN, State.READING)) {
+      reads.start(this::read);
+    }
   }
 
   private void end(R result) {

@@ -7,6 +7,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +84,14 @@ class FetchWaitTest {
     RunEnd end =
         world.run(() -> {
           DelayedWatermark watermark = new DelayedWatermark(world.clock());
-          new FetchWait<>(world, source, 1_000, watermark, responses::add, Assertions::fail)
+          new FetchWait<>(
+                  world,
+                  new WokenReads(world.threads()),
+                  source,
+                  1_000,
+                  watermark,
+                  responses::add,
+                  Assertions::fail)
               .start(1_000, false);
           for (int record = 0; record < 1_000; record++) {
             source.listeners().forEach(Runnable::run);
@@ -98,6 +106,32 @@ class FetchWaitTest {
   }
 
   @Test
+  void clientsThatDoNotReadTheirResponsesHoldUpNoOtherFetch() {
+    int fetches = 2 * WokenReads.MAX_RUNNING;
+    List<Trickle> responses = new ArrayList<>();
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    Consumer<Trickle> blocking =
+        response -> {
+          responses.add(response);
+          world.threads().sleep(2 * SECOND_NANOS);
+        };
+    RunEnd end =
+        world.run(() -> {
+          WokenReads reads = new WokenReads(world.threads());
+          DelayedWatermark watermark = new DelayedWatermark(world.clock());
+          for (int i = 0; i < fetches; i++) {
+            Trickle source = new Trickle(new ArrayList<>(), new ArrayList<>());
+            new FetchWait<>(world, reads, source, 1, watermark, blocking, Assertions::fail)
+                .start(100, false);
+          }
+          world.threads().sleep(SECOND_NANOS);
+          assertThat(responses).hasSize(fetches);
+          world.threads().sleep(2 * SECOND_NANOS);
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
   void aReadWithADefectCostsTheConnectionAlone() {
     List<String> calls = new ArrayList<>();
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -106,6 +140,7 @@ class FetchWaitTest {
           FetchWait<FetchSource.Result> wait =
               new FetchWait<>(
                   world,
+                  new WokenReads(world.threads()),
                   new Defective(calls),
                   1,
                   new DelayedWatermark(world.clock()),

@@ -5,6 +5,7 @@ import io.barnabas.api.Handler;
 import io.barnabas.api.fetch.DelayedWatermark;
 import io.barnabas.api.fetch.FetchSource;
 import io.barnabas.api.fetch.FetchWait;
+import io.barnabas.api.fetch.WokenReads;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
@@ -66,6 +67,11 @@ public final class FetchHandler extends Handler<FetchRequestData> {
   private final CurrentLeaders leaders;
   private final FetchSessions sessions;
   private final DelayedWatermark delayedWatermark;
+  private final WokenReads consumersReads;
+
+  /** Their own, so that replication does not wait behind consumers. */
+  private final WokenReads followersReads;
+
   private final int fetchMaxBytes;
   private final Predicate<String> servesNodes;
   private final boolean readsByRack;
@@ -82,6 +88,8 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     leaders = new CurrentLeaders(images, replicas::standsAside);
     sessions = new FetchSessions(world, limits.fetchSessionSlots());
     delayedWatermark = new DelayedWatermark(world.clock());
+    consumersReads = new WokenReads(world.threads());
+    followersReads = new WokenReads(world.threads());
   }
 
   @Override
@@ -165,7 +173,14 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     }
     result.close();
     FetchWait<FetchResult> wait =
-        new FetchWait<>(world, source, minBytes, delayedWatermark, responder, call::close);
+        new FetchWait<>(
+            world,
+            follower ? followersReads : consumersReads,
+            source,
+            minBytes,
+            delayedWatermark,
+            responder,
+            call::close);
     call.onDisconnect(wait::abandon);
     call.onDrain(wait::expire);
     wait.start(request.maxWaitMs(), result.hasNews());
