@@ -116,9 +116,13 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
   }
 
-  private void read() {
+  private void read(Runnable endTurn) {
+    if (state.get() == State.ENDED) {
+      endTurn.run();
+      return;
+    }
     try {
-      readOnce();
+      readOnce(endTurn);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error("A defect: a fetch that waited could not be answered", e);
       abandon();
@@ -126,14 +130,14 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
   }
 
-  private void readOnce() {
+  private void readOnce(Runnable endTurn) {
     boolean last = expired;
     R result;
     try {
       result = source.read();
     } finally {
       // Before the response, which may wait for a client that does not read.
-      reads.endTurn();
+      endTurn.run();
     }
     if (last || result.isEnough(minBytes)) {
       end(result);

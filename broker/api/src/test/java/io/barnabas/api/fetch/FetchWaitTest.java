@@ -7,59 +7,46 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.Assertions;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A fetch that waits, with reads made by hand. */
+/** Fetches that wait, with reads made by hand. */
 class FetchWaitTest {
-  private static final long SECOND_NANOS = 1_000_000_000;
+  private static final int MANY = 4 * WokenReads.MAX_RUNNING;
 
-  /** Finds nothing at first, and then cannot be read. */
-  private record Defective(List<String> calls) implements FetchSource<FetchSource.Result> {
-    @Override
-    public FetchSource.Result readFirst() {
-      return read();
+  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+  private final WokenReads reads = new WokenReads(world);
+  private final List<String> calls = new ArrayList<>();
+  private final List<Runnable> listeners = new ArrayList<>();
+
+  /** Never has enough. */
+  private final class Source implements FetchSource<Source>, FetchSource.Result {
+    private final Runnable reading;
+
+    Source(Runnable reading) {
+      this.reading = reading;
     }
 
     @Override
-    public FetchSource.Result read() {
-      throw new IllegalStateException("a defect");
+    public Source readFirst() {
+      return this;
+    }
+
+    @Override
+    public Source read() {
+      reading.run();
+      return this;
     }
 
     @Override
     public void listen(Runnable wake) {
       calls.add("listens");
-    }
-
-    @Override
-    public void ignore() {
-      calls.add("ignores");
-    }
-  }
-
-  /** Never has enough. It notes the thread of each read. */
-  private record Trickle(List<Thread> readers, List<Runnable> listeners)
-      implements FetchSource<Trickle>, FetchSource.Result {
-    @Override
-    public Trickle readFirst() {
-      return this;
-    }
-
-    @Override
-    public Trickle read() {
-      readers.add(Thread.currentThread());
-      return this;
-    }
-
-    @Override
-    public void listen(Runnable wake) {
       listeners.add(wake);
     }
 
     @Override
     public void ignore() {
-      listeners.clear();
+      calls.add("ignores");
     }
 
     @Override
@@ -76,80 +63,108 @@ class FetchWaitTest {
     public void close() {}
   }
 
-  @Test
-  void aFetchOfManyBytesPausesBetweenReadsWithoutAThread() {
-    Trickle source = new Trickle(new ArrayList<>(), new ArrayList<>());
-    List<Trickle> responses = new ArrayList<>();
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    RunEnd end =
-        world.run(() -> {
-          DelayedWatermark watermark = new DelayedWatermark(world.clock());
-          new FetchWait<>(
-                  world,
-                  new WokenReads(world.threads()),
-                  source,
-                  1_000,
-                  watermark,
-                  responses::add,
-                  Assertions::fail)
-              .start(1_000, false);
-          for (int record = 0; record < 1_000; record++) {
-            source.listeners().forEach(Runnable::run);
-            world.threads().sleep(SECOND_NANOS / 10_000);
-          }
-          assertThat(responses).isEmpty();
-          world.threads().sleep(SECOND_NANOS);
-        });
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
-    assertThat(source.readers()).hasSizeBetween(10, 50).doesNotHaveDuplicates();
-    assertThat(responses).hasSize(1);
+  /** Its time is up after 100 ms. */
+  private FetchWait<Source> fetch(int minBytes, Runnable reading, Runnable responding) {
+    FetchWait<Source> wait =
+        new FetchWait<>(
+            world,
+            reads,
+            new Source(reading),
+            minBytes,
+            new DelayedWatermark(world.clock()),
+            _ -> responding.run(),
+            _ -> calls.add("closed"));
+    wait.start(100, false);
+    return wait;
+  }
+
+  private void sleepMs(long ms) {
+    world.threads().sleep(ms * 1_000_000);
+  }
+
+  private void simulate(SimulatedWorld.Body body) {
+    assertThat(world.run(body)).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
-  void clientsThatDoNotReadTheirResponsesHoldUpNoOtherFetch() {
-    int fetches = 2 * WokenReads.MAX_RUNNING;
-    List<Trickle> responses = new ArrayList<>();
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    Consumer<Trickle> blocking =
-        response -> {
-          responses.add(response);
-          world.threads().sleep(2 * SECOND_NANOS);
+  void aFetchOfManyBytesPausesBetweenReads() {
+    AtomicInteger begun = new AtomicInteger();
+    simulate(() -> {
+      fetch(1_000, begun::incrementAndGet, () -> calls.add("answered"));
+      for (int record = 0; record < 200; record++) {
+        listeners.forEach(Runnable::run);
+        sleepMs(1);
+      }
+    });
+    assertThat(begun).hasValueBetween(10, 25);
+    assertThat(calls).containsExactly("listens", "ignores", "answered");
+  }
+
+  @Test
+  void fetchesThatAreWokenTogetherTakeTurns() {
+    AtomicInteger reading = new AtomicInteger();
+    AtomicInteger most = new AtomicInteger();
+    AtomicInteger answered = new AtomicInteger();
+    Runnable read =
+        () -> {
+          most.accumulateAndGet(reading.incrementAndGet(), Math::max);
+          sleepMs(20);
+          reading.decrementAndGet();
         };
-    RunEnd end =
-        world.run(() -> {
-          WokenReads reads = new WokenReads(world.threads());
-          DelayedWatermark watermark = new DelayedWatermark(world.clock());
-          for (int i = 0; i < fetches; i++) {
-            Trickle source = new Trickle(new ArrayList<>(), new ArrayList<>());
-            new FetchWait<>(world, reads, source, 1, watermark, blocking, Assertions::fail)
-                .start(100, false);
-          }
-          world.threads().sleep(SECOND_NANOS);
-          assertThat(responses).hasSize(fetches);
-          world.threads().sleep(2 * SECOND_NANOS);
-        });
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    simulate(() -> {
+      for (int i = 0; i < MANY; i++) {
+        fetch(1, read, answered::incrementAndGet);
+      }
+      sleepMs(1_000);
+    });
+    assertThat(most).hasValue(WokenReads.MAX_RUNNING);
+    assertThat(answered).hasValue(MANY);
+  }
+
+  @Test
+  void hungReadsDoNotStopOtherFetchesAndAbandonedOnesDoNotRead() {
+    simulate(() -> {
+      for (int i = 0; i < MANY; i++) {
+        fetch(1, () -> sleepMs(10_000), () -> {});
+      }
+      FetchWait<Source> abandoned = fetch(1, () -> calls.add("read in vain"), () -> {});
+      fetch(1, () -> {}, () -> calls.add("answered"));
+      listeners.forEach(Runnable::run);
+      abandoned.abandon();
+      sleepMs(1_000);
+      assertThat(calls).contains("answered").doesNotContain("read in vain");
+      sleepMs(30_000);
+    });
+  }
+
+  @Test
+  void clientsThatDoNotReadTheirResponsesDelayNoOtherFetch() {
+    AtomicInteger answered = new AtomicInteger();
+    Runnable blocking =
+        () -> {
+          answered.incrementAndGet();
+          sleepMs(1_000);
+        };
+    simulate(() -> {
+      for (int i = 0; i < MANY; i++) {
+        fetch(1, () -> {}, blocking);
+      }
+      sleepMs(140);
+      assertThat(answered).hasValue(MANY);
+      sleepMs(2_000);
+    });
   }
 
   @Test
   void aReadWithADefectCostsTheConnectionAlone() {
-    List<String> calls = new ArrayList<>();
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    RunEnd end =
-        world.run(() -> {
-          FetchWait<FetchSource.Result> wait =
-              new FetchWait<>(
-                  world,
-                  new WokenReads(world.threads()),
-                  new Defective(calls),
-                  1,
-                  new DelayedWatermark(world.clock()),
-                  _ -> calls.add("answered"),
-                  reason -> calls.add("closed"));
-          wait.start(100, false);
-          world.threads().sleep(SECOND_NANOS);
-        });
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    Runnable defective =
+        () -> {
+          throw new IllegalStateException("a defect");
+        };
+    simulate(() -> {
+      fetch(1, defective, () -> calls.add("answered"));
+      sleepMs(1_000);
+    });
     assertThat(calls).containsExactly("listens", "ignores", "closed");
   }
 }

@@ -88,8 +88,8 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     leaders = new CurrentLeaders(images, replicas::standsAside);
     sessions = new FetchSessions(world, limits.fetchSessionSlots());
     delayedWatermark = new DelayedWatermark(world.clock());
-    consumersReads = new WokenReads(world.threads());
-    followersReads = new WokenReads(world.threads());
+    consumersReads = new WokenReads(world);
+    followersReads = new WokenReads(world);
   }
 
   @Override
