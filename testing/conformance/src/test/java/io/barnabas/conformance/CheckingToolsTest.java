@@ -199,9 +199,8 @@ class CheckingToolsTest {
           FAULTS,
           List.of("output", TRANSACTIONS, GROUPS),
           fault -> {
-            // A frozen node only loses its leaderships. The copier's clients wait 30 s for it on
-            // each
-            // of their connections, and give up after 60. No option changes that.
+            // The copier's clients wait 30 s for a frozen node on each connection, and give up
+            // after 60. No option changes that, so a freeze ends with the election.
             if (fault != LeaderFaults.Fault.FREEZE) {
               awaitCommits(copier);
             }

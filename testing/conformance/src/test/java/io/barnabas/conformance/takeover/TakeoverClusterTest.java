@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -150,7 +151,8 @@ class TakeoverClusterTest {
       applications.createTopic(topic, Map.of("retention.bytes", "123456789"));
       applications.write(topic, "gone");
     }
-    try (var producer = cluster.clients().producer(Map.of("transactional.id", "half"))) {
+    var producer = cluster.clients().producer(Map.of("transactional.id", "half"));
+    try {
       producer.initTransactions();
       producer.beginTransaction();
       producer.send(Applications.record("half-committed", "decided")).get();
@@ -163,8 +165,13 @@ class TakeoverClusterTest {
       Until.holds(
           "its replica has left the ISR",
           () -> !cluster.clients().areInSync(List.of("half-committed")));
+      // A commit that meets the coordinator's new epoch is retried until its marker is written.
+      admin.fenceProducers(List.of("probe")).all().get();
       producer.commitTransaction();
       assertThat(applications.values("half-committed")).as("without its marker").isEmpty();
+    } finally {
+      // It would wait for such a commit for ever.
+      producer.close(Duration.ZERO);
     }
     if (!release.hasZooKeeper()) {
       recreate(applications);
