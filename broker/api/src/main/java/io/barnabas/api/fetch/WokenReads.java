@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class WokenReads {
   static final int MAX_RUNNING = 128;
-  private static final long STALL_NANOS = 50_000_000;
+  private static final long LOOK_NANOS = 25_000_000;
+
+  /** A stall is counted in looks, because a pause of the garbage collector then counts once. */
+  private static final int STALL_LOOKS = 10;
 
   /** Runs on a thread of its own, and ends its turn once. */
   interface Read {
@@ -24,7 +27,7 @@ public final class WokenReads {
 
   private final World world;
   private final Queue<Read> queued = new ConcurrentLinkedQueue<>();
-  private final AtomicLong started = new AtomicLong();
+  private final AtomicLong ended = new AtomicLong();
   private final AtomicBoolean watching = new AtomicBoolean();
 
   /** Replaced after a stall. The stalled reads go on with the old one. */
@@ -43,33 +46,36 @@ public final class WokenReads {
     while (!queued.isEmpty()) {
       AtomicInteger turns = running;
       if (turns.getAndUpdate(count -> Math.min(count + 1, MAX_RUNNING)) == MAX_RUNNING) {
-        watchForStall();
+        if (watching.compareAndSet(false, true)) {
+          lookLater(ended.get(), 0);
+        }
         return;
       }
       Read next = queued.poll();
       if (next == null) {
         turns.decrementAndGet();
       } else {
-        started.incrementAndGet();
         world.threads().startVirtual("barnabas-fetch", () -> next.run(() -> endTurn(turns)));
       }
     }
   }
 
   private void endTurn(AtomicInteger turns) {
+    ended.incrementAndGet();
     turns.decrementAndGet();
     startQueued();
   }
 
-  private void watchForStall() {
-    if (watching.compareAndSet(false, true)) {
-      long before = started.get();
-      var _ = world.clock().schedule(STALL_NANOS, () -> endWatch(before));
-    }
+  private void lookLater(long endedBefore, int looks) {
+    var _ = world.clock().schedule(LOOK_NANOS, () -> look(endedBefore, looks + 1));
   }
 
-  private void endWatch(long startedBefore) {
-    if (started.get() == startedBefore) {
+  private void look(long endedBefore, int looks) {
+    if (ended.get() == endedBefore) {
+      if (looks < STALL_LOOKS) {
+        lookLater(endedBefore, looks);
+        return;
+      }
       running = new AtomicInteger();
     }
     watching.set(false);

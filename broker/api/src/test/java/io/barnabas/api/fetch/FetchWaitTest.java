@@ -108,14 +108,14 @@ class FetchWaitTest {
     Runnable read =
         () -> {
           most.accumulateAndGet(reading.incrementAndGet(), Math::max);
-          sleepMs(20);
+          sleepMs(200);
           reading.decrementAndGet();
         };
     simulate(() -> {
       for (int i = 0; i < MANY; i++) {
         fetch(1, read, answered::incrementAndGet);
       }
-      sleepMs(1_000);
+      sleepMs(2_000);
     });
     assertThat(most).hasValue(WokenReads.MAX_RUNNING);
     assertThat(answered).hasValue(MANY);
@@ -131,7 +131,7 @@ class FetchWaitTest {
       fetch(1, () -> {}, () -> calls.add("answered"));
       listeners.forEach(Runnable::run);
       abandoned.abandon();
-      sleepMs(1_000);
+      sleepMs(2_000);
       assertThat(calls).contains("answered").doesNotContain("read in vain");
       sleepMs(30_000);
     });
