@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -111,7 +112,7 @@ class CheckingToolsTest {
         CheckingTool consumer =
             tool("VerifiableConsumer", common + "--verbose --group-id " + GROUP)) {
       awaitCommits(producer, consumer);
-      faults.strike(FAULTS, List.of("numbers", GROUPS), _ -> awaitCommits(producer, consumer));
+      faults.strike(FAULTS, List.of("numbers", GROUPS), (_, _) -> awaitCommits(producer, consumer));
       producer.stop();
       long end = Offsets.sum(admin, "numbers", OffsetSpec.latest());
       Until.holds("the group has read everything", () -> committed() == end);
@@ -175,7 +176,7 @@ class CheckingToolsTest {
     node.restart();
   }
 
-  /** The copier aborts a third of its transactions, and is killed at the end. */
+  /** The copier is killed at each freeze, and at the end. */
   @Test
   void transactionalMessageCopier() throws Exception {
     createTopics("input", "output");
@@ -186,32 +187,28 @@ class CheckingToolsTest {
       }
     }
     assertThat(Offsets.sum(admin, "input", OffsetSpec.latest())).isEqualTo(records);
-    CheckingTool copier =
-        tool(
-            "TransactionalMessageCopier",
-            "--broker-list %s --consumer-group %s --transactional-id copier"
-                    .formatted(servers, GROUP)
-                + " --input-topic input --input-partition 0 --output-topic output"
-                + " --transaction-size 5 --enable-random-aborts");
-    try (copier) {
-      awaitCommits(copier);
+    Copiers copiers = new Copiers(directory, GROUP);
+    try (copiers) {
+      copiers.startNext(servers);
+      awaitCommits(copiers.current());
       faults.strike(
           FAULTS,
           List.of("output", TRANSACTIONS, GROUPS),
-          fault -> {
+          (fault, victim) -> {
             // The copier's clients wait 30 s for a frozen node on each connection, and give up
-            // after 60. No option changes that, so a freeze ends with the election.
-            if (fault != LeaderFaults.Fault.FREEZE) {
-              awaitCommits(copier);
+            // after 60. No option changes that, so its successor must not ask that node.
+            if (fault == LeaderFaults.Fault.FREEZE) {
+              copiers.startNext(serversWithout(victim));
             }
+            awaitCommits(copiers.current());
           });
-      awaitCommits(copier);
+      awaitCommits(copiers.current());
     }
-    admin.fenceProducers(Set.of("copier")).all().get();
+    admin.fenceProducers(Set.of(Copiers.TRANSACTIONAL_ID)).all().get();
     Until.holds("its last transaction has ended", () -> isStable("output"));
 
     List<String> copied = read("output", "read_committed");
-    assertThat(copied).hasSizeGreaterThanOrEqualTo(confirmedBy(copier));
+    assertThat(copied).hasSizeGreaterThanOrEqualTo(confirmedBy(copiers));
     assertThat(copied)
         .isEqualTo(LongStream.range(0, copied.size()).mapToObj(Long::toString).toList());
     Until.holds("the group's offset is " + copied.size(), () -> committed() == copied.size());
@@ -224,8 +221,19 @@ class CheckingToolsTest {
         .equals(Offsets.of(admin, List.of(topic), OffsetSpec.latest()));
   }
 
-  private static int confirmedBy(CheckingTool copier) throws IOException {
-    return Math.toIntExact(number(copier.output(), "\"totalProcessed\":"));
+  private String serversWithout(int node) {
+    return cluster.ids().stream()
+        .filter(id -> id != node)
+        .map(id -> cluster.node(id).bootstrapServers())
+        .collect(Collectors.joining(","));
+  }
+
+  private static int confirmedBy(Copiers copiers) throws IOException {
+    long confirmed = 0;
+    for (CheckingTool copier : copiers.all()) {
+      confirmed += number(copier.output(), "\"totalProcessed\":");
+    }
+    return Math.toIntExact(confirmed);
   }
 
   @Test
@@ -244,7 +252,7 @@ class CheckingToolsTest {
       FutureTask<Boolean> written = new FutureTask<>(() -> pauseBeforeItReads(tester));
       Thread.startVirtualThread(written);
       Until.holds("it writes", () -> Offsets.sum(admin, topic, OffsetSpec.latest()) > 0);
-      faults.strike(FAULTS, List.of(topic), _ -> {});
+      faults.strike(FAULTS, List.of(topic), (_, _) -> {});
       assertThat(written.get()).as("paused in time").isTrue();
       Until.holds("the leader has compacted", () -> firstOffset(topic) > 0);
       tester.resume();

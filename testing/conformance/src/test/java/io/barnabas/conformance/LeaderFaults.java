@@ -21,7 +21,7 @@ record LeaderFaults(ClusterProcess cluster, Admin admin) {
   /** What must happen while a node is away. */
   @FunctionalInterface
   interface Meanwhile {
-    void await(Fault fault) throws Exception;
+    void await(Fault fault, int victim) throws Exception;
   }
 
   /** Makes so many faults. Three for each topic give its leader each kind once. */
@@ -45,7 +45,7 @@ record LeaderFaults(ClusterProcess cluster, Admin admin) {
     }
     try {
       var _ = awaitLeader(topic, victim);
-      meanwhile.await(fault);
+      meanwhile.await(fault, victim);
     } finally {
       if (fault == Fault.FREEZE) {
         node.resume();
