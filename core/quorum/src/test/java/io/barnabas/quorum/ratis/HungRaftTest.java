@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -105,8 +106,9 @@ class HungRaftTest {
       assertThat(held).isTrue();
       nodes.commit("second");
       nodes.get(2).witness().await(seen -> seen.entries().size() == 2);
-      // The former server may apply the second entry before the node begins anew.
-      while (division(nodes, 2).properties().maxRpcTimeoutMs() != 300) {
+      // The former server may apply the second entry before the node begins anew. Its timer
+      // sleeps for a day, and a busy machine stretches that of the next one.
+      while (division(nodes, 2).properties().maxRpcTimeout().toLong(TimeUnit.HOURS) > 0) {
         nodes.world.threads().sleep(1_000_000);
       }
     } finally {

@@ -32,7 +32,6 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
@@ -93,7 +92,7 @@ public final class StoredGroup implements StoredEntries {
             .toList();
     StoredGroup stored =
         new StoredGroup(
-            newestSnapshot(group.resolve("sm")),
+            SnapshotFiles.newestIn(group.resolve("sm")),
             segments,
             SizeInBytes.valueOf(RatisSettings.entryBytes(tuning)),
             cluster.voters());
@@ -114,19 +113,6 @@ public final class StoredGroup implements StoredEntries {
     }
   }
 
-  private static Optional<Path> newestSnapshot(Path directory) throws IOException {
-    return list(directory)
-        .filter(path ->
-            SimpleStateMachineStorage.SNAPSHOT_REGEX
-                .matcher(path.getFileName().toString())
-                .matches())
-        .max(Comparator.comparing(StoredGroup::lastIn));
-  }
-
-  private static TermIndex lastIn(Path snapshot) {
-    return SimpleStateMachineStorage.getTermIndexFromSnapshotFile(snapshot.toFile());
-  }
-
   private void lookThrough(Path configuration) throws IOException {
     if (Files.exists(configuration)) {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(configuration))) {
@@ -138,7 +124,7 @@ public final class StoredGroup implements StoredEntries {
         throw corrupt(configuration, e);
       }
     }
-    snapshot.ifPresent(file -> end = LogEnd.of(lastIn(file)));
+    snapshot.ifPresent(file -> end = LogEnd.of(SnapshotFiles.lastIn(file)));
     forEach(entry -> {
       end = LogEnd.of(TermIndex.valueOf(entry));
       lookAt(entry);
@@ -155,7 +141,7 @@ public final class StoredGroup implements StoredEntries {
 
   /** Those behind the snapshot. Without one that is missing, the state would be another one. */
   private void forEach(Consumer<LogEntryProto> reader) throws IOException {
-    long[] next = {snapshot.map(file -> lastIn(file).getIndex()).orElse(-1L) + 1};
+    long[] next = {snapshot.map(file -> SnapshotFiles.lastIn(file).getIndex()).orElse(-1L) + 1};
     long[] last = {-1};
     for (LogSegmentPath segment : segments) {
       read(
@@ -241,7 +227,8 @@ public final class StoredGroup implements StoredEntries {
 
   /** Whether the file of the members is missing or wrong, and the log does not make up for it. */
   public boolean lacksMembers() {
-    boolean hasEntries = snapshot.filter(file -> lastIn(file).getIndex() < end.index()).isPresent();
+    boolean hasEntries =
+        snapshot.filter(file -> SnapshotFiles.lastIn(file).getIndex() < end.index()).isPresent();
     return isNoteWrong || (hasEntries && !hasMembers);
   }
 

@@ -9,12 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
@@ -57,11 +60,46 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     raftStorage = storage;
     removeWrongSums(storage.getStorageDir().getStateMachineDir().toPath());
     super.init(storage);
+    SingleFileSnapshotInfo chosen = getLatestSnapshot();
+    if (chosen != null && !logContinues(storage, chosen)) {
+      newestIn(storage.getStorageDir().getStateMachineDir().toPath())
+          .map(file -> new SingleFileSnapshotInfo(new FileInfo(file, null), lastIn(file)))
+          .ifPresent(this::updateLatestSnapshot);
+    }
+  }
+
+  /**
+   * Ratis (3.3.0) chooses the newest snapshot that has a sum, even if the entries after that one
+   * are purged. It would wait for them for ever.
+   */
+  private static boolean logContinues(RaftStorage storage, SingleFileSnapshotInfo snapshot)
+      throws IOException {
+    return LogSegmentPath.getLogSegmentPaths(storage).stream()
+        .map(segment -> String.valueOf(segment.getPath().getFileName()))
+        .map(name -> Long.parseLong(name.replaceAll("^[a-z_]+|-[0-9]+$", "")))
+        .anyMatch(firstIndex -> firstIndex <= snapshot.getIndex() + 1);
+  }
+
+  /** With or without a sum. */
+  public static Optional<Path> newestIn(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return Optional.empty();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> SNAPSHOT_REGEX.matcher(String.valueOf(file.getFileName())).matches())
+          .max(Comparator.comparing(SnapshotFiles::lastIn));
+    }
+  }
+
+  /** The last entry that a snapshot has, by its name. */
+  public static TermIndex lastIn(Path snapshot) {
+    return getTermIndexFromSnapshotFile(snapshot.toFile());
   }
 
   /**
    * A full disk leaves the file of a snapshot's sum empty. With an unreadable sum Ratis finds no
-   * snapshot at all, and with a wrong one no member takes it. It does without a missing one.
+   * snapshot at all, and with a wrong one no member takes it. It can send one without a sum.
    */
   private static void removeWrongSums(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {

@@ -1,0 +1,99 @@
+package io.barnabas.quorum.ratis.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.quorum.ratis.TestNodes;
+import io.barnabas.quorum.ratis.Witness;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The newest of two snapshots of the only voter is damaged. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+class SnapshotFilesTest {
+  @TempDir Path root;
+  private final List<String> entries = new ArrayList<>();
+
+  @Test
+  void oneWithoutItsSumIsUsedIfTheLogBeginsAfterTheOlderOne() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      Path newest = stopWithTwoSnapshots(nodes, true);
+      Files.delete(newest.resolveSibling(newest.getFileName() + ".md5"));
+      assertItStartsWithAllEntries(nodes);
+    }
+  }
+
+  @Test
+  void aCorruptOneIsNamedIfTheLogBeginsAfterTheOlderOne() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      Path newest = stopWithTwoSnapshots(nodes, true);
+      flipLastBit(newest);
+      assertThatThrownBy(() -> nodes.start(1))
+          .hasMessageContainingAll(newest + " is corrupt", "barnabas restore");
+    }
+  }
+
+  @Test
+  void theOlderOneAndTheLogStandInForACorruptOne() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      flipLastBit(stopWithTwoSnapshots(nodes, false));
+      assertItStartsWithAllEntries(nodes);
+    }
+  }
+
+  /** Returns the newer one. Each start begins a segment, so the second has what lies between. */
+  private Path stopWithTwoSnapshots(TestNodes nodes, boolean purged) throws IOException {
+    nodes.start(1);
+    entries.addAll(nodes.commitAll("first", 2));
+    var _ = division(nodes).getStateMachine().takeSnapshot();
+    nodes.stop(1);
+    nodes.start(1);
+    entries.addAll(nodes.commitAll("second", 2));
+    nodes.stop(1);
+    nodes.start(1);
+    entries.addAll(nodes.commitAll("third", 2));
+    var _ = division(nodes).getStateMachine().takeSnapshot();
+    entries.addAll(nodes.commitAll("fourth", 2));
+    RaftStorageDirectory folders = division(nodes).getRaftStorage().getStorageDir();
+    nodes.stop(1);
+    if (purged) {
+      purgeClosedSegments(folders.getCurrentDir().toPath());
+    }
+    return SnapshotFiles.newestIn(folders.getStateMachineDir().toPath()).orElseThrow();
+  }
+
+  private static void purgeClosedSegments(Path folder) throws IOException {
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(folder, "log_*-*")) {
+      for (Path segment : segments) {
+        Files.delete(segment);
+      }
+    }
+  }
+
+  private void assertItStartsWithAllEntries(TestNodes nodes) throws IOException {
+    nodes.start(1);
+    assertThat(nodes.get(1).witness().await(Witness.Seen::active).entries()).isEqualTo(entries);
+  }
+
+  private static void flipLastBit(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1;
+    Files.write(file, bytes);
+  }
+
+  private static RaftServer.Division division(TestNodes nodes) {
+    return Objects.requireNonNull(nodes.get(1).quorum().node().division());
+  }
+}
