@@ -33,7 +33,11 @@ class SimulatedQuorumTest {
   private static void simulate(long seed, SimulatedQuorumOptions options, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     Cluster cluster = new Cluster(world, options, 3);
-    world.run(() -> body.run(cluster));
+    try {
+      world.run(() -> body.run(cluster));
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError("Replay with " + Seeds.replayOptions(seed), e);
+    }
   }
 
   @Test
@@ -244,11 +248,13 @@ class SimulatedQuorumTest {
             }
             cluster.healAll();
             int leader = cluster.awaitActive();
-            cluster
-                .propose(leader, cluster.seen(leader).size(), "last")
-                .exceptionally(unknown -> false)
-                .join();
+            Leadership proposing = cluster.node(leader).quorum.leadership();
+            var last = cluster.propose(leader, cluster.seen(leader).size(), "last");
             cluster.sleep(5 * SECOND_NANOS);
+            // Lost messages may depose it. Then only another entry would tell the outcome.
+            if (cluster.node(leader).quorum.leadership().equals(proposing)) {
+              assertThat(last).isDone();
+            }
             for (int node : cluster.ids()) {
               assertThat(cluster.seen(node)).isEqualTo(cluster.seen(leader));
             }
