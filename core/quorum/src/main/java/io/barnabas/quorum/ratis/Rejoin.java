@@ -69,6 +69,9 @@ final class Rejoin {
       StoredGroup read = StoredGroup.read(own, options.directory(), options.tuning());
       if (own.begun() && !own.restored()) {
         read.check(group);
+        if (read.dropDoubtfulSnapshot()) {
+          read = StoredGroup.read(own, options.directory(), options.tuning());
+        }
         read.purgeOvertakenSegment();
       }
       stored = Optional.of(read);

@@ -1,6 +1,7 @@
 package io.barnabas.quorum.ratis.group;
 
 import io.barnabas.quorum.CommitListener;
+import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.StoredEntries;
 import io.barnabas.quorum.ratis.config.RatisSettings;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -45,12 +47,18 @@ import org.apache.ratis.util.SizeInBytes;
 public final class StoredGroup implements StoredEntries {
   private static final String MEMBERS = "raft-meta.conf";
 
+  /** The newest first. */
+  private final List<Path> snapshots;
+
   private final Optional<Path> snapshot;
   private final List<LogSegmentPath> segments;
   private final SizeInBytes maxEntry;
   private LogEnd end = LogEnd.NONE;
   private List<QuorumMember> voters;
   private boolean hasMembers;
+
+  /** The indexes of the entries in the segments, also of those that the snapshot has. */
+  private final LongSummaryStatistics logged = new LongSummaryStatistics();
 
   /** The entry in the file of the members, which has no checksum. */
   private LogEntryProto noted = LogEntryProto.getDefaultInstance();
@@ -64,11 +72,12 @@ public final class StoredGroup implements StoredEntries {
   private Optional<Path> overtaken = Optional.empty();
 
   private StoredGroup(
-      Optional<Path> snapshot,
+      List<Path> snapshots,
       List<LogSegmentPath> segments,
       SizeInBytes maxEntry,
       List<QuorumMember> voters) {
-    this.snapshot = snapshot;
+    this.snapshots = snapshots;
+    snapshot = snapshots.stream().findFirst();
     this.segments = segments;
     this.maxEntry = maxEntry;
     this.voters = voters;
@@ -92,7 +101,7 @@ public final class StoredGroup implements StoredEntries {
             .toList();
     StoredGroup stored =
         new StoredGroup(
-            SnapshotFiles.newestIn(group.resolve("sm")),
+            SnapshotFiles.newestFirst(group.resolve("sm")),
             segments,
             SizeInBytes.valueOf(RatisSettings.entryBytes(tuning)),
             cluster.voters());
@@ -154,6 +163,7 @@ public final class StoredGroup implements StoredEntries {
               unfit = Optional.of(broken(segment, last[0] + 1, entry.getIndex()));
             }
             last[0] = entry.getIndex();
+            logged.accept(entry.getIndex());
             isNoteWrong |=
                 noted.hasConfigurationEntry()
                     && entry.hasConfigurationEntry()
@@ -230,6 +240,30 @@ public final class StoredGroup implements StoredEntries {
     boolean hasEntries =
         snapshot.filter(file -> SnapshotFiles.lastIn(file).getIndex() < end.index()).isPresent();
     return isNoteWrong || (hasEntries && !hasMembers);
+  }
+
+  /**
+   * Removes the newest snapshot if it may be damaged, and a sound older one and the log have all
+   * its entries. After {@link #check}, which refuses a log with a gap.
+   *
+   * @return whether it did; then the group must be read again
+   */
+  public boolean dropDoubtfulSnapshot() throws IOException {
+    if (snapshots.size() < 2 || SnapshotFiles.hasRightSum(snapshots.getFirst())) {
+      return false;
+    }
+    boolean isNeedless =
+        logged.getMin() <= SnapshotFiles.lastIn(snapshots.get(1)).getIndex() + 1
+            && logged.getMax() >= SnapshotFiles.lastIn(snapshots.getFirst()).getIndex()
+            && SnapshotFiles.hasRightSum(snapshots.get(1));
+    if (isNeedless) {
+      QuorumLogger.LOG.warn(
+          "{} has no matching checksum file, and is removed: the snapshot before it and the log"
+              + " have all its entries",
+          snapshots.getFirst());
+      Files.delete(snapshots.getFirst());
+    }
+    return isNeedless;
   }
 
   /**

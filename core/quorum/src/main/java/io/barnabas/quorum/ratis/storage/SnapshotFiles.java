@@ -11,13 +11,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
@@ -60,36 +58,30 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     raftStorage = storage;
     removeWrongSums(storage.getStorageDir().getStateMachineDir().toPath());
     super.init(storage);
-    SingleFileSnapshotInfo chosen = getLatestSnapshot();
-    if (chosen != null && !logContinues(storage, chosen)) {
-      newestIn(storage.getStorageDir().getStateMachineDir().toPath())
-          .map(file -> new SingleFileSnapshotInfo(new FileInfo(file, null), lastIn(file)))
-          .ifPresent(this::updateLatestSnapshot);
-    }
+    // Ratis (3.3.0) prefers an older one that has a sum, even if the entries after it are purged.
+    newestFirst(storage.getStorageDir().getStateMachineDir().toPath()).stream()
+        .findFirst()
+        .map(file -> new SingleFileSnapshotInfo(new FileInfo(file, null), lastIn(file)))
+        .ifPresent(this::updateLatestSnapshot);
   }
 
-  /**
-   * Ratis (3.3.0) chooses the newest snapshot that has a sum, even if the entries after that one
-   * are purged. It would wait for them for ever.
-   */
-  private static boolean logContinues(RaftStorage storage, SingleFileSnapshotInfo snapshot)
-      throws IOException {
-    return LogSegmentPath.getLogSegmentPaths(storage).stream()
-        .map(segment -> String.valueOf(segment.getPath().getFileName()))
-        .map(name -> Long.parseLong(name.replaceAll("^[a-z_]+|-[0-9]+$", "")))
-        .anyMatch(firstIndex -> firstIndex <= snapshot.getIndex() + 1);
-  }
-
-  /** With or without a sum. */
-  public static Optional<Path> newestIn(Path directory) throws IOException {
+  /** The snapshots in a directory, with or without a sum. */
+  public static List<Path> newestFirst(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      return Optional.empty();
+      return List.of();
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> SNAPSHOT_REGEX.matcher(String.valueOf(file.getFileName())).matches())
-          .max(Comparator.comparing(SnapshotFiles::lastIn));
+          .sorted(Comparator.comparing(SnapshotFiles::lastIn).reversed())
+          .toList();
     }
+  }
+
+  /** If not, the snapshot or the file of its sum is damaged. */
+  public static boolean hasRightSum(Path snapshot) throws IOException {
+    Path sum = MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath();
+    return Files.exists(sum) && isRight(sum);
   }
 
   /** The last entry that a snapshot has, by its name. */
@@ -215,7 +207,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     long checksum = buffer.getLong();
     byte[] state = new byte[buffer.remaining()];
     buffer.get(state);
-    if (checksum != checksum(state)) {
+    if (index < 0 || checksum != checksum(state)) {
       throw new IOException("Snapshot %s is corrupt".formatted(file));
     }
     return new Content(index, state);

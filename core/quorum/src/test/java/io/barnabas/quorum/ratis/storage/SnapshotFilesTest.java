@@ -48,9 +48,28 @@ class SnapshotFilesTest {
   @Test
   void theOlderOneAndTheLogStandInForACorruptOne() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
-      flipLastBit(stopWithTwoSnapshots(nodes, false));
+      Path newest = stopWithTwoSnapshots(nodes, false);
+      flipLastBit(newest);
+      assertItStartsWithAllEntries(nodes);
+      assertThat(newest).doesNotExist();
+    }
+  }
+
+  @Test
+  void oneWithoutItsSumIsUsedIfTheLogEndsBeforeIt() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      Path newest = stopWithTwoSnapshots(nodes, false);
+      Files.delete(newest.resolveSibling(newest.getFileName() + ".md5"));
+      delete(newest.resolveSibling("../current"), "log_inprogress_*");
       assertItStartsWithAllEntries(nodes);
     }
+  }
+
+  @Test
+  void theCrcLacksTheIndexButANegativeOneIsCorrupt() throws IOException {
+    Path file = root.resolve("snapshot.1_1");
+    var _ = SnapshotFiles.write(file, new SnapshotFiles.Content(-1, new byte[1]));
+    assertThatThrownBy(() -> SnapshotFiles.read(file)).hasMessageEndingWith("is corrupt");
   }
 
   /** Returns the newer one. Each start begins a segment, so the second has what lies between. */
@@ -65,17 +84,16 @@ class SnapshotFilesTest {
     nodes.start(1);
     entries.addAll(nodes.commitAll("third", 2));
     var _ = division(nodes).getStateMachine().takeSnapshot();
-    entries.addAll(nodes.commitAll("fourth", 2));
     RaftStorageDirectory folders = division(nodes).getRaftStorage().getStorageDir();
     nodes.stop(1);
     if (purged) {
-      purgeClosedSegments(folders.getCurrentDir().toPath());
+      delete(folders.getCurrentDir().toPath(), "log_*-*");
     }
-    return SnapshotFiles.newestIn(folders.getStateMachineDir().toPath()).orElseThrow();
+    return SnapshotFiles.newestFirst(folders.getStateMachineDir().toPath()).getFirst();
   }
 
-  private static void purgeClosedSegments(Path folder) throws IOException {
-    try (DirectoryStream<Path> segments = Files.newDirectoryStream(folder, "log_*-*")) {
+  private static void delete(Path folder, String glob) throws IOException {
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(folder, glob)) {
       for (Path segment : segments) {
         Files.delete(segment);
       }
