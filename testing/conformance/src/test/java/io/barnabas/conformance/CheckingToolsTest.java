@@ -198,6 +198,7 @@ class CheckingToolsTest {
             // The copier's clients wait 30 s for a frozen node on each connection, and give up
             // after 60. No option changes that, so its successor must not ask that node.
             if (fault == LeaderFaults.Fault.FREEZE) {
+              copiers.current().assertRunning();
               copiers.startNext(serversWithout(victim));
             }
             awaitCommits(copiers.current());
