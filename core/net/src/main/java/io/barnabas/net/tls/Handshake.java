@@ -4,7 +4,6 @@ import io.barnabas.world.Connection;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -58,10 +57,10 @@ final class Handshake {
       all.end(stream);
     }
     if (!inTime) {
+      // Without the limit, which differs in each attempt: a repeated reason is logged only once.
       throw new TlsException(
-          "no TLS with it: its part of the handshake did not come within %s ms, or too many others"
-                  .formatted(TimeUnit.NANOSECONDS.toMillis(limitNanos))
-              + " began one");
+          "no TLS with it: its part of the handshake did not come in time, or too many others began"
+              + " one");
     }
   }
 

@@ -365,7 +365,10 @@ class TlsNetworkTest {
           try (Connection silent = world.network().connect(THERE, SECOND_NANOS)) {
             assertThat(served.refusal())
                 .isInstanceOf(TlsException.class)
-                .hasMessageContaining("did not come within 10000 ms");
+                .hasMessageContaining("did not come in time")
+                .message()
+                .as("equal in each attempt")
+                .doesNotContainPattern("[0-9]");
             assertThat(silent.read(ByteBuffer.allocate(10))).isEqualTo(-1);
           }
           assertThat(world.clock().nanoTime() - begin)
