@@ -69,8 +69,9 @@ final class Rejoin {
       StoredGroup read = StoredGroup.read(own, options.directory(), options.tuning());
       if (own.begun() && !own.restored()) {
         read.check(group);
-        if (read.dropDoubtfulSnapshot()) {
+        if (read.setDoubtfulSnapshotAside()) {
           read = StoredGroup.read(own, options.directory(), options.tuning());
+          read.check(group);
         }
         read.purgeOvertakenSegment();
       }

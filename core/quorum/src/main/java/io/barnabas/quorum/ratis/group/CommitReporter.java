@@ -56,7 +56,8 @@ public final class CommitReporter {
   void loadSnapshot(long snapshotIndex, byte[] state) {
     turn.lock();
     try {
-      if (snapshotIndex <= index || ended) {
+      // No CRC covers the index. The listener compares it with the state, so it gets a 0 too.
+      if ((index > 0 && snapshotIndex <= index) || ended) {
         return;
       }
       listener.loadSnapshot(snapshotIndex, state);

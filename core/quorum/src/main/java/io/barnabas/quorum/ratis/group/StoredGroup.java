@@ -19,9 +19,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -57,8 +57,11 @@ public final class StoredGroup implements StoredEntries {
   private List<QuorumMember> voters;
   private boolean hasMembers;
 
-  /** The indexes of the entries in the segments, also of those that the snapshot has. */
-  private final LongSummaryStatistics logged = new LongSummaryStatistics();
+  /** The first entry in the segments, even if the snapshot has it too. */
+  private long logStartIndex = Long.MAX_VALUE;
+
+  /** Whether the segments have the snapshot's last entry, with the same term. */
+  private boolean logMatchesSnapshot;
 
   /** The entry in the file of the members, which has no checksum. */
   private LogEntryProto noted = LogEntryProto.getDefaultInstance();
@@ -150,7 +153,8 @@ public final class StoredGroup implements StoredEntries {
 
   /** Those behind the snapshot. Without one that is missing, the state would be another one. */
   private void forEach(Consumer<LogEntryProto> reader) throws IOException {
-    long[] next = {snapshot.map(file -> SnapshotFiles.lastIn(file).getIndex()).orElse(-1L) + 1};
+    Optional<TermIndex> snapshotEnd = snapshot.map(SnapshotFiles::lastIn);
+    long[] next = {snapshotEnd.map(TermIndex::getIndex).orElse(-1L) + 1};
     long[] last = {-1};
     for (LogSegmentPath segment : segments) {
       read(
@@ -163,7 +167,8 @@ public final class StoredGroup implements StoredEntries {
               unfit = Optional.of(broken(segment, last[0] + 1, entry.getIndex()));
             }
             last[0] = entry.getIndex();
-            logged.accept(entry.getIndex());
+            logStartIndex = Math.min(logStartIndex, entry.getIndex());
+            logMatchesSnapshot |= snapshotEnd.equals(Optional.of(TermIndex.valueOf(entry)));
             isNoteWrong |=
                 noted.hasConfigurationEntry()
                     && entry.hasConfigurationEntry()
@@ -243,25 +248,28 @@ public final class StoredGroup implements StoredEntries {
   }
 
   /**
-   * Removes the newest snapshot if it may be damaged, and a sound older one and the log have all
+   * Sets the newest snapshot aside if it may be damaged, and a sound older one and the log have all
    * its entries. After {@link #check}, which refuses a log with a gap.
    *
-   * @return whether it did; then the group must be read again
+   * @return whether it did; then the group must be read and checked again
    */
-  public boolean dropDoubtfulSnapshot() throws IOException {
+  public boolean setDoubtfulSnapshotAside() throws IOException {
     if (snapshots.size() < 2 || SnapshotFiles.hasRightSum(snapshots.getFirst())) {
       return false;
     }
     boolean isNeedless =
-        logged.getMin() <= SnapshotFiles.lastIn(snapshots.get(1)).getIndex() + 1
-            && logged.getMax() >= SnapshotFiles.lastIn(snapshots.getFirst()).getIndex()
+        logStartIndex <= SnapshotFiles.lastIn(snapshots.get(1)).getIndex() + 1
+            && logMatchesSnapshot
             && SnapshotFiles.hasRightSum(snapshots.get(1));
     if (isNeedless) {
+      Path doubtful = snapshots.getFirst();
+      Path aside = doubtful.resolveSibling(doubtful.getFileName() + ".doubtful");
+      Files.move(doubtful, aside, StandardCopyOption.ATOMIC_MOVE);
+      SnapshotFiles.fsyncDirectory(aside.resolveSibling(""));
       QuorumLogger.LOG.warn(
-          "{} has no matching checksum file, and is removed: the snapshot before it and the log"
-              + " have all its entries",
-          snapshots.getFirst());
-      Files.delete(snapshots.getFirst());
+          "A snapshot without a matching checksum file is set aside as {}. You can delete it: the"
+              + " snapshot before it and the log have all its entries",
+          aside);
     }
     return isNeedless;
   }

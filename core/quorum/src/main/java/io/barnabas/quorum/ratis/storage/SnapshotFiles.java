@@ -78,7 +78,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     }
   }
 
-  /** If not, the snapshot or the file of its sum is damaged. */
+  /** If not, the sum was never written, or one of the two files is damaged. */
   public static boolean hasRightSum(Path snapshot) throws IOException {
     Path sum = MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath();
     return Files.exists(sum) && isRight(sum);

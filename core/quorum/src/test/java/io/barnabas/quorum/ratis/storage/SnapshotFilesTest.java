@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.quorum.ratis.TestNodes;
 import io.barnabas.quorum.ratis.Witness;
+import io.barnabas.quorum.ratis.group.StoredGroup;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,8 +53,34 @@ class SnapshotFilesTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       Path newest = stopWithTwoSnapshots(nodes, false);
       flipLastBit(newest);
+      byte[] damaged = Files.readAllBytes(newest);
       assertItStartsWithAllEntries(nodes);
       assertThat(newest).doesNotExist();
+      assertThat(Path.of(newest + ".doubtful")).hasBinaryContent(damaged);
+    }
+  }
+
+  @Test
+  void aLogOfAnotherTermDoesNotStandIn() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      Path newest = stopWithTwoSnapshots(nodes, false);
+      TermIndex last = SnapshotFiles.lastIn(newest);
+      String name = "snapshot.%s_%s".formatted(last.getTerm() + 1, last.getIndex());
+      Path ofLaterTerm = Files.move(newest, newest.resolveSibling(name));
+      ClusterFile cluster = ClusterFile.read(nodes.directory(1)).orElseThrow();
+      StoredGroup stored = StoredGroup.read(cluster, nodes.directory(1), TestNodes.tuning());
+      assertThat(stored.setDoubtfulSnapshotAside()).isFalse();
+      assertThat(ofLaterTerm).exists();
+    }
+  }
+
+  @Test
+  void anIndexOfZeroDoesNotPassForEmptyMetadata() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
+      Path newest = stopWithTwoSnapshots(nodes, true);
+      byte[] bytes = Files.readAllBytes(newest);
+      Files.write(newest, ByteBuffer.wrap(bytes).putLong(Integer.BYTES, 0).array());
+      assertThatThrownBy(() -> nodes.start(1)).hasStackTraceContaining("up to 0 contradicts");
     }
   }
 
