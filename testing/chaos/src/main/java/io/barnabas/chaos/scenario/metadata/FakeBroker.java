@@ -25,9 +25,10 @@ final class FakeBroker implements Closeable {
   private static final long LIMIT_MS = 60_000;
   private static final short PLAINTEXT = 0;
 
-  /** What a broker of Kafka 4.4 supports. */
+  /** What a broker of Kafka 4.4 supports, and any level of Barnabas: it reads no metadata. */
   private static final Map<String, List<Integer>> FEATURES =
       Map.of(
+          "barnabas.version", List.of(0, (int) Short.MAX_VALUE),
           "metadata.version", List.of(7, 33),
           "kraft.version", List.of(0, 1),
           "group.version", List.of(0, 1),
