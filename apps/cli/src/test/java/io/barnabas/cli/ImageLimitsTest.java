@@ -47,7 +47,10 @@ class ImageLimitsTest {
 
   /** The JVM options that the launcher gets. */
   private String run(String... variables) throws Exception {
-    ProcessBuilder script = new ProcessBuilder(root.resolve("etc/kafka/docker/run").toString());
+    // Java closes the output when the process ends, and the script's filter may write after that.
+    ProcessBuilder script =
+        new ProcessBuilder("bash", "-o", "pipefail", "-c", "\"$0\" \"$@\" | cat");
+    script.command().add(root.resolve("etc/kafka/docker/run").toString());
     script.command().addAll(List.of(variables));
     script.environment().keySet().retainAll(List.of("PATH"));
     Process process = script.redirectErrorStream(true).start();
