@@ -115,7 +115,9 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           faults.isDisturbed(node)
               || faults.isDisturbed(leader(event))
               || faults.hit(OPERATOR, Fault.SLOW_FSYNCS);
-      case FOLLOWER_STUCK -> faults.hit(node, FULL_DISK, DISK_ERROR);
+      // A follower also repeats its fetch if the responses do not reach it.
+      case FOLLOWER_STUCK ->
+          faults.hit(node, FULL_DISK, DISK_ERROR, NETWORK) || faults.hit(leader(event), NETWORK);
       case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
