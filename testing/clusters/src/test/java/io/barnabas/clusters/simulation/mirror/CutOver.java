@@ -10,7 +10,6 @@ import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.tools.SimpleProducer;
-import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.mirror.commands.MirrorRules;
@@ -60,14 +59,13 @@ final class CutOver {
 
   private Promotion promote(Reports reports, List<String> topics, boolean isForced) {
     target.tell("promotes %s%s".formatted(topics, isForced ? " by force" : ""));
-    ClusterImage image = target.nodes().newest();
+    // Not from a node's image: the only node may be down just now.
+    Map<Uuid, MirrorTopic> known = new TreeMap<>(target.copies());
     Promotion preview =
         Promotion.plan(reports, Mirrors.named(reports, NAME), String.join("|", topics), isForced);
     if (isForced) {
-      preview
-          .topics()
-          .forEach(it ->
-              image.topicByName(it).ifPresent(copy -> previews.putIfAbsent(copy.id(), preview)));
+      known.values().removeIf(copy -> !preview.topics().contains(copy.name()));
+      known.keySet().forEach(id -> previews.putIfAbsent(id, preview));
     }
     // The source's tombstones expire within a second.
     return preview.execute(reports, /* ignoresMissedTombstones= */ true, LIMIT, _ -> {});
