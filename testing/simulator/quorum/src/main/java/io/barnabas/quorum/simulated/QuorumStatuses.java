@@ -17,28 +17,28 @@ final class QuorumStatuses {
       Leadership told,
       @Nullable SimulatedLeader leading,
       Clock clock) {
-    long nowMs = clock.wallTimeMillis();
     long lagNanos = leading == null ? self.lagNanos(clock.nanoTime()) : 0;
     List<Member> voters = quorum.voters();
     return new QuorumStatus(
         told,
         self.committedIndex(),
-        voters.stream().map(member -> progress(self, member, leading, nowMs)).toList(),
+        voters.stream().map(member -> progress(self, member, leading, clock)).toList(),
         quorum.members().stream()
             .filter(member -> !voters.contains(member))
-            .map(member -> progress(self, member, leading, nowMs))
+            .map(member -> progress(self, member, leading, clock))
             .toList(),
         new QuorumStatus.Own(self.vote(), TimeUnit.NANOSECONDS.toMillis(lagNanos)));
   }
 
   private static QuorumStatus.Progress progress(
-      Member self, Member member, @Nullable SimulatedLeader leading, long nowMs) {
+      Member self, Member member, @Nullable SimulatedLeader leading, Clock clock) {
     if (member == self) {
+      long nowMs = clock.wallTimeMillis();
       return new QuorumStatus.Progress(member.identity(), self.log.lastIndex(), nowMs, nowMs);
     }
     if (leading == null) {
       return new QuorumStatus.Progress(member.identity(), -1, -1, -1);
     }
-    return leading.follower(member).describe(member.identity(), self.log);
+    return leading.follower(member).describe(member.identity(), self.log, clock);
   }
 }
