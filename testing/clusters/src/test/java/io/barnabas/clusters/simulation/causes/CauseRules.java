@@ -117,7 +117,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
               || faults.hit(OPERATOR, Fault.SLOW_FSYNCS);
       // A follower also repeats its fetch if the responses do not reach it.
       case FOLLOWER_STUCK ->
-          faults.hit(node, FULL_DISK, DISK_ERROR, NETWORK) || faults.hit(leader(event), NETWORK);
+          faults.hit(node, FULL_DISK, DISK_ERROR) || faults.hit(leader(event), Fault.HELD_FETCHES);
       case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);

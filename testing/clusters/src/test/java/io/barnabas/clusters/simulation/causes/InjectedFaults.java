@@ -25,6 +25,8 @@ public final class InjectedFaults {
     /** The node does not hear of committed metadata. */
     LATE_METADATA,
     SLOW_DISK,
+    /** The node's responses to its followers do not arrive. Comes with {@link #NETWORK}. */
+    HELD_FETCHES,
     FULL_DISK,
     DISK_ERROR,
     /** To the files of a stopped node. */

@@ -46,6 +46,7 @@ public final class StarvedFollowers {
     long endNanos = run.now() + forMs * ClusterRun.MILLISECOND_NANOS;
     List<String> machines = run.nodes().ids().stream().map(Nodes::machine).toList();
     run.nodes().injected(Fault.NETWORK, leader);
+    run.nodes().injected(Fault.HELD_FETCHES, leader);
     run.observe(event -> {
       if (run.now() < endNanos
           && event instanceof Sent sent
