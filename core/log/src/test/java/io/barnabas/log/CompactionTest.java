@@ -223,15 +223,17 @@ class CompactionTest {
   }
 
   @Test
-  void aProducerStaysKnownByTheBatchesThatItMayRetry() {
+  void aProducerStaysKnownByItsLastBatch() {
     run(world -> {
       try (LogDirectory logs = Compacted.open(world)) {
         PartitionLog log = Compacted.log(logs, ID, COMPACT);
-        for (int sequence = 0; sequence < 12; sequence += 2) {
-          log.append(idempotent(7, sequence, "a", "b"), CLIENT);
-        }
-        write(log, 12, "a", "b", "c", "d", "e", "f");
+        log.append(idempotent(7, 0, "a", "b"), CLIENT);
+        log.append(idempotent(7, 2, "a", "b"), CLIENT);
+        write(log, 4, "a", "b", "c", "d", "e", "f");
         compact(world, log);
+        assertThat(contents(log)).doesNotContain("2 a=v", "3 b=v");
+        assertThat(batches(log).getFirst().baseOffset()).isEqualTo(2);
+        assertThat(batches(log).getFirst().countOrNull()).isZero();
       }
       for (var name : disk.list(FOLDER)) {
         if (name.toString().endsWith(".snapshot")) {
@@ -241,13 +243,9 @@ class CompactionTest {
       try (LogDirectory logs = Compacted.open(world)) {
         PartitionLog log = Compacted.log(logs, ID, COMPACT);
         assertThat(log.producers()).hasSize(1);
-        assertThat(log.producers().getFirst().lastSequence()).isEqualTo(11);
-        for (int sequence = 2; sequence < 12; sequence += 2) {
-          assertThat(log.append(idempotent(7, sequence, "a", "b"), CLIENT).duplicate()).isTrue();
-        }
-        assertThat(log.append(idempotent(7, 12, "a", "b"), CLIENT).duplicate()).isFalse();
-        assertThat(batches(log).getFirst().baseOffset()).isEqualTo(2);
-        assertThat(contents(log).getFirst()).startsWith("12 a=");
+        assertThat(log.producers().getFirst().lastSequence()).isEqualTo(3);
+        assertThat(log.append(idempotent(7, 2, "a", "b"), CLIENT).duplicate()).isTrue();
+        assertThat(log.append(idempotent(7, 4, "a", "b"), CLIENT).duplicate()).isFalse();
       }
     });
   }

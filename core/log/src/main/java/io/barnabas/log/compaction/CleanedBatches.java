@@ -77,7 +77,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   /**
    * Begins a segment.
    *
-   * @param last the end of each producer's records. Its last batches stay, even without records
+   * @param last the end of each producer's records. Its last batch stays, even without records
    */
   void begin(Segment segment, Map<Long, ProducerStates.Last> last) {
     transactions.begin(segment);
@@ -132,7 +132,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     // A marker without records stays for a while, for consumers that have read its records.
     discardsRecords = control ? discardable && expiry.isReached(batch) : discardable;
     BatchRetention retention = BatchRetention.DELETE_EMPTY;
-    if (keepsPlace || holdsProducerState(batch)) {
+    if (keepsPlace || isLastOfProducer(batch)) {
       retention = BatchRetention.RETAIN_EMPTY;
     } else if (discardsRecords) {
       retention = BatchRetention.DELETE;
@@ -140,22 +140,15 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     return new BatchRetentionResult(retention, discardable && control);
   }
 
-  /**
-   * A replica that copies or replays the compacted log must recognise every batch that a producer
-   * may retry. Transactions are compacted only after their end, when nothing is retried.
-   */
-  private boolean holdsProducerState(RecordBatch batch) {
+  private boolean isLastOfProducer(RecordBatch batch) {
     ProducerStates.Last last =
         batch.hasProducerId() ? lastOfProducers.get(batch.producerId()) : null;
     if (last == null) {
       return false;
     }
-    if (last.offset() < 0) {
-      return batch.isControlBatch() && batch.producerEpoch() == last.epoch();
-    }
-    return batch.isTransactional()
+    return last.offset() >= 0
         ? batch.lastOffset() == last.offset()
-        : batch.lastOffset() >= last.retriableOffset();
+        : batch.isControlBatch() && batch.producerEpoch() == last.epoch();
   }
 
   @Override

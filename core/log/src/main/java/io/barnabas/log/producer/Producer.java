@@ -93,11 +93,6 @@ final class Producer {
     return lastOffset;
   }
 
-  /** The last offset of its oldest remembered batch, or -1. */
-  long retriableOffset() {
-    return earlier.length == 0 ? lastOffset : earlier[0].lastOffset();
-  }
-
   /** The offset of its last batch or marker. A snapshot does not have that of a marker. */
   long lastKnownOffset() {
     return Math.max(lastOffset, markerOffset);

@@ -52,9 +52,8 @@ public final class ProducerStates {
    * The end of a producer's records.
    *
    * @param offset of its last record; -1 if unknown
-   * @param retriableOffset the last offset of the oldest batch whose retry would be recognised
    */
-  public record Last(short epoch, long offset, long retriableOffset) {}
+  public record Last(short epoch, long offset) {}
 
   /** Forgets the producers of another era, because their ids may be given out again in this one. */
   public void enterEraOf(int leaderEpoch) {
@@ -382,9 +381,7 @@ public final class ProducerStates {
   /** The end of each producer's records. */
   public Map<Long, Last> last() {
     Map<Long, Last> last = new HashMap<>();
-    for (Producer p : producers.all()) {
-      last.put(p.id, new Last(p.epoch(), p.lastOffset(), p.retriableOffset()));
-    }
+    producers.all().forEach(p -> last.put(p.id, new Last(p.epoch(), p.lastOffset())));
     return last;
   }
 

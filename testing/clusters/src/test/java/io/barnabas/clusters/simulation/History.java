@@ -135,8 +135,13 @@ public final class History {
   /** A topic is compacted. Of values that begin alike up to a slash, only the last must stay. */
   public record Compacted(Uuid topic) implements Event {}
 
-  /** A leader has missed a producer's sequence, which it may only after a deletion of records. */
-  public record Gap(Part part, String where) implements Event {}
+  /**
+   * A leader has missed a producer's sequence, which it may only after a deletion of records.
+   *
+   * @param isReplaced whether it refused a retry whose keys are all in the batches sent behind it,
+   *     so that compaction may have removed the original
+   */
+  public record Gap(Part part, String where, boolean isReplaced) implements Event {}
 
   /** A response that no broker may give. */
   public record Impossible(String what) implements Event {}

@@ -125,7 +125,8 @@ public final class HistoryChecker {
   }
 
   private void checkGap(History.Gap gap) {
-    if (trimmedTo(gap.part()) == 0) {
+    boolean mayBeCompacted = gap.isReplaced() && compacted.contains(gap.part().topic());
+    if (trimmedTo(gap.part()) == 0 && !mayBeCompacted) {
       anomaly("forgotten-producer", "a gap " + gap.where());
     }
   }

@@ -126,9 +126,14 @@ class HistoryCheckerTest {
 
   @Test
   void aLeaderForgetsAProducerOnlyAfterADeletion() {
-    Event gap = new History.Gap(PART, "before 1");
+    Event gap = new History.Gap(PART, "before 1", false);
     assertKinds(logs(), gap, new Trim(PART, 1));
     assertKinds(logs(), "forgotten-producer", gap);
+    Event compacted = new History.Compacted(PART.topic());
+    Event replaced = new History.Gap(PART, "before 1", true);
+    assertKinds(logs(), "forgotten-producer", gap, compacted);
+    assertKinds(logs(), "forgotten-producer", replaced);
+    assertKinds(logs(), replaced, compacted);
   }
 
   // --- what is not

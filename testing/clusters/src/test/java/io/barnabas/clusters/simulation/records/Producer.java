@@ -60,6 +60,7 @@ public final class Producer implements Runnable {
     final int sequence;
     final List<String> values;
     long beganNanos = -1;
+    boolean isRetry;
 
     Batch(int number, int sequence, List<String> values) {
       this.number = number;
@@ -192,7 +193,8 @@ public final class Producer implements Runnable {
     List<Batch> sent = again ? List.of(window.getFirst()) : List.copyOf(window);
     List<CompletableFuture<ApiMessage>> responses = new ArrayList<>(sent.size());
     for (Batch batch : sent) {
-      batch.beganNanos = batch.beganNanos < 0 ? client.now() : batch.beganNanos;
+      batch.isRetry = batch.beganNanos >= 0;
+      batch.beganNanos = batch.isRetry ? batch.beganNanos : client.now();
       responses.add(client.send(route.leader(), ApiKeys.PRODUCE, 13, request(route, batch)));
     }
     boolean refresh = false;
@@ -238,9 +240,7 @@ public final class Producer implements Runnable {
     long nowMs = client.machine().clock().wallTimeMillis();
     SimpleRecord[] records =
         batch.values.stream()
-            .map(value ->
-                new SimpleRecord(
-                    nowMs, Utils.utf8(value.replaceFirst("/.*", "")), Utils.utf8(value)))
+            .map(value -> new SimpleRecord(nowMs, Utils.utf8(keyOf(value)), Utils.utf8(value)))
             .toArray(SimpleRecord[]::new);
     ProduceRequestData request =
         new ProduceRequestData()
@@ -304,9 +304,20 @@ public final class Producer implements Runnable {
       gap = true;
       if (firstAcknowledged < batch.number && topic != null) {
         String what = "before number %s of %s".formatted(batch.number, state());
-        run.history().add(new History.Gap(new Part(topic, task.partition()), what));
+        Part part = new Part(topic, task.partition());
+        run.history().add(new History.Gap(part, what, batch.isRetry && isFirstReplaced()));
       }
     }
+  }
+
+  private boolean isFirstReplaced() {
+    List<String> laterKeys =
+        window.stream().skip(1).flatMap(it -> it.values.stream()).map(Producer::keyOf).toList();
+    return window.getFirst().values.stream().map(Producer::keyOf).allMatch(laterKeys::contains);
+  }
+
+  private static String keyOf(String value) {
+    return value.replaceFirst("/.*", "");
   }
 
   private void acknowledged(Route route, Batch batch, long offset) {
