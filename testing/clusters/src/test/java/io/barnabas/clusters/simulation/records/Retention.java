@@ -10,9 +10,12 @@ import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.log.LogView;
 import io.barnabas.replica.Replica;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +35,18 @@ public final class Retention implements SimulatedFeature {
 
   /** The other trims are the operator's. */
   private final Set<Trim> own = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private record Place(Part part, int node) {}
+
+  private record Extent(long endOffset, long sizeBytes) {}
+
+  private final Map<Place, Extent> lastSeen = new HashMap<>();
+
+  /**
+   * The most that a replica has lost at its end. As in Kafka, the limit bounds a log's size on disk,
+   * so those records have counted against it.
+   */
+  private final Map<Part, Long> truncatedBytes = new HashMap<>();
 
   private Uuid id = Uuid.ZERO_UUID;
   private boolean isChecked;
@@ -63,10 +78,22 @@ public final class Retention implements SimulatedFeature {
   }
 
   private void look(TopicPartition partition) {
+    Part part = new Part(id, partition.partition());
     for (int node : run.nodes().running()) {
       Optional<Replica> replica = run.nodes().parts(node).replicas().get(partition);
-      replica.ifPresent(it -> see(new Part(id, partition.partition()), it.view().logStartOffset()));
+      replica.ifPresent(it -> look(new Place(part, node), it));
     }
+  }
+
+  private void look(Place place, Replica replica) {
+    LogView view = replica.view();
+    Extent now = new Extent(view.logEndOffset(), replica.log().sizeBytes());
+    Extent before = lastSeen.put(place, now);
+    if (before != null && now.endOffset() < before.endOffset()) {
+      long bytes = Math.max(0, before.sizeBytes() - now.sizeBytes());
+      truncatedBytes.merge(place.part(), bytes, Math::max);
+    }
+    see(place.part(), view.logStartOffset());
   }
 
   private void see(Part part, long start) {
@@ -126,7 +153,7 @@ public final class Retention implements SimulatedFeature {
     see(part, content.start());
     if (isBySize
         && !run.mayLack(topic)
-        && content.sizeBytes() < limit
+        && content.sizeBytes() + truncatedBytes.getOrDefault(part, 0L) < limit
         && content.start() > trimmedByOperator(part)) {
       throw new AssertionError(
           "lost records: %s of %s bytes are left".formatted(content.sizeBytes(), limit));
