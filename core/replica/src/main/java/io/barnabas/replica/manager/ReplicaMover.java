@@ -60,6 +60,12 @@ final class ReplicaMover {
   /** By source and target. Guarded by the lock. */
   private final Map<List<DataDirectory>, Way> ways = new HashMap<>();
 
+  /**
+   * The last target of each replica. Opening a copy waits for a disk, and meanwhile its move may be
+   * cancelled or replaced. Guarded by the lock.
+   */
+  private final Map<TopicIdPartition, LogDirectory> ordered = new HashMap<>();
+
   private record Move(LogMove log, Way way) {}
 
   /**
@@ -91,11 +97,14 @@ final class ReplicaMover {
     Map<TopicIdPartition, Errors> results = new ConcurrentHashMap<>();
     Map<Way, Map<PartitionLog, LogDirectory>> byWay = new HashMap<>();
     targets.forEach((log, target) -> {
-      Move before = underWay.get(log.id());
-      if (before != null && before.log().target() != target) {
+      order(log.id(), Optional.of(target));
+      if (underWay.containsKey(log.id())) {
+        results.put(log.id(), Errors.NONE);
+      } else if (roles.replica(log.id()).isEmpty()) {
+        // It may have been deleted just before the order, which nothing would cancel then.
         cancel(log.id());
-      }
-      if (log.directory() == target || (before != null && before.log().target() == target)) {
+        results.put(log.id(), Errors.REPLICA_NOT_AVAILABLE);
+      } else if (log.directory() == target) {
         results.put(log.id(), Errors.NONE);
       } else {
         byWay.computeIfAbsent(way(log, target), _ -> new HashMap<>()).put(log, target);
@@ -117,10 +126,33 @@ final class ReplicaMover {
    * replaces its replica goes on.
    */
   void cancel(TopicIdPartition id) {
-    Move move = underWay.remove(id);
-    if (move != null) {
-      move.way().cancel(move.log());
-    }
+    order(id, Optional.empty());
+  }
+
+  /** Notes a replica's target, and cancels its move to any other. */
+  private void order(TopicIdPartition id, Optional<LogDirectory> target) {
+    Optional<Move> replaced =
+        lock.locked(() -> {
+          target.ifPresentOrElse(it -> ordered.put(id, it), () -> ordered.remove(id));
+          return Optional.ofNullable(underWay.get(id))
+              .filter(move -> !isOrdered(move.log()) && underWay.remove(id, move));
+        });
+    replaced.ifPresent(move -> move.way().cancel(move.log()));
+  }
+
+  /** Lets a move with an open copy go ahead. Returns false if it was cancelled or replaced. */
+  private boolean admit(Move move) {
+    return lock.locked(() -> {
+      if (!isOrdered(move.log())) {
+        return false;
+      }
+      underWay.put(move.log().id(), move);
+      return true;
+    });
+  }
+
+  private boolean isOrdered(LogMove move) {
+    return ordered.get(move.id()) == move.target();
   }
 
   /**
@@ -194,9 +226,9 @@ final class ReplicaMover {
 
     private Errors begin(PartitionLog log, LogDirectory target) {
       try {
-        Move before = underWay.put(log.id(), new Move(LogMove.begin(log, target), this));
-        if (before != null && before.log().target() != target) {
-          before.way().cancel(before.log());
+        LogMove move = LogMove.begin(log, target);
+        if (!admit(new Move(move, this))) {
+          remove(move);
         }
         return Errors.NONE;
       } catch (IOException | RuntimeException e) {

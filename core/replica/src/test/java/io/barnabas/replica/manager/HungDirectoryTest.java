@@ -26,6 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node with three data directories, of which the second has a hung disk. Replicas in the others
@@ -225,6 +227,45 @@ class HungDirectoryTest {
       assertThat(has(FIRST, "t-0")).isFalse();
       assertThat(has(HUNG, "t-0")).isFalse();
       assertThat(replicas.all()).hasSize(1);
+    });
+  }
+
+  @Test
+  void aReplicaThatIsDeletedBeforeItsCopyIsOpenLeavesNoCopy() {
+    run((directories, replicas) -> {
+      replicas.reconcile(create("t", new Uuid(1, 1), FIRST)).join();
+      hang();
+      var begun = replicas.move(Map.of(new TopicPartition("t", 0), directories.get(HUNG)));
+      soon();
+      CompletableFuture<Void> deleted = replicas.reconcile(delete(new Uuid(1, 1)));
+      soon();
+      world.disk().heal();
+      CompletableFuture.allOf(begun, deleted).join();
+      soon();
+      assertThat(replicas.moves()).isEmpty();
+      assertThat(world.disk().list(path(HUNG))).noneMatch(it -> it.toString().startsWith("t-0"));
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {FIRST, THIRD})
+  void aLaterOrderReplacesAMoveWhoseCopyIsNotOpenYet(int last) {
+    run((directories, replicas) -> {
+      TopicPartition name = new TopicPartition("t", 0);
+      replicas.reconcile(create("t", new Uuid(1, 1), FIRST)).join();
+      append(replicas.require(name));
+      hang();
+      var begun = replicas.move(Map.of(name, directories.get(HUNG)));
+      soon();
+      assertThat(replicas.move(Map.of(name, directories.get(last))).join())
+          .containsExactly(Map.entry(name, Errors.NONE));
+      soon();
+      world.disk().heal();
+      begun.join();
+      soon();
+      assertThat(replicas.require(name).log().directory()).isSameAs(directories.get(last));
+      assertThat(replicas.moves()).isEmpty();
+      assertThat(world.disk().list(path(HUNG))).noneMatch(it -> it.toString().startsWith("t-0"));
     });
   }
 

@@ -43,8 +43,8 @@ public final class Retention implements SimulatedFeature {
   private final Map<Place, Extent> lastSeen = new HashMap<>();
 
   /**
-   * The most that a replica has lost at its end. As in Kafka, the limit bounds a log's size on disk,
-   * so those records have counted against it.
+   * The most that a replica has lost at its end. As in Kafka, the limit bounds a log's size on
+   * disk, so those records have counted against it.
    */
   private final Map<Part, Long> truncatedBytes = new HashMap<>();
 
