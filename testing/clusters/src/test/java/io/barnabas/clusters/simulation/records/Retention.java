@@ -38,15 +38,15 @@ public final class Retention implements SimulatedFeature {
 
   private record Place(Part part, int node) {}
 
-  private record Extent(long endOffset, long sizeBytes) {}
+  private record Extent(long startOffset, long endOffset, long sizeBytes) {}
 
   private final Map<Place, Extent> lastSeen = new HashMap<>();
 
   /**
-   * The most that a replica has lost at its end. As in Kafka, the limit bounds a log's size on
-   * disk, so those records have counted against it.
+   * The most that a replica has lost at its end, by its log start then. As in Kafka, the limit
+   * bounds a log's size on disk, so those records have counted against it.
    */
-  private final Map<Part, Long> truncatedBytes = new HashMap<>();
+  private final Map<Trim, Long> truncatedBytes = new HashMap<>();
 
   private Uuid id = Uuid.ZERO_UUID;
   private boolean isChecked;
@@ -87,11 +87,13 @@ public final class Retention implements SimulatedFeature {
 
   private void look(Place place, Replica replica) {
     LogView view = replica.view();
-    Extent now = new Extent(view.logEndOffset(), replica.log().sizeBytes());
+    Extent now = new Extent(view.logStartOffset(), view.logEndOffset(), replica.log().sizeBytes());
     Extent before = lastSeen.put(place, now);
-    if (before != null && now.endOffset() < before.endOffset()) {
+    if (before != null
+        && now.startOffset() == before.startOffset()
+        && now.endOffset() < before.endOffset()) {
       long bytes = Math.max(0, before.sizeBytes() - now.sizeBytes());
-      truncatedBytes.merge(place.part(), bytes, Math::max);
+      truncatedBytes.merge(new Trim(place.part(), now.startOffset()), bytes, Math::max);
     }
     see(place.part(), view.logStartOffset());
   }
@@ -151,9 +153,10 @@ public final class Retention implements SimulatedFeature {
 
   private void check(Part part, PartitionContent content) {
     see(part, content.start());
+    long truncated = truncatedBytes.getOrDefault(new Trim(part, content.start()), 0L);
     if (isBySize
         && !run.mayLack(topic)
-        && content.sizeBytes() + truncatedBytes.getOrDefault(part, 0L) < limit
+        && content.sizeBytes() + truncated < limit
         && content.start() > trimmedByOperator(part)) {
       throw new AssertionError(
           "lost records: %s of %s bytes are left".formatted(content.sizeBytes(), limit));
