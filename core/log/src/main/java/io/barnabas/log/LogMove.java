@@ -56,14 +56,15 @@ public final class LogMove {
   }
 
   /**
-   * Begins to move a log, or continues a move. The log is not affected until the first {@link
-   * #copy}.
+   * Begins to move a log, or continues a move.
    *
    * @throws IOException if another folder is in the way
    * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
   public static LogMove begin(PartitionLog log, LogDirectory target) throws IOException {
-    return new LogMove(target, target.openFuture(log.id(), log.config()));
+    PartitionLog copy = target.openFuture(log.id(), log.config());
+    log.copiedTo(copy);
+    return new LogMove(target, copy);
   }
 
   public TopicIdPartition id() {

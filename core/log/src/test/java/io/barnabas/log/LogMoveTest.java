@@ -165,6 +165,28 @@ class LogMoveTest {
     }
   }
 
+  @Test
+  void aCancelledMoveDoesNotResumeCompactionUnderAnother() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    RunEnd end =
+        world.run(() -> {
+          try (Node node = new Node(world);
+              LogDirectory third =
+                  LogDirectory.open(world, Path.of("/c"), LogDirectoryOptions.defaults())) {
+            PartitionLog log = node.open();
+            LogMove replaced = LogMove.begin(log, node.second);
+            LogMove next = LogMove.begin(log, third);
+            next.copy(log, STEP_BYTES);
+            replaced.copy(log, STEP_BYTES);
+            replaced.cancel();
+            assertThat(log.compaction().isMoving()).isTrue();
+            next.cancel();
+            assertThat(log.compaction().isMoving()).isFalse();
+          }
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
   /** Records that only the copy has are gone after the move. */
   @Test
   void aLogThatIsTruncatedMeanwhileArrivesAsItIs() {

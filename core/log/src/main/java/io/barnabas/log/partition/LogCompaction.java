@@ -12,10 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,10 +34,10 @@ public final class LogCompaction {
   private final LogMaintenance maintenance;
 
   /**
-   * The copy that is to take the log's place in another directory; written under the maintenance
-   * lock.
+   * The copies in other directories. That of a cancelled move may still be open beside its
+   * successor's. Written under the maintenance lock.
    */
-  private volatile Optional<LogLifecycle> copy = Optional.empty();
+  private volatile List<LogLifecycle> copies = List.of();
 
   private volatile LongSupplier compactedByOthers = () -> Long.MAX_VALUE;
 
@@ -61,13 +61,14 @@ public final class LogCompaction {
 
   /** Notes that the log is copied to another directory, as long as the copy is usable. */
   public void copiedTo(LogLifecycle other) {
-    if (copy.filter(known -> known == other).isPresent()) {
+    if (copies.contains(other)) {
       return;
     }
     // So that no replacement of segments is under way.
     log.maintenance.lock();
     try {
-      copy = Optional.of(other);
+      copies =
+          Stream.concat(copies.stream().filter(LogLifecycle::isUsable), Stream.of(other)).toList();
     } finally {
       log.maintenance.unlock();
     }
@@ -78,7 +79,7 @@ public final class LogCompaction {
    * tombstone could be removed before it is copied, and the deleted key would come back.
    */
   public boolean isMoving() {
-    return copy.filter(LogLifecycle::isUsable).isPresent() || log.isFuture();
+    return copies.stream().anyMatch(LogLifecycle::isUsable) || log.isFuture();
   }
 
   /** As {@code PartitionLog.compactSoon}. */

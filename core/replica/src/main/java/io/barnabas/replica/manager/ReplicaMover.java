@@ -61,10 +61,10 @@ final class ReplicaMover {
   private final Map<List<DataDirectory>, Way> ways = new HashMap<>();
 
   /**
-   * The last target of each replica. Opening a copy waits for a disk, and meanwhile its move may be
-   * cancelled or replaced. Guarded by the lock.
+   * The way of each replica's last order. Opening a copy waits for a disk, and meanwhile its move
+   * may be cancelled or replaced. Guarded by the lock.
    */
-  private final Map<TopicIdPartition, LogDirectory> ordered = new HashMap<>();
+  private final Map<TopicIdPartition, Way> ordered = new HashMap<>();
 
   private record Move(LogMove log, Way way) {}
 
@@ -97,17 +97,17 @@ final class ReplicaMover {
     Map<TopicIdPartition, Errors> results = new ConcurrentHashMap<>();
     Map<Way, Map<PartitionLog, LogDirectory>> byWay = new HashMap<>();
     targets.forEach((log, target) -> {
-      order(log.id(), Optional.of(target));
-      if (underWay.containsKey(log.id())) {
+      Optional<Way> way =
+          log.directory() == target ? Optional.empty() : Optional.of(way(log, target));
+      order(log.id(), way);
+      if (way.isEmpty() || underWay.containsKey(log.id())) {
         results.put(log.id(), Errors.NONE);
       } else if (roles.replica(log.id()).isEmpty()) {
         // It may have been deleted just before the order, which nothing would cancel then.
         cancel(log.id());
         results.put(log.id(), Errors.REPLICA_NOT_AVAILABLE);
-      } else if (log.directory() == target) {
-        results.put(log.id(), Errors.NONE);
       } else {
-        byWay.computeIfAbsent(way(log, target), _ -> new HashMap<>()).put(log, target);
+        byWay.computeIfAbsent(way.get(), _ -> new HashMap<>()).put(log, target);
       }
     });
     List<CompletableFuture<Boolean>> begun = new ArrayList<>();
@@ -129,13 +129,13 @@ final class ReplicaMover {
     order(id, Optional.empty());
   }
 
-  /** Notes a replica's target, and cancels its move to any other. */
-  private void order(TopicIdPartition id, Optional<LogDirectory> target) {
+  /** Notes a replica's way, and cancels its move on any other. */
+  private void order(TopicIdPartition id, Optional<Way> way) {
     Optional<Move> replaced =
         lock.locked(() -> {
-          target.ifPresentOrElse(it -> ordered.put(id, it), () -> ordered.remove(id));
+          way.ifPresentOrElse(it -> ordered.put(id, it), () -> ordered.remove(id));
           return Optional.ofNullable(underWay.get(id))
-              .filter(move -> !isOrdered(move.log()) && underWay.remove(id, move));
+              .filter(move -> !isOrdered(move) && underWay.remove(id, move));
         });
     replaced.ifPresent(move -> move.way().cancel(move.log()));
   }
@@ -143,7 +143,7 @@ final class ReplicaMover {
   /** Lets a move with an open copy go ahead. Returns false if it was cancelled or replaced. */
   private boolean admit(Move move) {
     return lock.locked(() -> {
-      if (!isOrdered(move.log())) {
+      if (!isOrdered(move)) {
         return false;
       }
       underWay.put(move.log().id(), move);
@@ -151,8 +151,8 @@ final class ReplicaMover {
     });
   }
 
-  private boolean isOrdered(LogMove move) {
-    return ordered.get(move.id()) == move.target();
+  private boolean isOrdered(Move move) {
+    return ordered.get(move.log().id()) == move.way();
   }
 
   /**
