@@ -129,10 +129,9 @@ public final class Nodes {
   /** Adds a node that is only a broker, and does not start it. */
   public int addBroker() {
     // The other clusters of this world begin at 11, 21 and so on, and an id names a machine.
-    int id = nextId % 10 == 1 ? nextId + 100 : nextId;
-    nextId = id + 1;
-    ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
-    return id;
+    nextId += nextId % 10 == 1 ? 100 : 0;
+    ids = Stream.concat(ids.stream(), Stream.of(nextId)).toList();
+    return nextId++;
   }
 
   /** Adds a spare controller that is a broker too, and does not start it. */
