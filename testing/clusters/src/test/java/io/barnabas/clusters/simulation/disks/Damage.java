@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation.disks;
 
 import static io.barnabas.clusters.simulation.ReplicaFiles.HIGH_WATERMARKS;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.api.simulated.DirectoryCopy;
@@ -165,11 +166,37 @@ public final class Damage implements SimulatedFeature {
       return false;
     }
     Batch first = batches.get(batches.size() - 1 - run.below(Math.min(4, batches.size())));
+    if (replayWouldHideLoss(files, first, highWatermark)) {
+      return false;
+    }
     try (DiskFile file = files.disk().openForAppend(first.segment())) {
       file.truncate(first.position());
       file.fsync();
     }
     return true;
+  }
+
+  /**
+   * Whether the journal has the batches from one on up to the high watermark, but lacks a later
+   * one. That may have been fsynced in its segment instead, as on a full disk.
+   */
+  private static boolean replayWouldHideLoss(ReplicaFiles files, Batch first, long highWatermark)
+      throws IOException {
+    StringBuilder journal = new StringBuilder();
+    Path directory = files.folder().resolveSibling("");
+    for (Path file : files.disk().list(directory)) {
+      if (file.getFileName().toString().startsWith("journal.")) {
+        journal.append(new String(files.disk().content(directory.resolve(file)), ISO_8859_1));
+      }
+    }
+    List<Batch> all = batches(files);
+    for (Batch batch : all.subList(all.indexOf(first), all.size())) {
+      byte[] bytes = files.disk().content(batch.segment());
+      if (journal.indexOf(new String(bytes, batch.position(), batch.sizeBytes(), ISO_8859_1)) < 0) {
+        return batch.baseOffset() >= highWatermark;
+      }
+    }
+    return false;
   }
 
   /** In one of the batches that recovery reads, and in every second case in the last. */
