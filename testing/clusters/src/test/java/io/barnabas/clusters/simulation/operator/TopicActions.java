@@ -36,7 +36,7 @@ public final class TopicActions implements SimulatedFeature {
         Action.ofOperator("change other settings", 8, this::changeOtherSettings),
         Action.ofOperator("add a partition", 10, this::addPartition),
         Action.ofOperator("recreate a topic", 12, this::recreate),
-        Action.ofOperator("trim", 15, this::trim));
+        Action.ofOperator("trim", 15, this::trim).following("damage"));
   }
 
   private boolean electPreferred(Operator operator) {

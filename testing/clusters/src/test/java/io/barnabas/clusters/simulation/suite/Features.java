@@ -87,7 +87,8 @@ public final class Features {
           new Kind("faults", 100, CommonFaults::new),
           new Kind("topics", 100, TopicActions::new),
           new Kind("queues", 20, QueuesFeature::new),
-          new Kind("balancer", 15, BalancerFeature::new),
+          // It neither heals a partition's only replica, nor gives it to a new broker.
+          new Kind("balancer", 15, BalancerFeature::new, Set.of("one replica")),
           new Kind("mirror", 12, MirrorFeature::new),
           new Kind(RegistryFeature.NAME, 8, RegistryFeature::new),
           new Kind("verdict", 100, VerdictFeature::new),
