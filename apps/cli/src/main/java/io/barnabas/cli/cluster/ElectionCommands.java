@@ -67,7 +67,8 @@ final class ElectionCommands {
       description = {
         "Run an unclean election: a replica outside the ISR leads an offline partition.",
         "If only corrupt replicas run, one of them leads with the records that it can read, and"
-            + " sets the corrupt bytes aside.",
+            + " sets the corrupt bytes aside. All others, stopped ones too, set their files aside"
+            + " and copy its log.",
         "Acknowledged records that the new leader lacks or cannot read are lost."
       })
   static final class Unclean extends ClientCommand.WithAdmin {

@@ -9,6 +9,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
+import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -66,9 +67,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   private volatile ClusterImage newest = ClusterImage.empty("");
 
   /** The directories that this node's replicas have reported. Guarded by the lock. */
-  private final Map<Replica, Uuid> told = new HashMap<>();
+  private final Map<Replica, Report> told = new HashMap<>();
 
   private record Replica(Uuid topicId, int partition) {}
+
+  /** With the leader epoch of the replica's last repair, or 0. */
+  private record Report(Uuid directory, int repairEpoch) {}
 
   // Only the thread uses these.
   private ClusterImage looked = ClusterImage.empty("");
@@ -104,9 +108,21 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     try {
       // Most replicas are where the metadata says. Skipping them keeps this map small.
       if (told.containsKey(replica) || !directory.equals(known(newest, replica))) {
-        told.put(replica, directory);
+        told.compute(
+            replica, (_, last) -> new Report(directory, last == null ? 0 : last.repairEpoch()));
         signal.wake();
       }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void repaired(TopicIdPartition id, Uuid directory, int leaderEpoch) {
+    lock.lock();
+    try {
+      told.put(new Replica(id.topicId(), id.partition()), new Report(directory, leaderEpoch));
+      signal.wake();
     } finally {
       lock.unlock();
     }
@@ -208,16 +224,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   /** Finds the replicas whose directory in the metadata is not the actual one. */
   private void look() {
-    Map<Replica, Uuid> actual;
+    Map<Replica, Report> actual;
     lock.lock();
     try {
       looked = newest;
       told.keySet().removeIf(each -> !isHere(each));
-      // Once it is recorded, only an unclean election takes a loss back, and that must stand.
-      told.entrySet()
-          .removeIf(each ->
-              each.getValue().equals(PartitionImage.LOST)
-                  && known(looked, each.getKey()).equals(PartitionImage.LOST));
+      told.entrySet().removeIf(each -> isObsolete(each.getKey(), each.getValue()));
       actual = Map.copyOf(told);
     } finally {
       lock.unlock();
@@ -230,13 +242,25 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
                 .filter(each.getValue()::equals)
                 .isEmpty());
     List<Assignment> found = new ArrayList<>();
-    actual.forEach((replica, directory) -> {
+    actual.forEach((replica, report) -> {
+      Uuid directory = report.directory();
       Assignment here = new Assignment(replica.topicId(), replica.partition(), directory);
       if (!directory.equals(known(looked, replica)) && !refused.containsKey(here)) {
         found.add(here);
       }
     });
     elsewhere = found;
+  }
+
+  /**
+   * No report may undo an unclean election. That takes back the recorded loss of one replica, and
+   * marks the others as lost.
+   */
+  private boolean isObsolete(Replica replica, Report report) {
+    PartitionImage known = looked.partition(replica.topicId(), replica.partition()).orElseThrow();
+    return report.directory().equals(PartitionImage.LOST)
+        ? known.isLost(self.id())
+        : PartitionChange.isLostSince(known, self.id(), report.repairEpoch());
   }
 
   private boolean isHere(Replica replica) {

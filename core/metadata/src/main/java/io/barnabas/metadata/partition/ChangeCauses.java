@@ -71,10 +71,11 @@ record ChangeCauses(
   /** What the image has against a replica. */
   private Optional<Cause.Type> obstacle(int replica) {
     BrokerImage broker = elections.broker(replica).orElse(null);
-    Uuid directory = after.directoryOf(replica);
+    // The election of a corrupt replica marks the others as lost, although they are not corrupt.
+    Uuid directory = (after.acceptsLossOf(before) ? before : after).directoryOf(replica);
     if (broker == null) {
       return Optional.of(Cause.Type.UNREGISTERED);
-    } else if (after.isLost(replica)) {
+    } else if (directory.equals(PartitionImage.LOST)) {
       return Optional.of(Cause.Type.REPLICA_CORRUPT);
     } else if (Elections.isGone(directory, broker.directories())) {
       return Optional.of(Cause.Type.DISK_FAILED);

@@ -10,6 +10,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.ElectNewest.Newest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -138,19 +139,22 @@ public record ElectLeaders(
   }
 
   /**
-   * The last resort of an unclean election: a corrupt replica, the last in sync if possible. Its
-   * broker sees that it leads without a directory, and goes on with the records that it can read.
+   * The last resort of an unclean election: a corrupt replica, the last in sync if possible, and
+   * else one that is not just being added. Its broker sees that it leads without a directory, and
+   * goes on with the records that it can read.
    */
   private Optional<MetadataRecord> electCorrupt(
       Elections elections, TopicImage topic, int number, PartitionImage before) {
     return Stream.concat(before.isr().stream(), before.replicas().stream())
         .filter(broker -> type == ElectionType.UNCLEAN)
         .filter(broker -> before.isLost(broker) && elections.isActive(broker))
+        .sorted(
+            Comparator.comparing(broker ->
+                before.addingReplicas().contains(broker) && !before.isr().contains(broker)))
         .findFirst()
         .flatMap(broker ->
             new PartitionChange(elections, topic, number, Causes.of(Cause.Type.UNCLEAN_REQUESTED))
-                .inDirectory(broker, PartitionImage.UNASSIGNED)
-                .continuingFrom(broker, before.leaderEpoch())
+                .acceptingLossOf(broker)
                 .electedRecord());
   }
 

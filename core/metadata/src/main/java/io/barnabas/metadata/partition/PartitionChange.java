@@ -197,6 +197,24 @@ public final class PartitionChange {
     return this;
   }
 
+  /**
+   * This corrupt replica leads with what it can read, and all others are copied again. Leader
+   * epochs reveal only a divergent end, so a follower would keep its records in the leader's gaps.
+   */
+  PartitionChange acceptingLossOf(int broker) {
+    replicas.forEach(this::losing);
+    return inDirectory(broker, PartitionImage.UNASSIGNED)
+        .continuingFrom(broker, before.leaderEpoch());
+  }
+
+  /**
+   * Whether a replica may be lost by {@link #acceptingLossOf} another one, after a leader epoch.
+   * What its broker has found or repaired until then no longer counts.
+   */
+  public static boolean isLostSince(PartitionImage partition, int broker, int leaderEpoch) {
+    return partition.isLost(broker) && partition.leaderEpoch() - leaderEpoch > SKIPPED_EPOCHS;
+  }
+
   /** The change as a metadata record; empty if all stays as it is. */
   public Optional<MetadataRecord> record() {
     PartitionImage next = next();

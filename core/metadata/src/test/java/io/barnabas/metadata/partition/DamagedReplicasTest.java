@@ -141,6 +141,20 @@ class DamagedReplicasTest {
   }
 
   @Test
+  void aReplicaThatIsBeingAddedIsTheLastOfTheDamagedOnesToLead() {
+    ClusterImage lost = cluster("faaa", "321 isr 1 adding 3 led by -", 1);
+    lost = say(say(lost, 2, PartitionImage.LOST), 3, PartitionImage.LOST);
+
+    var unclean =
+        new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty()).decide(lost, 0);
+
+    PartitionImage elected =
+        lost.apply(unclean.records()).partition(Partitions.TOPIC, 0).orElseThrow();
+    assertThat(elected.leader()).isEqualTo(2);
+    assertThat(elected.replicas()).filteredOn(elected::isLost).containsExactly(3, 1);
+  }
+
+  @Test
   void whereThereIsNoOtherOnlyAnUncleanElectionHelps() {
     ClusterImage lost = say(cluster("aaaa", "1 isr 1 led by 1", 1), 1, PartitionImage.LOST);
     var preferred =

@@ -15,6 +15,11 @@ public interface DirectoryReporter {
   /** Reports that a replica is intact in this directory. It may still be empty. */
   void isIn(TopicIdPartition id, Uuid directory);
 
+  /** The same for a replica that was lost in this leader epoch. */
+  default void repaired(TopicIdPartition id, Uuid directory, int leaderEpoch) {
+    isIn(id, directory);
+  }
+
   /** For a standalone node, which reports to no other one. */
   static DirectoryReporter none() {
     return new DirectoryReporter() {

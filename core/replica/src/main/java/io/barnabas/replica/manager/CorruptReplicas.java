@@ -9,6 +9,7 @@ import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.LogEnds;
 import java.io.IOException;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *       If only its end may be torn, it keeps the records before that.
  *   <li>If no other replica has all records, the operator must decide: put back good files and
  *       start the node, which checks them all before it reports success; or ask for an unclean
- *       election. If that elects this replica, it goes on with the records that it can read.
+ *       election. If that elects this replica, it goes on with the records that it can read, and
+ *       the others are lost.
  * </ol>
  *
  * <p>Before all that, {@link TornTails} separates corruption from records that a power loss took
@@ -62,12 +64,17 @@ final class CorruptReplicas {
   /**
    * What this start of the node knows of a corrupt replica.
    *
-   * @param cause empty if an earlier start has found it
+   * @param cause empty if only the cluster metadata says that the replica is lost
    * @param isRecorded whether an image has had the replica as lost
+   * @param leaderEpoch of the partition when this was noted
    */
-  private record Damage(State state, Optional<CorruptLogException> cause, boolean isRecorded) {
+  private record Damage(
+      State state, Optional<CorruptLogException> cause, boolean isRecorded, int leaderEpoch) {
     String why() {
-      return cause.map(Throwable::getMessage).orElse("An earlier start of the node found that");
+      return cause
+          .map(Throwable::getMessage)
+          .orElse(
+              "An earlier start of the node found that, or a corrupt leader has given up records");
     }
   }
 
@@ -118,7 +125,8 @@ final class CorruptReplicas {
     LOG.error(
         "{} is corrupt and offline on this node: {}", id.topicPartition(), corruption.getMessage());
     tornTails.settled(id);
-    Damage damage = new Damage(State.WAITS, Optional.of(corruption), false);
+    int leaderEpoch = known.map(PartitionImage::leaderEpoch).orElse(0);
+    Damage damage = new Damage(State.WAITS, Optional.of(corruption), false, leaderEpoch);
     damages.put(id, damage);
     directoryReporter.corrupt(id);
     return known.filter(this::isAlone).isPresent() ? stuck(id, damage) : reason(id, damage);
@@ -146,7 +154,8 @@ final class CorruptReplicas {
   }
 
   private String stuck(TopicIdPartition id, Damage before) {
-    Damage damage = new Damage(State.STUCK, before.cause(), before.isRecorded());
+    Damage damage =
+        new Damage(State.STUCK, before.cause(), before.isRecorded(), before.leaderEpoch());
     damages.put(id, damage);
     if (before.state() != State.STUCK) {
       LOG.error(
@@ -166,8 +175,13 @@ final class CorruptReplicas {
     return Optional.ofNullable(damages.get(id)).filter(each -> each.state() != State.INTACT);
   }
 
-  private boolean isRepaired(TopicIdPartition id) {
-    return damages.containsKey(id) && unrepaired(id).isEmpty();
+  private boolean isRepaired(TopicIdPartition id, PartitionImage known) {
+    return current(id, known).filter(each -> each.state() == State.INTACT).isPresent();
+  }
+
+  private Optional<Damage> current(TopicIdPartition id, PartitionImage known) {
+    return Optional.ofNullable(damages.get(id))
+        .filter(each -> !PartitionChange.isLostSince(known, nodeId, each.leaderEpoch()));
   }
 
   /** Reports a corrupt replica again if the metadata does not have it as such. */
@@ -182,7 +196,7 @@ final class CorruptReplicas {
    * node has not repaired it.
    */
   boolean mustReopen(TopicIdPartition id, PartitionImage known) {
-    return known.isLost(nodeId) && !isRepaired(id);
+    return known.isLost(nodeId) && !isRepaired(id, known);
   }
 
   /**
@@ -220,7 +234,7 @@ final class CorruptReplicas {
       throws IOException {
     Optional<Damage> damage = unrepaired(id);
     try {
-      if (known.isLost(nodeId) && !isRepaired(id)) {
+      if (mustReopen(id, known)) {
         return openLost(directory, id, known, config);
       }
       if (damage.isPresent() && damage.get().isRecorded() && isLossAccepted(known)) {
@@ -231,13 +245,18 @@ final class CorruptReplicas {
         directoryReporter.corrupt(id);
         return Opened.not(reason(id, damage.get()));
       }
+      if (mayAwaitSalvage(known)) {
+        return opened(id, directory.reopenIfIntact(id, config, known.leaderEpoch()));
+      }
       Optional<CorruptLogException> doubt = tornTails.corruptionOf(id);
       Tail tail = copies(known).isEmpty() ? Tail.TRUNCATE : Tail.REFUSE;
       return doubt.isPresent()
           ? settle(directory, id, known, config, doubt.get())
           : opened(id, directory.openOrCreate(id, config, opening(known, tail)));
     } catch (CorruptLogException e) {
-      if (e.tornEnd().isPresent() && ReplicaLocations.isReliedOn(known, nodeId)) {
+      if (e.tornEnd().isPresent()
+          && ReplicaLocations.isReliedOn(known, nodeId)
+          && !mayAwaitSalvage(known)) {
         tornTails.found(id, e, e.tornEnd().get());
         return open(directory, id, known, config);
       }
@@ -259,6 +278,16 @@ final class CorruptReplicas {
     return known.leader() == nodeId && known.directoryOf(nodeId).equals(PartitionImage.UNASSIGNED);
   }
 
+  /**
+   * Whether the node may have stopped between such an election and the salvage. The others give up
+   * their files once this replica serves, so it must first prove that they can copy all of it.
+   */
+  private boolean mayAwaitSalvage(PartitionImage known) {
+    return known.directoryOf(nodeId).equals(PartitionImage.UNASSIGNED)
+        && isAlone(known)
+        && known.replicas().stream().anyMatch(known::isLost);
+  }
+
   private Opened acceptLoss(
       LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
       throws IOException {
@@ -268,7 +297,7 @@ final class CorruptReplicas {
         "{} was elected uncleanly. It has the records that can be read, and goes on at offset {}",
         id.topicPartition(),
         log.view().logEndOffset());
-    return sound(id, log);
+    return sound(id, known, log);
   }
 
   private Opened opened(TopicIdPartition id, PartitionLog log) {
@@ -301,15 +330,15 @@ final class CorruptReplicas {
   private Opened openLost(
       LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
       throws IOException {
-    Optional<CorruptLogException> cause = unrepaired(id).flatMap(Damage::cause);
+    Optional<CorruptLogException> cause = current(id, known).flatMap(Damage::cause);
     if (known.isr().contains(nodeId) && cause.isEmpty()) {
       return reopen(directory, id, known, config);
     }
-    Damage damage = new Damage(unrepaired(id).map(Damage::state).orElse(State.WAITS), cause, true);
+    State state = unrepaired(id).map(Damage::state).orElse(State.WAITS);
     if (known.isr().contains(nodeId)) {
-      return Opened.not(stuck(id, damage));
+      return Opened.not(stuck(id, new Damage(state, cause, true, known.leaderEpoch())));
     }
-    damage = new Damage(State.WAITS, cause, true);
+    Damage damage = new Damage(State.WAITS, cause, true, known.leaderEpoch());
     damages.put(id, damage);
     if (known.leader() == PartitionImage.NO_LEADER) {
       return Opened.not(reason(id, damage));
@@ -325,7 +354,7 @@ final class CorruptReplicas {
             id.topicPartition(),
             log.view().logEndOffset(),
             known.leader());
-        return sound(id, log);
+        return sound(id, known, log);
       } catch (CorruptLogException e) {
         LOG.error(
             "{} is corrupt before its torn end, too: {}", id.topicPartition(), e.getMessage());
@@ -342,7 +371,7 @@ final class CorruptReplicas {
         aside
             .map(path -> "the corrupt files are in " + path)
             .orElse("this directory has no old files of it"));
-    return sound(id, log);
+    return sound(id, known, log);
   }
 
   /**
@@ -367,16 +396,19 @@ final class CorruptReplicas {
     try {
       PartitionLog log = directory.reopenIfIntact(id, config, known.leaderEpoch());
       LOG.warn("{} was corrupt and can be read again", id.topicPartition());
-      return sound(id, log);
+      return sound(id, known, log);
     } catch (CorruptLogException e) {
       LOG.error("{} is still corrupt: {}", id.topicPartition(), e.getMessage());
-      return Opened.not(stuck(id, new Damage(State.WAITS, Optional.of(e), true)));
+      return Opened.not(
+          stuck(id, new Damage(State.WAITS, Optional.of(e), true, known.leaderEpoch())));
     }
   }
 
-  private Opened sound(TopicIdPartition id, PartitionLog log) {
+  private Opened sound(TopicIdPartition id, PartitionImage known, PartitionLog log) {
     pendingQueries.remove(id);
-    damages.put(id, new Damage(State.INTACT, Optional.empty(), false));
-    return opened(id, log);
+    damages.put(id, new Damage(State.INTACT, Optional.empty(), false, known.leaderEpoch()));
+    tornTails.settled(id);
+    directoryReporter.repaired(id, directories.idOf(directories.of(log)), known.leaderEpoch());
+    return Opened.of(log);
   }
 }

@@ -2,6 +2,7 @@ package io.barnabas.clusters.corruption;
 
 import static io.barnabas.clusters.corruption.DataFile.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.simulated.DirectoryCopy;
 import io.barnabas.api.simulated.Requests;
@@ -9,6 +10,7 @@ import io.barnabas.api.simulated.Requests.Fetched;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** No replica has all acknowledged records, and an operator asks for an unclean election. */
 class AcceptedLossTest {
@@ -69,6 +73,12 @@ class AcceptedLossTest {
       settle();
     }
 
+    /** The last of the first half, on a stopped node. */
+    void corruptMiddleRecord(int node) throws IOException {
+      Path file = FOLDER.resolve(FIRST_SEGMENT);
+      disk(node).corrupt(file, disk(node).size(file) / 2 - 3, 1);
+    }
+
     void awaitBothInSync() {
       cluster.await("both are in sync", LIMIT_MS, () -> partition().isr().size() == 2);
     }
@@ -86,8 +96,7 @@ class AcceptedLossTest {
           it.write(4);
           for (int node : List.of(2, 1)) {
             cluster.stop(node);
-            Path file = FOLDER.resolve(FIRST_SEGMENT);
-            it.disk(node).corrupt(file, it.disk(node).size(file) / 2 - 3, 1);
+            it.corruptMiddleRecord(node);
           }
           it.start(1);
           it.start(2);
@@ -103,6 +112,103 @@ class AcceptedLossTest {
 
           it.write(1);
           assertThat(it.offsets()).containsExactly(0L, 2L, 3L, 4L);
+        });
+  }
+
+  /** Why the follower cannot be elected. */
+  enum Follower {
+    STOPPED,
+    CUT_OFF,
+    CUT_OFF_AFTER_A_REPAIR,
+    LOST_ITS_END;
+
+    void leave(Pair it) throws IOException {
+      switch (this) {
+        case STOPPED -> it.cluster().stop(2);
+        case CUT_OFF -> it.cluster().silence(2);
+        case CUT_OFF_AFTER_A_REPAIR -> {
+          it.cluster().stop(2);
+          it.corruptMiddleRecord(2);
+          it.start(2);
+          it.awaitBothInSync();
+          it.cluster().silence(2);
+        }
+        case LOST_ITS_END -> {
+          it.cluster().kill(2);
+          try (DiskFile file = it.disk(2).openForAppend(FOLDER.resolve(FIRST_SEGMENT))) {
+            file.truncate(file.size() / 4 * 3);
+          }
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFollowerSetsAsideWhatItHasInTheGapOfACorruptLeader(Follower follower) {
+    SimulatedCluster.run(
+        1,
+        5,
+        Map.of("log.journal.max.bytes", "0"),
+        cluster -> {
+          Pair it = Pair.on(cluster, Map.of("min.insync.replicas", "1"));
+          it.write(4);
+          it.settle();
+          follower.leave(it);
+          it.settle();
+          cluster.stop(1);
+          it.corruptMiddleRecord(1);
+          it.start(1);
+          if (follower == Follower.LOST_ITS_END) {
+            it.start(2);
+          }
+          byte[] had = it.disk(2).content(FOLDER.resolve(FIRST_SEGMENT));
+
+          assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
+          cluster.heal(2);
+          if (follower == Follower.STOPPED) {
+            it.start(2);
+          }
+          it.write(1);
+          it.awaitBothInSync();
+          cluster.stop(1);
+
+          assertThat(it.offsets()).containsExactly(0L, 2L, 3L, 4L);
+          assertThat(it.disk(2).list(DATA))
+              .filteredOn(name -> name.toString().endsWith("-damaged"))
+              .map(name -> it.disk(2).content(DATA.resolve(name).resolve(FIRST_SEGMENT)))
+              .contains(had);
+        });
+  }
+
+  /** A start does not read old records, so the follower would copy only up to the bad batch. */
+  @Test
+  void aLeaderThatRestartsBeforeItsSalvageCostsNoFurtherRecords() {
+    SimulatedCluster.run(
+        1,
+        5,
+        Map.of("log.journal.max.bytes", "0", "log.scrub.bytes.per.second", "0"),
+        cluster -> {
+          Pair it = Pair.on(cluster, Map.of("min.insync.replicas", "1", "segment.ms", "12000"));
+          it.write(400);
+          it.settle();
+          it.write(1);
+          cluster.stop(2);
+          cluster.stop(1);
+          it.corruptMiddleRecord(1);
+          it.start(1);
+          assertThatThrownBy(it::offsets).hasMessageContaining("STORAGE");
+          cluster.await("the corruption is found", LIMIT_MS, () -> it.partition().isLost(1));
+          cluster.silence(1);
+          assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
+          cluster.kill(1);
+          cluster.heal(1);
+          it.start(1);
+          it.start(2);
+
+          assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
+          it.awaitBothInSync();
+          assertThat(it.offsets()).hasSize(400).doesNotContain(199L);
         });
   }
 
