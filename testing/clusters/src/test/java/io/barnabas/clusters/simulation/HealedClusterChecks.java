@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -141,7 +142,11 @@ public final class HealedClusterChecks {
 
     @Override
     public String toString() {
-      return "%s bytes from %s to %s".formatted(batches.limit(), start, end());
+      try {
+        return "%s bytes from %s to %s".formatted(batches.limit(), start, end());
+      } catch (CorruptRecordException e) {
+        return "%s corrupt bytes from %s: %s".formatted(batches.limit(), start, e.getMessage());
+      }
     }
 
     /** The batches from an offset on, that one's batch included. */
