@@ -1,6 +1,6 @@
 package io.barnabas.clusters.simulation;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -11,12 +11,12 @@ import java.util.function.Predicate;
  *
  * @param percent of the seeds have it, among those that have its feature
  * @param step returns whether it took effect
- * @param follows a feature that begins to work so late that the action would seldom meet it
+ * @param follows features that begin to work so late that the action would seldom meet them
  */
 public record Action(
-    String name, int percent, boolean isFault, Predicate<Operator> step, Optional<String> follows) {
+    String name, int percent, boolean isFault, Predicate<Operator> step, List<String> follows) {
   public static Action fault(String name, int percent, BooleanSupplier step) {
-    return new Action(name, percent, true, _ -> step.getAsBoolean(), Optional.empty());
+    return new Action(name, percent, true, _ -> step.getAsBoolean(), List.of());
   }
 
   /**
@@ -24,11 +24,11 @@ public record Action(
    * operator gives up half-way: {@link Operator#ask} then sends its request, and ends the action.
    */
   public static Action ofOperator(String name, int percent, Predicate<Operator> step) {
-    return new Action(name, percent, false, step, Optional.empty());
+    return new Action(name, percent, false, step, List.of());
   }
 
-  /** In half of the seeds that have the feature, the action waits for it. */
-  public Action following(String feature) {
-    return new Action(name, percent, isFault, step, Optional.of(feature));
+  /** In half of the seeds that have such a feature, the action waits for it. */
+  public Action following(String... features) {
+    return new Action(name, percent, isFault, step, List.of(features));
   }
 }

@@ -192,8 +192,10 @@ public final class Simulation extends ClusterRun {
     boolean isTwice = !action.isFault() && choices.has(step + " twice", 25);
     SeededRandom random = plan.random(step + " begins");
     boolean waits = choices.has("actions wait for features", 50) && random.nextInt(2) == 0;
-    Optional<String> awaited =
-        action.follows().filter(it -> has(it) && choices.has(action.name() + " follows " + it, 50));
+    List<String> awaited =
+        action.follows().stream()
+            .filter(it -> has(it) && choices.has(action.name() + " follows " + it, 50))
+            .toList();
     return world()
         .threads()
         .startVirtual(
@@ -203,7 +205,7 @@ public final class Simulation extends ClusterRun {
               if (waits) {
                 awaitFeatures(random);
               }
-              awaited.ifPresent(
+              awaited.forEach(
                   it -> awaitBriefly(2 * PATIENCE_MS, () -> meetings.atWork().contains(it)));
               take(action, step, isHalfWay ? 1 + random.nextInt(2) : Integer.MAX_VALUE);
               if (isTwice) {

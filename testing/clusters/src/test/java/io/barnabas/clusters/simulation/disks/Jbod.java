@@ -31,8 +31,9 @@ public final class Jbod implements SimulatedFeature {
   @Override
   public List<Action> actions() {
     return List.of(
-        Action.ofOperator("move to another disk", 50, this::move),
-        Action.fault("the second disk fails", 30, this::fail));
+        Action.ofOperator("move to another disk", 50, this::move)
+            .following(Damage.NAME, "balancer"),
+        Action.fault("the second disk fails", 30, this::fail).following("balancer"));
   }
 
   private boolean move(Operator operator) {
