@@ -122,7 +122,7 @@ class AcceptedLossTest {
     CUT_OFF_AFTER_A_REPAIR,
     LOST_ITS_END;
 
-    void leave(Pair it) throws IOException {
+    private void leave(Pair it) throws IOException {
       switch (this) {
         case STOPPED -> it.cluster().stop(2);
         case CUT_OFF -> it.cluster().silence(2);
