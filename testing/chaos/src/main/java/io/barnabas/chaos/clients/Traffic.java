@@ -127,7 +127,7 @@ public final class Traffic implements AutoCloseable {
     }
   }
 
-  /** The longest times since the last call. */
+  /** The longest times since the last call. Any thread, while no producer is being started. */
   public Waits takeWaits() {
     return new Waits(
         longest(ledger.producers(), NumberedProducer::takeLongestGapMs),

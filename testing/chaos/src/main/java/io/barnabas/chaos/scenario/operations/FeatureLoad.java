@@ -136,7 +136,7 @@ final class FeatureLoad implements AutoCloseable {
     return Offsets.of(admin, List.of(topic), OffsetSpec.latest());
   }
 
-  /** The longest wait of a producer at the cluster since the last call. */
+  /** The longest wait of a producer at the cluster since the last call. Any thread. */
   long takeLongestWaitMs() {
     return (long) Math.max(tiered.takeWaits().longestMs(), jobs.takeWaits().longestMs());
   }

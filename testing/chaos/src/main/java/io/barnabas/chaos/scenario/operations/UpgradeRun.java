@@ -108,8 +108,7 @@ final class UpgradeRun implements AutoCloseable {
     traffic.awaitSteady();
     releasedLevel = finalizedLevel(cluster.clients());
     addRestingGroups();
-    var _ = traffic.takeWaits();
-    var _ = takeFeaturesWaitMs();
+    var _ = takeWaits();
     clocks.forEach(ChangeClock::gapsBegin);
     report.table(
         "step",
@@ -129,8 +128,14 @@ final class UpgradeRun implements AutoCloseable {
     topics.addAll(names);
   }
 
-  private long takeFeaturesWaitMs() {
-    return features.map(FeatureLoad::takeLongestWaitMs).orElse(0L);
+  /** The waits since the last call; for changes, since the last step. */
+  private WaitWatch.Waits takeWaits() {
+    Traffic.Waits waits = traffic.takeWaits();
+    long featuresMs = features.map(FeatureLoad::takeLongestWaitMs).orElse(0L);
+    long changesMs =
+        clocks.stream().mapToLong(ChangeClock::longestGapNanos).max().orElseThrow() / 1_000_000;
+    return new WaitWatch.Waits(
+        Math.max(waits.ackMs(), featuresMs), waits.readMs(), changesMs, waits.threadMs());
   }
 
   /** Has each node run the current build. */
@@ -147,6 +152,7 @@ final class UpgradeRun implements AutoCloseable {
       throws IOException, InterruptedException, ExecutionException {
     for (int id : cluster.ids()) {
       String step = "node " + id + " to " + build;
+      WaitWatch watch = new WaitWatch(this::takeWaits);
       BrokerProcess node = cluster.node(id);
       // The other build then starts from a snapshot that this one wrote.
       Until.holds(
@@ -162,14 +168,14 @@ final class UpgradeRun implements AutoCloseable {
       node.awaitReady();
       long readyMs = node.uptimeMs();
       Until.holds("all replicas are in sync", () -> cluster.clients().areInSync(topics));
-      endStep(step, readyMs);
+      endStep(step, readyMs, watch);
     }
     if (features.isPresent()) {
       features.get().readAll(build);
     }
   }
 
-  private void endStep(String step, long readyMs)
+  private void endStep(String step, long readyMs, WaitWatch watch)
       throws IOException, InterruptedException, ExecutionException {
     checkOffsets(step);
     traffic.awaitProgress();
@@ -177,15 +183,14 @@ final class UpgradeRun implements AutoCloseable {
       features.get().awaitProgress(step);
     }
     addRestingGroups();
-    Traffic.Waits waits = traffic.takeWaits();
-    long ackMs = Math.max(waits.ackMs(), takeFeaturesWaitMs());
-    long changesMs =
-        clocks.stream().mapToLong(ChangeClock::longestGapNanos).max().orElseThrow() / 1_000_000;
+    WaitWatch.Longest longest = watch.finish();
     clocks.forEach(ChangeClock::gapsBegin);
-    report.row(step, readyMs, ackMs, waits.readMs(), changesMs, waits.threadMs());
-    long waitedMs = Math.max(changesMs, Math.max(ackMs, waits.readMs()));
-    if (waitedMs > longestWaitMs) {
-      report.complain(step + ": a client waited for " + waitedMs + " ms");
+    WaitWatch.Waits waits = longest.waits();
+    report.row(
+        step, readyMs, waits.producersMs(), waits.readersMs(), waits.changesMs(), waits.threadMs());
+    if (waits.ofClientsMs() > longestWaitMs) {
+      report.complain(
+          step + ": a client waited for " + waits.ofClientsMs() + " ms, until " + longest.ended());
     }
   }
 
@@ -228,8 +233,9 @@ final class UpgradeRun implements AutoCloseable {
       var supported = admin.describeFeatures().featureMetadata().get().supportedFeatures();
       short newest = Objects.requireNonNull(supported.get(LEVEL), LEVEL).maxVersion();
       FeatureUpdate update = new FeatureUpdate(newest, FeatureUpdate.UpgradeType.UPGRADE);
+      WaitWatch watch = new WaitWatch(this::takeWaits);
       admin.updateFeatures(Map.of(LEVEL, update), new UpdateFeaturesOptions()).all().get();
-      endStep(LEVEL + " from " + before + " to " + newest, 0);
+      endStep(LEVEL + " from " + before + " to " + newest, 0, watch);
     }
   }
 
