@@ -67,7 +67,7 @@ public final class Ledger {
     return List.copyOf(producers);
   }
 
-  /** The waits of all producers for their acknowledgements, since the last call. */
+  /** The waits of all producers for their acknowledgements, since the last call. Any thread. */
   public Latencies.Summary takeWaits() {
     return waits.take();
   }

@@ -19,8 +19,7 @@ public final class ChangeClock {
   private final AtomicInteger allowed = new AtomicInteger();
   private final AtomicLong faultNanos = new AtomicLong(NEVER);
   private final AtomicLong firstResponseNanos = new AtomicLong(NEVER);
-  private final AtomicLong lastResponseNanos = new AtomicLong();
-  private final AtomicLong longestGapNanos = new AtomicLong();
+  private final ResponseGaps gaps = new ResponseGaps(System::nanoTime);
   private volatile boolean stopped;
 
   /**
@@ -62,13 +61,12 @@ public final class ChangeClock {
 
   /** Takes the longest time without a response from now on. */
   public void gapsBegin() {
-    lastResponseNanos.set(System.nanoTime());
-    longestGapNanos.set(0);
+    gaps.begin();
   }
 
   /** The longest time without a response since then, the one that has not ended yet included. */
   public long longestGapNanos() {
-    return Math.max(longestGapNanos.get(), System.nanoTime() - lastResponseNanos.get());
+    return gaps.longestNanos();
   }
 
   /** Waits until another change is allowed; false if there were enough. */
@@ -78,11 +76,11 @@ public final class ChangeClock {
       return false;
     }
     try {
-      long began = System.nanoTime();
-      Thread.sleep(pauseMs);
       if (isOfOne) {
-        lastResponseNanos.addAndGet(System.nanoTime() - began);
+        gaps.pause();
       }
+      Thread.sleep(pauseMs);
+      gaps.resume();
       while (mine >= allowed.get() && !stopped) {
         Thread.sleep(1);
       }
@@ -112,7 +110,7 @@ public final class ChangeClock {
   /** A change that was sent then has just been acknowledged as done. */
   void acknowledged(long sentNanos) {
     long now = System.nanoTime();
-    longestGapNanos.accumulateAndGet(now - lastResponseNanos.getAndSet(now), Math::max);
+    gaps.responded();
     long fault = faultNanos.get();
     if (fault != NEVER && sentNanos - fault > 0) {
       firstResponseNanos.compareAndSet(NEVER, now);

@@ -157,27 +157,34 @@ final class UpgradeRun implements AutoCloseable {
       throws IOException, InterruptedException, ExecutionException {
     for (int id : cluster.ids()) {
       String step = "node " + id + " to " + build;
-      WaitWatch watch = new WaitWatch(this::takeWaits);
-      BrokerProcess node = cluster.node(id);
-      // The other build then starts from a snapshot that this one wrote.
-      Until.holds(
-          "node " + id + " has taken a snapshot", () -> QuorumFiles.said(node, SNAPSHOT_TAKEN) > 0);
-      int knownErrorFrom =
-          stopsFirstRelease ? node.output().lines().toList().size() : Integer.MAX_VALUE;
-      if (!node.stop(STOP_SECONDS)) {
-        report.complain(step + ": it did not stop within " + STOP_SECONDS + " s");
+      try (WaitWatch watch = new WaitWatch(this::takeWaits)) {
+        endStep(step, replace(step, id, launcher, stopsFirstRelease), watch);
       }
-      LoggedErrors.in(node.output().lines().toList(), knownErrorFrom)
-          .forEach(line -> report.complain("before " + step + ": " + line));
-      cluster.relaunch(id, launcher);
-      node.awaitReady();
-      long readyMs = node.uptimeMs();
-      Until.holds("all replicas are in sync", () -> cluster.clients().areInSync(topics));
-      endStep(step, readyMs, watch);
     }
     if (features.isPresent()) {
       features.get().readAll(build);
     }
+  }
+
+  /** Returns how many milliseconds the new process took to become ready. */
+  private long replace(String step, int id, List<String> launcher, boolean stopsFirstRelease)
+      throws IOException, InterruptedException {
+    BrokerProcess node = cluster.node(id);
+    // The other build then starts from a snapshot that this one wrote.
+    Until.holds(
+        "node " + id + " has taken a snapshot", () -> QuorumFiles.said(node, SNAPSHOT_TAKEN) > 0);
+    int knownErrorFrom =
+        stopsFirstRelease ? node.output().lines().toList().size() : Integer.MAX_VALUE;
+    if (!node.stop(STOP_SECONDS)) {
+      report.complain(step + ": it did not stop within " + STOP_SECONDS + " s");
+    }
+    LoggedErrors.in(node.output().lines().toList(), knownErrorFrom)
+        .forEach(line -> report.complain("before " + step + ": " + line));
+    cluster.relaunch(id, launcher);
+    node.awaitReady();
+    long readyMs = node.uptimeMs();
+    Until.holds("all replicas are in sync", () -> cluster.clients().areInSync(topics));
+    return readyMs;
   }
 
   private void endStep(String step, long readyMs, WaitWatch watch)
@@ -234,11 +241,11 @@ final class UpgradeRun implements AutoCloseable {
     if (before != releasedLevel) {
       report.complain(LEVEL + " went from " + releasedLevel + " to " + before + " by itself");
     }
-    try (Admin admin = cluster.clients().admin()) {
+    try (Admin admin = cluster.clients().admin();
+        WaitWatch watch = new WaitWatch(this::takeWaits)) {
       var supported = admin.describeFeatures().featureMetadata().get().supportedFeatures();
       short newest = Objects.requireNonNull(supported.get(LEVEL), LEVEL).maxVersion();
       FeatureUpdate update = new FeatureUpdate(newest, FeatureUpdate.UpgradeType.UPGRADE);
-      WaitWatch watch = new WaitWatch(this::takeWaits);
       admin.updateFeatures(Map.of(LEVEL, update), new UpdateFeaturesOptions()).all().get();
       endStep(LEVEL + " from " + before + " to " + newest, 0, watch);
     }

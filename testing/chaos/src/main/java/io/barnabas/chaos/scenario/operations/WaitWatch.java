@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Collects the clients' longest waits during one step. It looks often, so that a long wait can be
  * found in the nodes' logs by its time. For one thread.
  */
-final class WaitWatch {
+final class WaitWatch implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(100);
 
   /**
@@ -38,7 +38,7 @@ final class WaitWatch {
 
   private final Supplier<Waits> source;
   private final Repeater looking;
-  private Longest longest = none();
+  private Longest longest = new Longest(new Waits(0, 0, 0, 0), Instant.EPOCH);
 
   /** Begins. The source gives the waits since its last call, and is called by one at a time. */
   WaitWatch(Supplier<Waits> source) {
@@ -46,11 +46,7 @@ final class WaitWatch {
     looking = new Repeater("the watch of waits", PERIOD, this::look);
   }
 
-  private static Longest none() {
-    return new Longest(new Waits(0, 0, 0, 0), Instant.EPOCH);
-  }
-
-  private synchronized void look() {
+  private void look() {
     Waits waits = source.get();
     boolean isLonger = waits.ofClientsMs() > longest.waits.ofClientsMs();
     Instant ended = isLonger ? Instant.now().truncatedTo(ChronoUnit.MILLIS) : longest.ended;
@@ -62,5 +58,10 @@ final class WaitWatch {
     looking.finish();
     look();
     return longest;
+  }
+
+  @Override
+  public void close() {
+    looking.abandon();
   }
 }
