@@ -210,7 +210,7 @@ public final class TestNodes implements AutoCloseable {
   }
 
   /** Waits until one of those that run is active, and has told so. */
-  int awaitActive() {
+  public int awaitActive() {
     while (true) {
       for (Map.Entry<Integer, Running> node : running.entrySet()) {
         if (node.getValue().quorum().leadership().active()) {

@@ -4,12 +4,15 @@ import io.barnabas.quorum.QuorumLogger;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 
 /** Lets another voter lead: the one whose log ends last, or else the next. */
 final class LeadershipTransfer {
@@ -47,7 +50,7 @@ final class LeadershipTransfer {
     return !division.getInfo().isLeader();
   }
 
-  private boolean isTakenOver(RaftServer.Division division, RaftPeerId next) {
+  boolean isTakenOver(RaftServer.Division division, RaftPeerId next) {
     try {
       return division
           .getRaftServer()
@@ -64,6 +67,23 @@ final class LeadershipTransfer {
     } catch (IOException | RuntimeException e) {
       QuorumLogger.LOG.info("Not handed over to {}: {}", next, e.getMessage());
       return false;
+    } finally {
+      forgetEndedTransfer(division);
+    }
+  }
+
+  /**
+   * Ratis (3.3.0) keeps a transfer that fails at once, as one to a stopped voter can. The leader
+   * would refuse every entry and every other transfer until the next election, and none would come.
+   */
+  private static void forgetEndedTransfer(RaftServer.Division division) {
+    Object transfers = PrivateFields.read(division, "transferLeadership");
+    @SuppressWarnings("unchecked") // Only null is put in.
+    var pending = (AtomicReference<@Nullable Object>) PrivateFields.read(transfers, "pending");
+    Object transfer = pending.get();
+    // One that has not ended is another thread's.
+    if (transfer != null && ((Future<?>) PrivateFields.read(transfer, "replyFuture")).isDone()) {
+      pending.compareAndSet(transfer, null);
     }
   }
 }

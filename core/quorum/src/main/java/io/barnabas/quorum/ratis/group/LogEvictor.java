@@ -1,10 +1,7 @@
 package io.barnabas.quorum.ratis.group;
 
-import java.lang.reflect.Field;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
-import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,23 +17,12 @@ final class LogEvictor {
    * Does not wait, because a thread that hangs may hold the lock.
    */
   static void end(RaftServer.Division division) {
-    Object evictor = field(SegmentedRaftLog.class, "cacheEviction", division.getRaftLog());
+    Object evictor = PrivateFields.read(division.getRaftLog(), "cacheEviction");
     @SuppressWarnings("unchecked") // Only null is put in.
     AtomicReference<@Nullable Object> holder =
-        (AtomicReference<@Nullable Object>) field(AwaitToRun.class, "daemon", evictor);
+        (AtomicReference<@Nullable Object>) PrivateFields.read(evictor, "daemon");
     if (holder.getAndSet(null) instanceof Thread thread) {
       thread.interrupt();
-    }
-  }
-
-  /** Ratis has no public way to the thread. */
-  private static Object field(Class<?> type, String name, Object owner) {
-    try {
-      Field field = type.getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("This version of Ratis has another log than 3.3.0", e);
     }
   }
 }

@@ -6,7 +6,6 @@ import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -34,11 +33,13 @@ public final class PeerAddresses {
   public static void use(World world, RaftNode node, RaftPeer member) {
     PeerProxyMap<?> connections = ((GrpcServicesImpl) node.server().getServerRpc()).getProxies();
     CheckedSupplier<? extends Closeable, IOException> former;
-    synchronized (field(connections, "resetLock")) {
-      Map<?, ?> byId = (Map<?, ?>) field(connections, "peers");
+    synchronized (PrivateFields.read(connections, "resetLock")) {
+      Map<?, ?> byId = (Map<?, ?>) PrivateFields.read(connections, "peers");
       Object known = byId.get(member.getId());
       if (known == null
-          || ((RaftPeer) field(known, "peer")).getAddress().equals(member.getAddress())) {
+          || ((RaftPeer) PrivateFields.read(known, "peer"))
+              .getAddress()
+              .equals(member.getAddress())) {
         return;
       }
       former = connections.computeIfAbsent(member);
@@ -54,17 +55,6 @@ public final class PeerAddresses {
       former.get().close();
     } catch (IOException e) {
       QuorumLogger.LOG.debug("Ratis has closed the connection to the former address already", e);
-    }
-  }
-
-  /** Ratis has no public way to change an address. */
-  private static Object field(Object owner, String name) {
-    try {
-      Field field = owner.getClass().getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("This version of Ratis keeps addresses in another way than 3.3.0", e);
     }
   }
 }
