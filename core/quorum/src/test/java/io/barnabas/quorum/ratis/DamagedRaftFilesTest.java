@@ -195,6 +195,8 @@ class DamagedRaftFilesTest {
       }
     }
     all.removeIf(file -> !file.getFileName().toString().matches(kind.pattern));
+    // A snapshot that was set aside is never written again, so an emptied one stays empty.
+    all.removeIf(file -> file.toString().endsWith(".doubtful"));
     all.sort(Comparator.comparingLong(DamagedRaftFilesTest::index));
     return kind == Kind.WHOLE_FOLDER || all.isEmpty() ? all : List.of(all.getLast());
   }
