@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedRaftFilesTest {
   private static final int VICTIM = 3;
   private static final long PATIENCE_SECONDS = 60;
+  private static final int MAX_ROUNDS = 50;
 
   /** Snapshots and closed segments after a few entries. */
   private static final RatisTuning TUNING = new RatisTuning(150, 300, 20, 20 << 20, 40, 1 << 10);
@@ -223,7 +224,10 @@ class DamagedRaftFilesTest {
    */
   private void stopWithContent(TestNodes nodes, Kind kind) throws Exception {
     nodes.stop(VICTIM);
-    while (!hasContent(files(nodes, kind))) {
+    for (int round = 0; !hasContent(files(nodes, kind)); round++) {
+      assertThat(round)
+          .as("rounds until %s have content", files(nodes, kind))
+          .isLessThan(MAX_ROUNDS);
       // A file that an earlier cell has removed may be missed only now.
       restart(nodes, kind, Damage.MISSING);
       beginTerm(nodes);

@@ -51,24 +51,21 @@ final class LeadershipTransfer {
   }
 
   boolean isTakenOver(RaftServer.Division division, RaftPeerId next) {
+    var request =
+        new TransferLeadershipRequest(
+            clientId,
+            node.id(),
+            division.getGroup().getGroupId(),
+            callIds.getAsLong(),
+            next,
+            TIMEOUT_MS);
     try {
-      return division
-          .getRaftServer()
-          .transferLeadershipAsync(
-              new TransferLeadershipRequest(
-                  clientId,
-                  node.id(),
-                  division.getGroup().getGroupId(),
-                  callIds.getAsLong(),
-                  next,
-                  TIMEOUT_MS))
-          .join()
-          .isSuccess();
+      return division.getRaftServer().transferLeadershipAsync(request).join().isSuccess();
     } catch (IOException | RuntimeException e) {
       QuorumLogger.LOG.info("Not handed over to {}: {}", next, e.getMessage());
       return false;
     } finally {
-      forgetEndedTransfer(division);
+      forget(division, request);
     }
   }
 
@@ -76,14 +73,15 @@ final class LeadershipTransfer {
    * Ratis (3.3.0) keeps a transfer that fails at once, as one to a stopped voter can. The leader
    * would refuse every entry and every other transfer until the next election, and none would come.
    */
-  private static void forgetEndedTransfer(RaftServer.Division division) {
+  private static void forget(RaftServer.Division division, TransferLeadershipRequest ended) {
     Object transfers = PrivateFields.read(division, "transferLeadership");
     @SuppressWarnings("unchecked") // Only null is put in.
     var pending = (AtomicReference<@Nullable Object>) PrivateFields.read(transfers, "pending");
     Object transfer = pending.get();
-    // One that has not ended is another thread's.
-    if (transfer != null && ((Future<?>) PrivateFields.read(transfer, "replyFuture")).isDone()) {
+    if (transfer != null && ended.equals(PrivateFields.read(transfer, "request"))) {
       pending.compareAndSet(transfer, null);
+      // Another thread's transfer to the same voter waits for this one's outcome.
+      ((Future<?>) PrivateFields.read(transfer, "replyFuture")).cancel(false);
     }
   }
 }

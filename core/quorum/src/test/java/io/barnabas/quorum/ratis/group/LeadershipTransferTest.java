@@ -10,10 +10,13 @@ import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -27,12 +30,24 @@ import org.junit.jupiter.api.io.TempDir;
 class LeadershipTransferTest {
   /** So long that a busy machine causes no election, which would hide the fault. */
   private static final RatisTuning PATIENT =
-      new RatisTuning(3_000, 4_000, 20_000, 20 << 20, 10_000, 1 << 20);
+      new RatisTuning(5_000, 8_000, 20_000, 20 << 20, 10_000, 1 << 20);
 
   @TempDir Path root;
 
   @Test
-  void aLeaderCommitsAfterAHandOverThatFailedAtOnce() throws Exception {
+  void aLeaderCommitsAfterItsCallToTheSuccessorHasFailedAtOnce() throws Exception {
+    commitsAfterAFailedHandOver(Runnable::run);
+  }
+
+  @Test
+  void aLeaderCommitsAfterItHadNoThreadToCallTheSuccessor() throws Exception {
+    commitsAfterAFailedHandOver(_ -> {
+      throw new RejectedExecutionException("no thread");
+    });
+  }
+
+  /** Ratis calls the successor on an executor, and looks at once whether that has failed. */
+  private void commitsAfterAFailedHandOver(Executor calling) throws Exception {
     try (TestNodes nodes = new TestNodes(root, PATIENT, 3, 0)) {
       nodes.start(1, 2, 3);
       nodes.commit("before");
@@ -43,13 +58,21 @@ class LeadershipTransferTest {
       RaftPeerId stopped = nodes.get(stoppedId).quorum().node().id();
       // To a voter that lacks an entry, Ratis sends that first.
       while (!hasAllEntries(division, stopped)) {
+        assertThat(division.getInfo().isLeader()).isTrue();
         nodes.world.threads().sleep(1_000_000);
       }
       nodes.stop(stoppedId);
-      letTransfersFailAtOnce(division);
+      AtomicInteger calls = new AtomicInteger();
+      useForTransfers(
+          division,
+          call -> {
+            calls.incrementAndGet();
+            calling.execute(call);
+          });
       var transfer = new LeadershipTransfer(leader.node(), ClientId.randomId(), () -> 1);
 
       assertThat(transfer.isTakenOver(division, stopped)).isFalse();
+      assertThat(calls).hasValue(1);
 
       assertThat(leader.propose(1, "after".getBytes(UTF_8)).join()).isTrue();
     }
@@ -64,8 +87,7 @@ class LeadershipTransferTest {
         && ReplicationProgress.matchIndex(division, voter) == last;
   }
 
-  /** Ratis calls the successor on another thread, and looks at once whether that has failed. */
-  private static void letTransfersFailAtOnce(RaftServer.Division division)
+  private static void useForTransfers(RaftServer.Division division, Executor executor)
       throws ReflectiveOperationException {
     Field field = division.getClass().getDeclaredField("serverExecutor");
     field.setAccessible(true);
@@ -75,11 +97,7 @@ class LeadershipTransferTest {
         new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
           @Override
           public void execute(Runnable task) {
-            if (isInTransfer()) {
-              task.run();
-            } else {
-              former.execute(task);
-            }
+            (isInTransfer() ? executor : former).execute(task);
           }
 
           @Override

@@ -76,11 +76,7 @@ public final class ChangeClock {
       return false;
     }
     try {
-      if (isOfOne) {
-        gaps.pause();
-      }
-      Thread.sleep(pauseMs);
-      gaps.resume();
+      pause();
       while (mine >= allowed.get() && !stopped) {
         Thread.sleep(1);
       }
@@ -89,6 +85,17 @@ public final class ChangeClock {
       return false;
     }
     return !stopped;
+  }
+
+  private void pause() throws InterruptedException {
+    if (isOfOne) {
+      gaps.pause();
+    }
+    try {
+      Thread.sleep(pauseMs);
+    } finally {
+      gaps.resume();
+    }
   }
 
   /** Allows that many changes in all. */
