@@ -32,16 +32,11 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 /** Three nodes whose build changes one node at a time, under load. For one thread. */
 final class UpgradeRun implements AutoCloseable {
   private static final int NODES = 3;
+  private static final int CHANGE_PAUSE_MS = 100;
   private static final int STOP_SECONDS = 60;
 
-  /**
-   * As between a producer's bursts. More changes and snapshots would keep two processors busy, and
-   * each step of a controller's hand-over would wait for one.
-   */
-  private static final int CHANGE_PAUSE_MS = 250;
-
   /** So few that each node writes a snapshot before its next stop. */
-  private static final int SNAPSHOT_AFTER_BYTES = 10_000;
+  private static final int SNAPSHOT_AFTER_BYTES = 2_000;
 
   /** A node logs this when it has written a snapshot, and not when it has received one. */
   private static final String SNAPSHOT_TAKEN = "- Snapshot snapshot.";
