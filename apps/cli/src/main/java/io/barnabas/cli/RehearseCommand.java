@@ -2,10 +2,10 @@ package io.barnabas.cli;
 
 import io.barnabas.server.Node;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Threads;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
     hidden = true,
     description = "Run each command once, to train the AOT cache.")
 final class RehearseCommand implements Callable<Integer> {
-  private static final int CLUSTER_SIZE = 2;
   private static final int PAGE_PART_BYTES = 64 * 1024;
 
   /** A free port, as a node of this machine may have the usual one. */
@@ -41,7 +40,7 @@ final class RehearseCommand implements Callable<Integer> {
     NODE,
     /** Every command, and the node that they use. */
     COMMANDS,
-    /** Both of these, and a cluster of two nodes. */
+    /** Both of these, and a cluster with a rolling restart. */
     SEVERAL
   }
 
@@ -59,16 +58,31 @@ final class RehearseCommand implements Callable<Integer> {
       description = "How long clients keep the nodes busy, to train the JIT compiler.")
   private int loadSeconds;
 
+  @Option(names = "--limit-seconds", description = "After how long it gives up.")
+  private int limitSeconds = 1_200;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Threads threads = RealWorld.create().threads();
+    threads.startVirtual("time-limit", () -> haltAtLimit(threads));
     Files.createDirectories(directory);
     boolean isWell =
         switch (kind) {
           case NODE -> rehearseStandalone() && rehearseRestarts();
           case COMMANDS -> rehearseStandalone();
-          case SEVERAL -> rehearseStandalone() && rehearseRestarts() && rehearseCluster();
+          case SEVERAL -> rehearseStandalone() && rehearseRestarts() && rehearseCluster(threads);
         };
     return isWell ? 0 : 1;
+  }
+
+  /**
+   * Nobody watches the launcher's job. One that hangs would keep its memory and the caches' lock.
+   */
+  private void haltAtLimit(Threads threads) {
+    threads.sleep(TimeUnit.SECONDS.toNanos(limitSeconds));
+    System.err.println("The rehearsal has not ended within " + limitSeconds + " s.");
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    Runtime.getRuntime().halt(1);
   }
 
   /** Also leaves a copy of the running node's directory, which is what a crash would leave. */
@@ -142,11 +156,11 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   private static NodeSettings standalone(Path data) {
-    return settings("listeners=PLAINTEXT://127.0.0.1:0", HTTP, "log.dirs=" + data);
+    return settings("listeners=PLAINTEXT://127.0.0.1:0", "log.dirs=" + data);
   }
 
-  private static NodeSettings settings(String... assignments) {
-    List<String> arguments = new ArrayList<>(List.of("start"));
+  static NodeSettings settings(String... assignments) {
+    List<String> arguments = new ArrayList<>(List.of("start", "-o", HTTP));
     for (String assignment : assignments) {
       arguments.addAll(List.of("-o", assignment));
     }
@@ -154,52 +168,13 @@ final class RehearseCommand implements Callable<Integer> {
         StartArguments.parse(arguments.toArray(String[]::new)).orElseThrow());
   }
 
-  private boolean rehearseCluster() throws IOException, InterruptedException {
-    int[] ports = freePorts(CLUSTER_SIZE);
-    List<String> voters = new ArrayList<>();
-    for (int id = 1; id <= CLUSTER_SIZE; id++) {
-      voters.add("%s@127.0.0.1:%s".formatted(id, ports[id - 1]));
-    }
-    List<CompletableFuture<Node>> started = new ArrayList<>();
-    for (int id = 1; id <= CLUSTER_SIZE; id++) {
-      NodeSettings settings =
-          settings(
-              "node.id=" + id,
-              HTTP,
-              "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + ports[id - 1],
-              "controller.quorum.voters=" + String.join(",", voters),
-              "log.dirs=" + directory.resolve("node" + id));
-      // The nodes start at the same time, because bootstrapping the quorum needs both.
-      started.add(CompletableFuture.supplyAsync(() -> ForegroundNode.start(settings).node()));
-    }
-    try {
-      for (CompletableFuture<Node> node : started) {
-        if (!node.join().awaitReady()) {
-          return false;
-        }
-      }
-      RehearsedClients clients =
-          new RehearsedClients(bootstrap(started.getLast().join()), directory);
-      return clients.useCluster() && clients.load(RehearsedClients.CLUSTER_TOPIC, loadSeconds);
-    } finally {
-      started.forEach(node -> node.thenAccept(Node::close).join());
-    }
-  }
-
-  private static int[] freePorts(int count) throws IOException {
-    List<ServerSocket> taken = new ArrayList<>();
-    try {
-      int[] ports = new int[count];
-      for (int i = 0; i < count; i++) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        taken.add(socket);
-        ports[i] = socket.getLocalPort();
-      }
-      return ports;
-    } finally {
-      for (ServerSocket socket : taken) {
-        socket.close();
-      }
+  private boolean rehearseCluster(Threads threads) throws IOException, InterruptedException {
+    try (RehearsedCluster cluster = new RehearsedCluster(threads, directory)) {
+      RehearsedClients clients = new RehearsedClients(cluster.bootstrap(), directory);
+      return cluster.awaitReady()
+          && clients.useCluster()
+          && clients.load(RehearsedClients.CLUSTER_TOPIC, loadSeconds)
+          && cluster.restartEachNode(clients);
     }
   }
 }

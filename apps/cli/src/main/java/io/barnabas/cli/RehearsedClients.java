@@ -104,13 +104,20 @@ record RehearsedClients(String bootstrap, Path directory) {
   }
 
   /** Needs two brokers. */
-  boolean useCluster() throws IOException {
+  boolean useCluster() throws IOException, InterruptedException {
     String topic = CLUSTER_TOPIC;
     return run(
-        List.of("topics", "create", topic, "-p", "4", "-r", "2"),
-        List.of("produce", topic, lines()),
-        List.of("consume", topic),
-        List.of("cluster", "status"));
+            List.of("topics", "create", topic, "-p", "3", "-r", "2"),
+            List.of("produce", topic, lines()),
+            List.of("consume", topic),
+            List.of("cluster", "status"),
+            List.of("topics", "add-partitions", topic, "4"),
+            List.of("topics", "config", "set", topic, "retention.ms=-1"))
+        && runOutside(RehearsedGroups.class, bootstrap, topic);
+  }
+
+  boolean isReadyToStop(int nodeId) {
+    return run(List.of("cluster", "ready-to-stop", "--avoidable", Integer.toString(nodeId)));
   }
 
   private String lines() throws IOException {
