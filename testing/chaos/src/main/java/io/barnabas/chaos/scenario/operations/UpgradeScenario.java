@@ -32,6 +32,14 @@ import picocli.CommandLine.Option;
 public final class UpgradeScenario extends Scenario {
 
   private static final String JVM_OPTIONS = "BARNABAS_JVM_OPTIONS";
+
+  /**
+   * The first option alone would shrink the code cache to a fifth of its usual size. Each 7 MiB of
+   * compiled code would then cause a full collection, and a hand-over runs much new code.
+   */
+  private static final String QUICK_COMPILER_ONLY =
+      "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m";
+
   private static final int PER_SECOND = 200;
 
   /** Between two steps all clients have responses from each node. */
@@ -97,7 +105,8 @@ public final class UpgradeScenario extends Scenario {
    */
   private static List<String> forOneMachine(List<String> launcher) {
     String given = System.getenv().getOrDefault(JVM_OPTIONS, "");
-    Stream<String> options = Stream.of("env", JVM_OPTIONS + "=-XX:TieredStopAtLevel=1 " + given);
+    Stream<String> options =
+        Stream.of("env", JVM_OPTIONS + "=" + QUICK_COMPILER_ONLY + " " + given);
     return SeaweedFs.withCredentials(Stream.concat(options, launcher.stream()).toList());
   }
 
