@@ -21,7 +21,8 @@ class BalancerSimulationTest {
     "7567, a drain counts on the rack of a broker that is then lost",
     "10126, a move waits for ever for a lost broker without replicas",
     "11487, a fill brings back what a drain has taken",
-    "17762, one new broker gives its share to another"
+    "17762, one new broker gives its share to another",
+    "300624, a drain brings back what one new broker has given to another"
   })
   void aSeedThatFoundABugEndsWholeAndAtRest(long seed, String bug) {
     assertThat(new RandomRun(seed).run().moves()).as(bug).isNotEmpty();

@@ -61,6 +61,14 @@ final class ReplicaSpread {
     return placement.active().stream().mapToInt(count).sum() / placement.active().size();
   }
 
+  /**
+   * The last copy on an old broker can be drained only after the fill. That drain could bring the
+   * partition back to a new broker that had given it away.
+   */
+  private boolean mayGive(PlannedBroker from, PlannedPartition partition) {
+    return goal != Goal.FILL || !from.isNew() || !partition.fillsOldOverfullDisk();
+  }
+
   /** A replica that its broker could give: the cheapest first, then followers, then by place. */
   private record Offer(PlannedPartition partition, long bytes, boolean leads, int place)
       implements Comparable<Offer> {
@@ -127,7 +135,9 @@ final class ReplicaSpread {
       int place = 0;
       for (PlannedPartition partition : partitions) {
         for (PlannedBroker broker : partition.replicas()) {
-          if (broker.isActive() && isFuller(broker, receivers.getFirst())) {
+          if (broker.isActive()
+              && isFuller(broker, receivers.getFirst())
+              && mayGive(broker, partition)) {
             boolean leads = partition.replicas().getFirst().equals(broker);
             offers
                 .computeIfAbsent(broker, _ -> new PriorityQueue<>())
