@@ -220,6 +220,13 @@ class LauncherTest {
   }
 
   @Test
+  void aNodeDoesNotCollectItsHeapForLoadedClasses() throws Exception {
+    machine(4, "max", "max");
+
+    assertThat(nodeOptions(2, Map.of())).contains("-XX:MetaspaceSize=128m");
+  }
+
+  @Test
   void aBuildThatFailsSaysWhy() throws Exception {
     Files.writeString(directory.resolve("broken"), "");
     Result result = run(Map.of(), "start");
