@@ -73,7 +73,7 @@ final class BalancePlanner {
                 .filter(_ -> placement.knowsRacks())
                 .forEach(this::spreadOverRacks);
         case DISKS -> placement.active().forEach(this::drain);
-        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, this::hasSpace).run();
+        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, this::hasSpace, toDrain()).run();
         case LEADERS -> new LeaderSpread(placement).run();
         case TRAFFIC -> new TrafficSpread(placement).run();
       }
@@ -218,14 +218,23 @@ final class BalancePlanner {
         && placement.active().size() >= 2 * takers.size() * partition.replicas().size();
   }
 
+  private List<PlannedBroker> toDrain() {
+    return overfull.stream().filter(this::needsDrain).toList();
+  }
+
+  private boolean needsDrain(PlannedBroker broker) {
+    double fullness = broker.fullnessWith(0);
+    return Disk.isOverfull(fullness)
+        && (fullness >= NEARLY_FULL
+            || broker.fullnessWith(-placement.replicaBytesOn(broker)) <= FILLED_UP_TO);
+  }
+
   /** Takes large partitions first, but no more bytes than it must while smaller ones will do. */
   private void drain(PlannedBroker from) {
-    double fullness = from.fullnessWith(0);
-    if (!Disk.isOverfull(fullness)
-        || (fullness < NEARLY_FULL
-            && from.fullnessWith(-placement.replicaBytesOn(from)) > FILLED_UP_TO)) {
+    if (!needsDrain(from)) {
       return;
     }
+    double fullness = from.fullnessWith(0);
     String reason =
         "a disk of broker %s is %s %% full".formatted(from.id(), Math.round(100 * fullness));
     List<PlannedPartition> largestFirst =

@@ -54,14 +54,6 @@ final class PlannedPartition {
     return count;
   }
 
-  /** Whether it takes space on an overfull disk of a broker that is not new. */
-  boolean fillsOldOverfullDisk() {
-    return sizeBytes() > 0
-        && replicas.stream()
-            .filter(on -> !on.isNew() && on.isOnDisk(given.id()))
-            .anyMatch(on -> BalancePlan.Disk.isOverfull(on.fullnessWith(0)));
-  }
-
   /** Whether one broker can take another's replica, with the racks no worse spread. */
   boolean canMove(PlannedBroker from, PlannedBroker to) {
     return !replicas.contains(to)

@@ -22,14 +22,19 @@ final class ReplicaSpread {
   private final Goal goal;
   private final List<PlannedBroker> takers;
   private final BiPredicate<PlannedBroker, PlannedPartition> hasSpace;
+  private final List<PlannedBroker> toDrain;
 
   /**
    * Changes nothing yet.
    *
    * @param hasSpace whether a broker has the disk space for a replica
+   * @param toDrain the brokers whose drain is still due
    */
   ReplicaSpread(
-      PlannedCluster placement, Goal goal, BiPredicate<PlannedBroker, PlannedPartition> hasSpace) {
+      PlannedCluster placement,
+      Goal goal,
+      BiPredicate<PlannedBroker, PlannedPartition> hasSpace,
+      List<PlannedBroker> toDrain) {
     this.placement = placement;
     this.goal = goal;
     takers =
@@ -37,6 +42,7 @@ final class ReplicaSpread {
             .filter(each -> goal != Goal.FILL || each.status() == Status.NEW)
             .toList();
     this.hasSpace = hasSpace;
+    this.toDrain = toDrain;
   }
 
   void run() {
@@ -62,11 +68,17 @@ final class ReplicaSpread {
   }
 
   /**
-   * The last copy on an old broker can be drained only after the fill. That drain could bring the
-   * partition back to a new broker that had given it away.
+   * The last copy on an old broker can go to a new one only after the fill. Its drain could then
+   * bring the partition back to a broker that has given it away.
    */
   private boolean mayGive(PlannedBroker from, PlannedPartition partition) {
-    return goal != Goal.FILL || !from.isNew() || !partition.fillsOldOverfullDisk();
+    if (goal != Goal.FILL || !from.isNew() || partition.sizeBytes() == 0) {
+      return true;
+    }
+    List<PlannedBroker> old = partition.replicas().stream().filter(on -> !on.isNew()).toList();
+    return old.size() != 1
+        || !toDrain.contains(old.getFirst())
+        || !old.getFirst().isOnDisk(partition.given().id());
   }
 
   /** A replica that its broker could give: the cheapest first, then followers, then by place. */

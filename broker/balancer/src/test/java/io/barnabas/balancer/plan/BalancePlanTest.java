@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BalancePlanTest {
@@ -128,6 +129,27 @@ class BalancePlanTest {
         .allSatisfy(move -> assertThat(move.added()).containsExactly(3));
     assertThat(BalancePlan.of(brokers(3), partitions, Set.of(Goal.FILL), NO_LIMIT).moves())
         .isEmpty();
+  }
+
+  @ParameterizedTest(name = "{2}")
+  @CsvSource({
+    "100, 0, a drain is due",
+    "1, 3, other files fill the disk",
+    "0, 3, empty partitions"
+  })
+  void aNewBrokerKeepsPartitionsWhoseLastOldCopyAwaitsADrain(int sizeBytes, int moves, String why) {
+    List<Partition> partitions =
+        IntStream.range(0, 6).mapToObj(i -> sized(i, sizeBytes, 1, 2)).toList();
+    Optional<Disk> overfull = Optional.of(new Disk(850, 1_000, Set.of()));
+    List<Broker> brokers =
+        List.of(
+            new Broker(1, Optional.empty(), Status.ACTIVE, overfull, Set.of()),
+            broker(2, "").with(Status.NEW),
+            broker(3, "").with(Status.NEW),
+            broker(4, "").with(Status.NEW));
+    assertThat(BalancePlan.of(brokers, partitions, Set.of(Goal.FILL), NO_LIMIT).moves())
+        .as(why)
+        .hasSize(moves);
   }
 
   @Test
