@@ -64,7 +64,7 @@ final class RehearseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Threads threads = RealWorld.create().threads();
-    threads.startVirtual("time-limit", () -> haltAtLimit(threads));
+    threads.startPlatform("time-limit", () -> haltAtLimit(threads));
     Files.createDirectories(directory);
     boolean isWell =
         switch (kind) {

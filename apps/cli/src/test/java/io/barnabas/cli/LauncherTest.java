@@ -224,6 +224,8 @@ class LauncherTest {
     machine(4, "max", "max");
 
     assertThat(nodeOptions(2, Map.of())).contains("-XX:MetaspaceSize=128m");
+    assertThat(nodeOptions(2, Map.of("JAVA_TOOL_OPTIONS", "-XX:MetaspaceSize=64m")))
+        .doesNotContain("MetaspaceSize");
   }
 
   @Test
