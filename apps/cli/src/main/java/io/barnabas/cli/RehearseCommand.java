@@ -76,7 +76,7 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   /**
-   * Nobody watches the launcher's job. One that hangs would keep its memory and the caches' lock.
+   * The launcher's job runs unattended. If it hung, it would keep its memory and the caches' lock.
    */
   private void haltAtLimit(Threads threads) {
     threads.sleep(TimeUnit.SECONDS.toNanos(limitSeconds));
