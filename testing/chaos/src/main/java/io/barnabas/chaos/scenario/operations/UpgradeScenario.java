@@ -40,6 +40,9 @@ public final class UpgradeScenario extends Scenario {
   private static final String QUICK_COMPILER_ONLY =
       "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m";
 
+  /** As in the current launcher. A release would collect its whole heap at 21 MiB of classes. */
+  private static final String METASPACE = "-XX:MetaspaceSize=128m";
+
   private static final int PER_SECOND = 200;
 
   /** Between two steps all clients have responses from each node. */
@@ -105,8 +108,8 @@ public final class UpgradeScenario extends Scenario {
    */
   private static List<String> forOneMachine(List<String> launcher) {
     String given = System.getenv().getOrDefault(JVM_OPTIONS, "");
-    Stream<String> options =
-        Stream.of("env", JVM_OPTIONS + "=" + QUICK_COMPILER_ONLY + " " + given);
+    String all = String.join(" ", QUICK_COMPILER_ONLY, METASPACE, given);
+    Stream<String> options = Stream.of("env", JVM_OPTIONS + "=" + all);
     return SeaweedFs.withCredentials(Stream.concat(options, launcher.stream()).toList());
   }
 
