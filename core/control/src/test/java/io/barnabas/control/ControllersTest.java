@@ -137,7 +137,8 @@ class ControllersTest {
         case 1 -> isolate(id, true);
         case 2, 3 -> healAll();
         case 4 -> quorum.elect(id);
-        default -> {}
+        // Outlasts the wait of a deposed controller for its entry, whose outcome is then unknown.
+        default -> sleepMillis(1_500);
       }
     }
 
@@ -240,7 +241,7 @@ class ControllersTest {
       unknown += done.unknown.size();
     }
     assertThat(acknowledged).isGreaterThan(300);
-    assertThat(unknown).isPositive();
+    assertThat(unknown).as("changes whose outcome was unknown").isPositive();
   }
 
   private static void settle(Cluster cluster) {

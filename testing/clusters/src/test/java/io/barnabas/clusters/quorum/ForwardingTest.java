@@ -352,7 +352,7 @@ class ForwardingTest {
                 }
                 while (clients.stream().anyMatch(WorldThread::isAlive)) {
                   cluster.trouble();
-                  cluster.sleepMillis(cluster.world.randomness().nextInt(150));
+                  cluster.sleepMillis(cluster.world.randomness().nextInt(30));
                 }
                 cluster.heal();
                 cluster.sleepMillis(2_000);
@@ -368,7 +368,7 @@ class ForwardingTest {
       unknown += done.unknown;
     }
     assertThat(acknowledged).isGreaterThan(500);
-    assertThat(unknown).isPositive();
+    assertThat(unknown).as("changes whose outcome was unknown").isPositive();
   }
 
   @Test
