@@ -352,6 +352,7 @@ class ForwardingTest {
                 }
                 while (clients.stream().anyMatch(WorldThread::isAlive)) {
                   cluster.trouble();
+                  // So often that in most seeds a fault hits a forwarded request.
                   cluster.sleepMillis(cluster.world.randomness().nextInt(30));
                 }
                 cluster.heal();
