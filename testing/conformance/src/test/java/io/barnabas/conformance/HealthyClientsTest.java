@@ -91,6 +91,10 @@ class HealthyClientsTest {
         "payments",
         0,
         Map.of("isolation.level", "read_committed", "auto.commit.interval.ms", "30000"));
+    clients.outsider(
+        "manual-committed-30-s",
+        "payments",
+        Map.of("isolation.level", "read_committed", "auto.commit.interval.ms", "30000"));
     // More than the explanation of the cluster examines in full.
     for (int i = 0; i < 22; i++) {
       clients.member(

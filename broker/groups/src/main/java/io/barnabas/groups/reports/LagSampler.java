@@ -74,6 +74,8 @@ public final class LagSampler {
 
   private record Sampled(Positions positions, Owners owners) {}
 
+  private record Ends(long highWatermark, long lastStableOffset) {}
+
   /**
    * Takes no sample before {@link #start}.
    *
@@ -152,7 +154,7 @@ public final class LagSampler {
         positions.forEach((each, _, _) -> partitions.add(each));
       }
     }
-    Map<TopicIdPartition, Long> ends = highWatermarks(partitions, image, signal);
+    Map<TopicIdPartition, Ends> ends = ends(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
     long maxBytes = heap.limitBytes();
     long bytes = 0;
@@ -230,14 +232,14 @@ public final class LagSampler {
   }
 
   /** Asks the leaders about the partitions of which this node has no in-sync replica. */
-  private Map<TopicIdPartition, Long> highWatermarks(
+  private Map<TopicIdPartition, Ends> ends(
       Set<TopicIdPartition> partitions, ClusterImage image, Signal signal) {
-    Map<TopicIdPartition, Long> ends = new HashMap<>();
+    Map<TopicIdPartition, Ends> ends = new HashMap<>();
     Map<Integer, Set<TopicIdPartition>> elsewhere = new TreeMap<>();
     for (TopicIdPartition id : partitions) {
       Optional<Replica> here = replicas.get(id).filter(Replica::isReadable);
       if (here.isPresent()) {
-        ends.put(id, here.get().highWatermark());
+        ends.put(id, new Ends(here.get().highWatermark(), here.get().lastStableOffset()));
       } else {
         image
             .partition(id.topicId(), id.partition())
@@ -246,17 +248,36 @@ public final class LagSampler {
             .ifPresent(leader -> elsewhere.computeIfAbsent(leader, _ -> new HashSet<>()).add(id));
       }
     }
-    List<CompletableFuture<Map<TopicIdPartition, Long>>> responses = new ArrayList<>();
-    elsewhere.forEach((leader, ids) -> responses.add(replicas.highWatermarks(leader, ids)));
+    List<CompletableFuture<Map<TopicIdPartition, Ends>>> responses = new ArrayList<>();
+    elsewhere.forEach((leader, ids) -> responses.add(ask(leader, ids)));
     responses.forEach(each -> signal.await(each, LEADER_WAIT_NANOS).ifPresent(ends::putAll));
     return ends;
+  }
+
+  /** Leaves out the partitions of which the leader does not give both ends. */
+  private CompletableFuture<Map<TopicIdPartition, Ends>> ask(
+      int leader, Set<TopicIdPartition> ids) {
+    return replicas
+        .highWatermarks(leader, ids)
+        .thenCombine(
+            replicas.lastStableOffsets(leader, ids),
+            (highWatermarks, lastStableOffsets) -> {
+              Map<TopicIdPartition, Ends> ends = new HashMap<>();
+              highWatermarks.forEach((id, highWatermark) -> {
+                Long lastStableOffset = lastStableOffsets.get(id);
+                if (lastStableOffset != null) {
+                  ends.put(id, new Ends(highWatermark, lastStableOffset));
+                }
+              });
+              return ends;
+            });
   }
 
   /** The next sample of one group, while it is summed up. */
   private static final class Sum {
     private final LagSeries before;
     private final Owners owners;
-    private final Map<TopicIdPartition, Long> ends;
+    private final Map<TopicIdPartition, Ends> ends;
     private final long nowMs;
     private final Map<TopicPartition, SampledPartition> tracks = new HashMap<>();
     private long lag;
@@ -265,7 +286,7 @@ public final class LagSampler {
     private int looks;
     private boolean lacksEnd;
 
-    Sum(LagSeries before, Owners owners, Map<TopicIdPartition, Long> ends, long nowMs) {
+    Sum(LagSeries before, Owners owners, Map<TopicIdPartition, Ends> ends, long nowMs) {
       this.before = before;
       this.owners = owners;
       this.ends = ends;
@@ -273,16 +294,17 @@ public final class LagSampler {
     }
 
     void add(TopicIdPartition id, long offset, long committedMs) {
-      Long end = ends.get(id);
+      Ends end = ends.get(id);
       looks++;
       if (offset != NONE) {
         partitions++;
         committed += offset;
         lacksEnd |= end == null;
-        lag += end == null ? 0 : Math.max(0, end - offset);
+        lag += end == null ? 0 : Math.max(0, end.highWatermark() - offset);
       }
       if (end != null) {
-        Seen seen = new Seen(nowMs, offset, committedMs, end);
+        Seen seen =
+            new Seen(nowMs, offset, committedMs, end.highWatermark(), end.lastStableOffset());
         SampledPartition last = before.tracks().get(id.topicPartition());
         tracks.put(
             id.topicPartition(),

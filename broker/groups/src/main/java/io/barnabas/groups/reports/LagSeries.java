@@ -28,7 +28,7 @@ record LagSeries(
   private static final int NEWEST_SAMPLES = 6;
   private static final int SERIES_BYTES = 208;
   private static final int SAMPLE_BYTES = 48;
-  private static final int TRACK_BYTES = 192;
+  private static final int TRACK_BYTES = 208;
 
   LagSeries with(LagSample sample, Map<TopicPartition, SampledPartition> tracked, Owners present) {
     List<LagSample> all = new ArrayList<>(samples);

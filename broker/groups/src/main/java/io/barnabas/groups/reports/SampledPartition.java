@@ -12,13 +12,16 @@ import java.util.OptionalLong;
  * @param sinceMs the first sample that saw this offset behind the high watermark
  * @param grownMs the last sample that saw new records
  * @param earlierEnd the high watermark at the sample before the last, or {@link #NONE}
- * @param lateCommits how many commits in a row have left records that were older than a sample
+ * @param earlierLastStableOffset the last stable offset at that sample, or {@link #NONE}
+ * @param lateCommits how many commits in a row have left records that the group could have read a
+ *     sample before
  */
 record SampledPartition(
     Seen seen,
     long sinceMs,
     long grownMs,
     long earlierEnd,
+    long earlierLastStableOffset,
     double producedPerSecond,
     double consumedPerSecond,
     int lateCommits,
@@ -37,8 +40,9 @@ record SampledPartition(
    * A partition at one sample.
    *
    * @param offset the committed one, or {@link #NONE}, as is its time
+   * @param end the high watermark
    */
-  record Seen(long timeMs, long offset, long committedMs, long end) {
+  record Seen(long timeMs, long offset, long committedMs, long end, long lastStableOffset) {
     boolean isBehind() {
       return Math.max(0, offset) < end;
     }
@@ -74,7 +78,7 @@ record SampledPartition(
   static SampledPartition first(Seen seen, Owners owners) {
     long movedMs = seen.committedMs() == NONE ? seen.timeMs() : seen.committedMs();
     Rhythm rhythm = new Rhythm(movedMs, 0, 0).of(owners);
-    return new SampledPartition(seen, seen.timeMs(), seen.timeMs(), NONE, 0, 0, 0, rhythm);
+    return new SampledPartition(seen, seen.timeMs(), seen.timeMs(), NONE, NONE, 0, 0, 0, rhythm);
   }
 
   /** Older rates fade by half with each sample. */
@@ -84,16 +88,26 @@ record SampledPartition(
     }
     boolean hasMoved = now.offset() > seen.offset();
     long consumed = seen.offset() == NONE ? 0 : now.offset() - seen.offset();
-    int late = !hasMoved ? lateCommits : now.offset() < earlierEnd ? lateCommits + 1 : 0;
+    int late = !hasMoved ? lateCommits : isLate(now) ? lateCommits + 1 : 0;
     return new SampledPartition(
         now,
         hasMoved || !seen.isBehind() ? now.timeMs() : sinceMs,
         now.end() > seen.end() ? now.timeMs() : grownMs,
         seen.end(),
+        seen.lastStableOffset(),
         faded(producedPerSecond, Math.max(0, now.end() - seen.end()), now),
         faded(consumedPerSecond, consumed, now),
         late,
         hasMoved ? rhythm.of(owners).movedAt(now.committedMs()) : rhythm.of(owners));
+  }
+
+  /**
+   * The coordinator does not know a group's isolation level. Only a commit beyond the last stable
+   * offset shows that it is read_uncommitted.
+   */
+  private boolean isLate(Seen now) {
+    boolean readsUncommitted = now.offset() > now.lastStableOffset();
+    return now.offset() < (readsUncommitted ? earlierEnd : earlierLastStableOffset);
   }
 
   private double faded(double perSecond, long offsets, Seen now) {

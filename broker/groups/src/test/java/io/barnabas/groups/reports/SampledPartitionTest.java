@@ -40,6 +40,7 @@ class SampledPartitionTest {
               second * 1_000,
               commit == 0 ? NONE : read.applyAsLong(commit),
               commit == 0 ? NONE : commit * 1_000,
+              end.applyAsLong(second),
               end.applyAsLong(second));
       track = track == null ? SampledPartition.first(seen, OWNERS) : track.next(seen, OWNERS);
       track.backlog(OWNERS).ifPresent(all::add);

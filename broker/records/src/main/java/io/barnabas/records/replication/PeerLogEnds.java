@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -75,15 +76,27 @@ final class PeerLogEnds implements LogEnds {
   @Override
   public CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
-    return askMany(leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, ids, PeerLogEnds::latest)
+    return latestOffsets(leader, IsolationLevel.READ_UNCOMMITTED, ids);
+  }
+
+  @Override
+  public CompletableFuture<Map<TopicIdPartition, Long>> lastStableOffsets(
+      int leader, Collection<TopicIdPartition> ids) {
+    return latestOffsets(leader, IsolationLevel.READ_COMMITTED, ids);
+  }
+
+  private CompletableFuture<Map<TopicIdPartition, Long>> latestOffsets(
+      int leader, IsolationLevel isolation, Collection<TopicIdPartition> ids) {
+    return askMany(
+            leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, isolation, ids, PeerLogEnds::latest)
         .thenApply(responses -> {
-          Map<TopicIdPartition, Long> watermarks = new HashMap<>();
+          Map<TopicIdPartition, Long> ends = new HashMap<>();
           responses.forEach((id, response) -> {
             if (response.errorCode() == Errors.NONE.code()) {
-              watermarks.put(id, response.offset());
+              ends.put(id, response.offset());
             }
           });
-          return watermarks;
+          return ends;
         });
   }
 
@@ -93,6 +106,7 @@ final class PeerLogEnds implements LogEnds {
     return askMany(
             broker,
             ListOffsetsRequest.DEBUGGING_REPLICA_ID,
+            IsolationLevel.READ_UNCOMMITTED,
             leaderEpochs.keySet(),
             id -> latest(id).setCurrentLeaderEpoch(Objects.requireNonNull(leaderEpochs.get(id))))
         .thenApply(responses ->
@@ -110,6 +124,7 @@ final class PeerLogEnds implements LogEnds {
   private CompletableFuture<Map<TopicIdPartition, ListOffsetsPartitionResponse>> askMany(
       int broker,
       int replicaId,
+      IsolationLevel isolation,
       Collection<TopicIdPartition> ids,
       Function<TopicIdPartition, ListOffsetsPartition> toRequest) {
     Map<TopicPartition, TopicIdPartition> byName = new HashMap<>();
@@ -124,6 +139,7 @@ final class PeerLogEnds implements LogEnds {
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(replicaId)
+            .setIsolationLevel(isolation.id())
             .setTopics(List.copyOf(topics.values()));
     return self.brokerAddress(images.get(), broker)
         .map(to -> forClients.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, SHORT_TIMEOUT_MS))

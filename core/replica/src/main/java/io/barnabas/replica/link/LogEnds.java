@@ -28,6 +28,12 @@ public interface LogEnds {
     return CompletableFuture.completedFuture(Map.of());
   }
 
+  /** As {@link #highWatermarks}, with the ends that read_committed consumers see. */
+  default CompletableFuture<Map<TopicIdPartition, Long>> lastStableOffsets(
+      int leader, Collection<TopicIdPartition> ids) {
+    return CompletableFuture.completedFuture(Map.of());
+  }
+
   /**
    * The partitions of which a broker has a replica, and knows no leader epoch after the given one.
    * Fails while the broker cannot be reached.

@@ -296,6 +296,12 @@ public final class Replicas implements AutoCloseable {
     return others.highWatermarks(leader, ids);
   }
 
+  /** As {@link LogEnds#lastStableOffsets}. */
+  public CompletableFuture<Map<TopicIdPartition, Long>> lastStableOffsets(
+      int leader, Collection<TopicIdPartition> ids) {
+    return others.lastStableOffsets(leader, ids);
+  }
+
   /** As {@link LogEnds#withoutNewerEpoch}. */
   public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {

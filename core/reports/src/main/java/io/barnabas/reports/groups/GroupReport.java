@@ -68,7 +68,8 @@ public record GroupReport(
    * @param end the high watermark
    * @param producedPerSecond 0 after the first sample, as is the other rate
    * @param earlierEnd the high watermark one sample earlier
-   * @param trails whether the last commits have left records that were there a sample before them
+   * @param trails whether the last commits have left records that the group could have read a
+   *     sample before them
    * @param course empty from an older release, which also reports neither of the two before
    */
   public record Backlog(

@@ -1,29 +1,19 @@
 package io.barnabas.clusters.groups;
 
+import static io.barnabas.clusters.groups.GroupRequests.ask;
+import static io.barnabas.clusters.groups.GroupRequests.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.fixtures.TransactionalClient;
-import io.barnabas.metadata.ClusterImage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -131,35 +121,13 @@ class DeposedCoordinatorTest {
   /** Commits the offset 1, and returns the group's coordinator. */
   private static int withFirstOffset(SimulatedCluster cluster) throws IOException {
     cluster.createTopic(TOPIC, 1, 3);
-    FindCoordinatorRequestData request = new FindCoordinatorRequestData().setKey(GROUP);
-    cluster.await(
-        "the group has a coordinator",
-        LONG_MS,
-        () ->
-            ask(cluster, 1, ApiKeys.FIND_COORDINATOR, 3, request)
-                    instanceof FindCoordinatorResponseData found
-                && found.errorCode() == Errors.NONE.code());
+    GroupRequests.awaitCoordinator(cluster);
     cluster.await("the coordinator takes a commit", LONG_MS, () -> commits(cluster, 1));
     return coordinator(cluster);
   }
 
-  private static int coordinator(SimulatedCluster cluster) {
-    ClusterImage image = cluster.newest();
-    Uuid offsets = image.topicByName(Topic.GROUP_METADATA_TOPIC_NAME).orElseThrow().id();
-    return image.partition(offsets, 0).orElseThrow().leader();
-  }
-
   private static boolean commits(SimulatedCluster cluster, long offset) {
-    OffsetCommitRequestTopic topic =
-        new OffsetCommitRequestTopic()
-            .setName(TOPIC)
-            .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
-    OffsetCommitRequestData request =
-        new OffsetCommitRequestData().setGroupId(GROUP).setTopics(List.of(topic));
-    OffsetCommitResponseData response =
-        (OffsetCommitResponseData)
-            ask(cluster, coordinator(cluster), ApiKeys.OFFSET_COMMIT, 8, request);
-    return response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code();
+    return GroupRequests.commits(cluster, GROUP, TOPIC, offset);
   }
 
   private static OffsetFetchResponseData fetch(SimulatedCluster cluster, int node, boolean stable) {
@@ -176,14 +144,5 @@ class DeposedCoordinatorTest {
   private static long offset(OffsetFetchResponseData response) {
     assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
     return response.topics().getFirst().partitions().getFirst().committedOffset();
-  }
-
-  private static ApiMessage ask(
-      SimulatedCluster cluster, int node, ApiKeys api, int version, ApiMessage request) {
-    try (TestClient client = cluster.client(node)) {
-      return client.call(api, version, request, ApiMessage.class);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

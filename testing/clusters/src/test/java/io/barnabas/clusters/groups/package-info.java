@@ -1,6 +1,6 @@
 /**
- * Tests of group coordinators that are deposed or die while clients commit offsets. Start at {@code
- * DeposedCoordinatorTest}.
+ * Tests of group coordinators in a cluster: their failovers, and their samples of the lag. Start at
+ * {@code DeposedCoordinatorTest}.
  */
 @NullMarked
 package io.barnabas.clusters.groups;

@@ -124,6 +124,7 @@ final class PartitionProgress {
         .backlog(partition)
         .filter(it -> it.course().isPresent() ? it.trails() : reading() != Reading.KEEPS_UP)
         .filter(_ -> !isSeenToKeepUp())
+        // It waits at a transaction. Its commits may stop before markers or aborted records.
         .filter(_ -> reading() != Reading.KEEPS_UP || !evidence.isHeld(partition))
         .isPresent();
   }
