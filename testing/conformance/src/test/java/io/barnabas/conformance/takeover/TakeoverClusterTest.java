@@ -29,8 +29,10 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
@@ -316,7 +318,7 @@ class TakeoverClusterTest {
       applications.createTopic(topic, Map.of());
       applications.write(topic, "first");
       diverge(cluster, topic);
-      Until.holds("another node leads", () -> areLedWithoutNode1(cluster, mended));
+      awaitLeadersWithoutNode1(cluster, applications.admin(), mended);
       applications.write(topic, "second");
       applications.write(topic, "third");
       cluster.killAll();
@@ -413,11 +415,23 @@ class TakeoverClusterTest {
     cluster.startKafka(List.of(2, 3));
   }
 
-  private static boolean areLedWithoutNode1(TakeoverCluster cluster, List<String> topics)
-      throws Exception {
-    return cluster.clients().partitions(topics).stream()
-        .allMatch(
-            each -> each.isr().stream().map(Node::id).sorted().toList().equals(List.of(2, 3)));
+  /**
+   * Kafka fences the killed brokers in any order. If node 1 is the last, only an unclean election
+   * gives its partitions a leader.
+   */
+  private static void awaitLeadersWithoutNode1(
+      TakeoverCluster cluster, Admin admin, List<String> topics) throws Exception {
+    Until.holds(
+        "another node leads",
+        () -> {
+          List<TopicPartitionInfo> partitions = cluster.clients().partitions(topics);
+          if (partitions.stream().anyMatch(it -> it.leader() == null || it.leader().isEmpty())) {
+            admin.electLeaders(ElectionType.UNCLEAN, null).partitions().get();
+          }
+          return partitions.stream()
+              .allMatch(
+                  it -> it.isr().stream().map(Node::id).sorted().toList().equals(List.of(2, 3)));
+        });
   }
 
   private static Map<Integer, Map<String, String>> digests(TakeoverCluster cluster)
