@@ -110,7 +110,8 @@ public final class RawSasl {
     }
   }
 
-  private static byte[] taken(RawClient client, byte[] token) throws IOException {
+  /** Sends a token that the node must accept, and returns that of its response. */
+  static byte[] taken(RawClient client, byte[] token) throws IOException {
     return tokenOf(send(client::call, token));
   }
 

@@ -4,9 +4,9 @@ import io.barnabas.chaos.clients.Latencies;
 import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.CachingScramClient;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.RawClient;
-import io.barnabas.harness.RawSasl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +65,8 @@ final class LoginsRun {
   private final BrokerProcess node;
   private final Plan plan;
   private final Report report;
+  private final CachingScramClient scram =
+      new CachingScramClient(GOOD, ClientAccess.passwordOf(GOOD));
   private final Latencies logins = new Latencies();
   private final List<Object[]> keptRows = new ArrayList<>();
 
@@ -146,9 +148,7 @@ final class LoginsRun {
   private void logIn() throws IOException {
     long beganNanos = logins.asked();
     try (RawClient client = RawClient.connect(node.address())) {
-      if (!RawSasl.acceptsScram(client::call, GOOD, ClientAccess.passwordOf(GOOD))) {
-        throw new IOException("the node refused the right password");
-      }
+      scram.authenticate(client);
       logins.responded(beganNanos);
     }
   }
