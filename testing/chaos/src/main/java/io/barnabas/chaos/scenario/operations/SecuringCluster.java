@@ -30,6 +30,7 @@ final class SecuringCluster implements AutoCloseable {
   static final String ADMIN = "admin";
 
   private static final String TLS_MODE = "controller.quorum.tls.mode";
+  private static final String JVM_OPTIONS = "BARNABAS_JVM_OPTIONS";
   private static final int LIMIT_SECONDS = 60;
 
   private final Testbed bed;
@@ -168,7 +169,9 @@ final class SecuringCluster implements AutoCloseable {
     Properties settings = new Properties();
     settings.putAll(operator.settings());
     write(settings, config);
-    List<String> command = new ArrayList<>(bed.launcher());
+    // An operator has another machine. Here each command's JVM would take a core for seconds.
+    List<String> command = new ArrayList<>(List.of("nice"));
+    command.addAll(bed.launcher());
     command.addAll(List.of(words.split(" ", -1)));
     command.addAll(List.of("--client-config", config.toString()));
     ProcessBuilder builder =
@@ -177,6 +180,8 @@ final class SecuringCluster implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(commandOutput().toFile());
     builder.environment().put("BARNABAS_BOOTSTRAP", settings.getProperty("bootstrap.servers"));
+    // With the nodes' policy, root's JVM would undo the niceness for each new thread.
+    builder.environment().merge(JVM_OPTIONS, " -XX:ThreadPriorityPolicy=0", String::concat);
     Process process = builder.start();
     if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();

@@ -35,6 +35,9 @@ final class UpgradeRun implements AutoCloseable {
   private static final int CHANGE_PAUSE_MS = 100;
   private static final int STOP_SECONDS = 60;
 
+  /** Before the first step, because a cluster that is upgraded has had its load for a while. */
+  private static final int WARM_UP_CHANGES = 400;
+
   /** So few that each node writes a snapshot before its next stop. */
   private static final int SNAPSHOT_AFTER_BYTES = 2_000;
 
@@ -108,6 +111,9 @@ final class UpgradeRun implements AutoCloseable {
     traffic.awaitSteady();
     releasedLevel = finalizedLevel(cluster.clients());
     addRestingGroups();
+    Until.holds(
+        "the cluster has warmed up",
+        () -> clocks.stream().mapToInt(ChangeClock::begun).sum() >= WARM_UP_CHANGES);
     var _ = takeWaits();
     clocks.forEach(ChangeClock::gapsBegin);
     report.table(

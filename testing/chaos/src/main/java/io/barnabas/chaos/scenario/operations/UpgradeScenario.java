@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -30,18 +29,6 @@ import picocli.CommandLine.Option;
           + " lose nothing. That needs SeaweedFS's weed on the PATH."
     })
 public final class UpgradeScenario extends Scenario {
-
-  private static final String JVM_OPTIONS = "BARNABAS_JVM_OPTIONS";
-
-  /**
-   * The first option alone would shrink the code cache to a fifth of its usual size. Each 7 MiB of
-   * compiled code would then cause a full collection, and a hand-over runs much new code.
-   */
-  private static final String QUICK_COMPILER_ONLY =
-      "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m";
-
-  /** As in the current launcher. A release would collect its whole heap at 21 MiB of classes. */
-  private static final String METASPACE = "-XX:MetaspaceSize=128m";
 
   private static final int PER_SECOND = 200;
 
@@ -81,8 +68,8 @@ public final class UpgradeScenario extends Scenario {
       report.tell("%n## From %s", release);
       Testbed old =
           bed.in("from-" + (releases.indexOf(release) + 1))
-              .with(forOneMachine(launcherOf(release)));
-      List<String> current = forOneMachine(bed.launcher());
+              .with(SeaweedFs.withCredentials(launcherOf(release)));
+      List<String> current = SeaweedFs.withCredentials(bed.launcher());
       // The mirror's source also tells which features the release has.
       try (BrokerProcess source = old.in("source").startNode()) {
         if (UpgradeRun.finalizedLevel(source.clients()) < FeatureLoad.LEVEL) {
@@ -100,17 +87,6 @@ public final class UpgradeScenario extends Scenario {
         + " for more than "
         + longestWaitMs
         + " ms, and no node logged an error, except the first release's at a stop.";
-  }
-
-  /**
-   * Every node is always newly started here. Their optimizing compilers would fill the processors
-   * that they share, and clients would wait for those instead of for the hand-over.
-   */
-  private static List<String> forOneMachine(List<String> launcher) {
-    String given = System.getenv().getOrDefault(JVM_OPTIONS, "");
-    String all = String.join(" ", QUICK_COMPILER_ONLY, METASPACE, given);
-    Stream<String> options = Stream.of("env", JVM_OPTIONS + "=" + all);
-    return SeaweedFs.withCredentials(Stream.concat(options, launcher.stream()).toList());
   }
 
   private void upgrade(
