@@ -395,7 +395,7 @@ public final class RatisQuorum implements Quorum {
       groupOf(query);
       switch (query.kind()) {
         case GREET -> {}
-        case HERE -> node().callAnew(query.member());
+        case HERE -> new Reconnector(world, node(), progress()).announced(query.member());
         case JOIN -> members().join(query.member(), query.vote(), query.invited());
         case REMOVE -> removeOther(query.member());
       }

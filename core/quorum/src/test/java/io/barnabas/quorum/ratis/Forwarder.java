@@ -24,6 +24,7 @@ public final class Forwarder implements AutoCloseable {
 
   // Under the monitor.
   private final List<Connection> open = new ArrayList<>();
+  private List<Connection> silent = List.of();
   private int accepted;
   private boolean held;
   private long movedNanos;
@@ -89,14 +90,27 @@ public final class Forwarder implements AutoCloseable {
     try {
       while (from.read(bytes.clear()) >= 0) {
         awaitLetThrough();
-        onward.write(bytes.flip());
+        if (!isSilent(from)) {
+          onward.write(bytes.flip());
+        }
       }
     } catch (IOException e) {
       // Cut, or ended by one of both.
     } finally {
       from.close();
-      onward.close();
+      if (!isSilent(from)) {
+        onward.close();
+      }
     }
+  }
+
+  private boolean isSilent(Connection connection) {
+    return monitor.locked(() -> silent.contains(connection));
+  }
+
+  /** The present connections stay open, but lose all that is sent. New ones work. */
+  void silence() {
+    monitor.runLocked(() -> silent = List.copyOf(open));
   }
 
   private void awaitLetThrough() {
