@@ -84,7 +84,7 @@ final class MissingVoters implements AutoCloseable {
       return;
     }
     if (missing.isEmpty()) {
-      LOG.info("All controllers can be reached. They are electing the active one");
+      LOG.info("All controllers can be reached. Waiting for their election or the metadata log");
     } else {
       warn.accept(
           "Waiting for the cluster: of its controllers, these cannot be reached: "
