@@ -61,7 +61,7 @@ public final class LostMajority {
    */
   public static Optional<LostMajority> read(World world, RatisOptions options) throws IOException {
     RatisGlobals.configure();
-    try (MembershipRpc rpc = new MembershipRpc(options)) {
+    try (MembershipRpc rpc = new MembershipRpc(world.clock(), options)) {
       Optional<ClusterFile> known = new Bootstrap(options, options.self(), rpc).remembered();
       if (known.isEmpty() || !known.get().hasState(options.directory())) {
         return Optional.empty();
@@ -86,7 +86,7 @@ public final class LostMajority {
     byNode.remove(options.nodeId());
     List<Voter> voters = List.copyOf(byNode.values());
     Map<Voter, Response> responses;
-    try (MembershipRpc rpc = new MembershipRpc(options)) {
+    try (MembershipRpc rpc = new MembershipRpc(world.clock(), options)) {
       responses =
           new ControllerDiscovery(options, rpc)
               .greetPatiently(MembershipQuery.of(Kind.GREET, cluster, options.self()), voters)

@@ -136,7 +136,7 @@ final class MembershipTasks {
   /**
    * A voter tells all other members that it listens, as they may have called it in vain. A member
    * that is down needs no word: it finds this node when it starts. Only the leader calls members
-   * without a vote, and it does not wait between its calls. See {@link Reconnector}.
+   * without a vote, and it does not wait between its calls.
    */
   void tellMembers(ClusterFile cluster, RaftConfiguration members) {
     if (members.getPeer(PeerNames.peerId(self), RaftPeerRole.FOLLOWER) == null) {

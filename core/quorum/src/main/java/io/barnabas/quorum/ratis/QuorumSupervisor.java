@@ -351,7 +351,6 @@ final class QuorumSupervisor {
       kept.restart();
     } else if (hangs(kept, division, votes)) {
       kept.restart();
-      tasks.tellMembers(kept.cluster(), members);
     } else if (silence.isLeaderless(LeaderSilence.FORGOTTEN_MS) && kept.node().waitsForLeader()) {
       LOG.info("No leader is there to begin with: this node votes for one");
       kept.call(kept.node()::takePart);

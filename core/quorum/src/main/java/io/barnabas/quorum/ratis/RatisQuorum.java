@@ -69,7 +69,7 @@ public final class RatisQuorum implements Quorum {
     this.world = world;
     this.options = options;
     self = options.self();
-    rpc = new MembershipRpc(options);
+    rpc = new MembershipRpc(world.clock(), options);
     proposals = new Proposals(world.clock(), RatisGroup.MAX_OPEN_PROPOSALS);
     closing = world.threads().newMonitor();
     supervisor = new QuorumSupervisor(world, options, self, rpc, new Bootstrap(options, self, rpc));
@@ -395,7 +395,7 @@ public final class RatisQuorum implements Quorum {
       groupOf(query);
       switch (query.kind()) {
         case GREET -> {}
-        case HERE -> new Reconnector(world, node(), progress()).announced(query.member());
+        case HERE -> node().callAnew(query.member());
         case JOIN -> members().join(query.member(), query.vote(), query.invited());
         case REMOVE -> removeOther(query.member());
       }

@@ -79,7 +79,7 @@ class BootstrapServersTest {
   void noClusterBeginsWhileAServerIsSilent() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       RatisOptions first = options(nodes, 1, COMBINED, 2);
-      try (MembershipRpc rpc = new MembershipRpc(first)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
         Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
@@ -95,7 +95,7 @@ class BootstrapServersTest {
       ManualClock clock = new ManualClock();
       EarlierCluster earlier = new EarlierCluster(clock, options);
       earlier.listens();
-      try (MembershipRpc rpc = new MembershipRpc(options)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
         assertThat(bootstrap.ask(earlier::objection).obstacle()).contains("listens for brokers");
 
@@ -121,7 +121,7 @@ class BootstrapServersTest {
       Voter balancer = Voter.bootstrapServer(TestNodes.HOST, nodes.options(1).port());
       nodes.changePort(1);
       RatisOptions behind = nodes.options(1, List.of(balancer)).with(COMBINED);
-      try (MembershipRpc rpc = new MembershipRpc(behind)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), behind)) {
         Bootstrap bootstrap = new Bootstrap(behind, behind.self(), rpc);
         Bootstrap.Round round = bootstrap.ask();
         while (!bootstrap.greetings().unidentified().isEmpty()) {
@@ -150,7 +150,7 @@ class BootstrapServersTest {
       // A silent second server keeps it listening, however slow this machine is.
       nodes.addNode(4);
       try (RatisQuorum _ = RatisQuorum.open(nodes.world, options(nodes, 1, COMBINED, 1, 4));
-          MembershipRpc rpc = new MembershipRpc(empty)) {
+          MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), empty)) {
         MembershipQuery greeting =
             new MembershipQuery(Kind.GREET, Optional.empty(), empty.self(), false);
         while (!rpc.ask(TestNodes.HOST, empty.port(), greeting, 60_000)

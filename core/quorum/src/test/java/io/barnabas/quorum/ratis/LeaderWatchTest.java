@@ -156,7 +156,7 @@ class LeaderWatchTest {
   @Test
   void aWatchKnowsWhetherItWasEverOpen() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 1);
-        MembershipRpc rpc = new MembershipRpc(nodes.options(2))) {
+        MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), nodes.options(2))) {
       CompletableFuture<Boolean> never = new CompletableFuture<>();
       rpc.watch(TestNodes.HOST, nodes.options(2).port(), never::complete);
       assertThat(never.join()).isFalse();

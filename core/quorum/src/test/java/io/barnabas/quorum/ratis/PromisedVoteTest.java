@@ -60,7 +60,7 @@ class PromisedVoteTest {
       nodes.start(1);
       nodes.awaitActive();
       RatisOptions options = nodes.options(2);
-      try (MembershipRpc rpc = new MembershipRpc(options)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
         ClusterFile own = bootstrap.remembered().orElseThrow();
         Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);
@@ -80,7 +80,7 @@ class PromisedVoteTest {
       int follower = 3 - nodes.awaitActive();
       RatisOptions options = nodes.options(follower);
       ClusterFile cluster = ClusterFile.read(options.directory()).orElseThrow();
-      try (MembershipRpc rpc = new MembershipRpc(options)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
         MembershipTasks tasks =
             new MembershipTasks(nodes.world, options, options.self(), rpc, bootstrap);

@@ -80,7 +80,7 @@ class RatisBootstrapTest {
                       : ExistingData.none());
       RatisOptions first = options.apply(1);
       try (RatisQuorum second = RatisQuorum.open(RealWorld.create(), options.apply(2));
-          MembershipRpc rpc = new MembershipRpc(first)) {
+          MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
         Bootstrap bootstrap = new Bootstrap(first, first.self(), rpc);
         MembershipQuery greeting =
             new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
@@ -101,7 +101,7 @@ class RatisBootstrapTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 1)) {
       RatisOptions first = nodes.options(1);
       try (RatisQuorum _ = nodes.open(2);
-          MembershipRpc rpc = new MembershipRpc(first)) {
+          MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
         MembershipQuery ofBroker =
             new MembershipQuery(
                 Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
@@ -124,7 +124,7 @@ class RatisBootstrapTest {
       RatisOptions second =
           nodes.options(2, clusterId, ExistingData.none().withOrphansIn(Path.of("second")));
       try (RatisQuorum _ = RatisQuorum.open(RealWorld.create(), second);
-          MembershipRpc rpc = new MembershipRpc(first)) {
+          MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
         assertThat(new Bootstrap(first, first.self(), rpc).ask().obstacle())
             .contains("node 2 has partitions");
         assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
@@ -186,7 +186,7 @@ class RatisBootstrapTest {
       nodes.nameOnly(1, 2, 3);
       RatisOptions three = nodes.options(1);
       try (RatisQuorum third = RatisQuorum.open(nodes.world, nodes.options(3));
-          MembershipRpc rpc = new MembershipRpc(three)) {
+          MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), three)) {
         Bootstrap.Round round = new Bootstrap(three, self(three), rpc).ask();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
@@ -200,7 +200,7 @@ class RatisBootstrapTest {
   @Test
   void aNodeGivesUpOnlyWhenMostVotersAreOfAnotherCluster() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0);
-        MembershipRpc rpc = new MembershipRpc(nodes.options(1))) {
+        MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), nodes.options(1))) {
       RatisOptions options = nodes.options(1);
       Bootstrap bootstrap = new Bootstrap(options, self(options), rpc);
       ClusterFile own = new ClusterFile(new UUID(1, 1), self(options), List.of(), true);

@@ -215,7 +215,7 @@ class RatisMembershipTest {
       nodes.commit("first");
       nodes.get(follower).witness().await(seen -> seen.entries().size() == 1);
       RatisOptions leader = nodes.options(nodes.awaitActive());
-      try (MembershipRpc rpc = new MembershipRpc(leader)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), leader)) {
         // It does not run, so nothing of the log gets there. Others' changes may come first.
         String refusal = "";
         while (!refusal.contains("cannot be reached")) {

@@ -139,7 +139,7 @@ class ReadIndexTest {
   @Test
   void aNodeThatDoesNotKnowTheRequestIsRecognised() throws IOException {
     try (TestNodes nodes = new TestNodes(root, STUBBORN, 1, 1);
-        MembershipRpc rpc = new MembershipRpc(nodes.options(1))) {
+        MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), nodes.options(1))) {
       RatisOptions old = nodes.options(2);
       MembershipMessage.MembershipQuery query =
           new MembershipMessage.MembershipQuery(

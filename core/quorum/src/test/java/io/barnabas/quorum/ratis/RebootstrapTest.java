@@ -104,7 +104,7 @@ class RebootstrapTest {
       nodes.stop(1, 2, 3);
       delete(nodes.directory(1));
       RatisOptions old = nodes.options(1, clusterId, alone);
-      try (MembershipRpc rpc = new MembershipRpc(old)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), old)) {
         Bootstrap.Round unheard = new Bootstrap(old, old.self(), rpc).ask();
         assertThat(unheard.cluster()).isEmpty();
         assertThat(unheard.obstacle()).contains("2@", "3@", "do not respond");
@@ -173,7 +173,7 @@ class RebootstrapTest {
   /** What comes of it if a node that starts with its directory asks the others once. */
   private static Bootstrap.Round ask(TestNodes nodes, int node) throws IOException {
     RatisOptions options = nodes.options(node).with(heritage(nodes));
-    try (MembershipRpc rpc = new MembershipRpc(options)) {
+    try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
       Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
       ClusterFile own = bootstrap.remembered().orElseThrow();
       Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);

@@ -46,7 +46,7 @@ class WaitingForVotersTest {
       nodes.commit("first");
       nodes.stop(1, 2);
       RatisOptions options = nodes.options(1);
-      try (MembershipRpc rpc = new MembershipRpc(options)) {
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
         Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
         ClusterFile own = bootstrap.remembered().orElseThrow();
         Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);

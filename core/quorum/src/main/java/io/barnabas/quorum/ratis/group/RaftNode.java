@@ -14,6 +14,7 @@ import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.quorum.ratis.transport.RatisGlobals;
 import io.barnabas.world.Clock;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,9 +107,7 @@ public final class RaftNode {
               .setParameters(RatisSettings.parameters(options, services, check))
               .setStateMachineRegistry(group -> stateMachines.get())
               .build();
-      if (options.streams().isPresent()) {
-        RaftChannels.install(server, options.streams().get());
-      }
+      RaftChannels.install(clock, server, options.streams());
     } catch (RuntimeException e) {
       throw new IOException("The quorum's server cannot be set up: " + e.getMessage(), e);
     }
@@ -248,6 +247,20 @@ public final class RaftNode {
         throw runtime;
       }
       throw new IOException("The quorum cannot start: " + rootMessage(cause), cause);
+    }
+  }
+
+  /**
+   * Opens a new connection to a member that has just started. After a refusal, gRPC pauses before
+   * it connects again, even if the member listens by then. A leader's calls do not pause.
+   */
+  public void callAnew(QuorumMember started) {
+    RaftServer.Division current = division;
+    if (current != null && !current.getInfo().isLeader()) {
+      server
+          .getServerRpc()
+          .handleException(
+              PeerNames.peerId(started), new ConnectException("It did not listen before"), true);
     }
   }
 

@@ -8,6 +8,8 @@ import io.barnabas.quorum.ratis.transport.CheckedTransport;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.quorum.ratis.transport.Recipient;
 import io.barnabas.quorum.ratis.transport.RecipientCheck;
+import io.barnabas.quorum.ratis.transport.ReconnectingChannel;
+import io.barnabas.world.Clock;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -94,9 +96,10 @@ public final class MembershipRpc implements Closeable {
   /** More than there are voters. A node that is refused waits for the leader's silence instead. */
   private static final int MAX_WATCHERS = 64;
 
+  private final Clock clock;
   private final RatisOptions options;
   private final VoterAddresses addresses;
-  private final Map<String, ManagedChannel> channels = new HashMap<>();
+  private final Map<String, ReconnectingChannel> channels = new HashMap<>();
   private boolean closed;
 
   /**
@@ -109,7 +112,8 @@ public final class MembershipRpc implements Closeable {
       Function<MembershipQuery, Response> requests,
       Function<MembershipQuery, CompletableFuture<Long>> readIndexes) {}
 
-  public MembershipRpc(RatisOptions options) {
+  public MembershipRpc(Clock clock, RatisOptions options) {
+    this.clock = clock;
     this.options = options;
     addresses = new VoterAddresses(options);
   }
@@ -377,14 +381,15 @@ public final class MembershipRpc implements Closeable {
     }
   }
 
-  private synchronized ManagedChannel channel(String host, int port) throws IOException {
+  private synchronized ReconnectingChannel channel(String host, int port) throws IOException {
     if (closed) {
       throw new IOException("The quorum is closed");
     }
-    ManagedChannel channel =
-        channels.computeIfAbsent(host + ":" + port, address -> newChannel(host, port));
+    ReconnectingChannel channel =
+        channels.computeIfAbsent(
+            host + ":" + port, _ -> new ReconnectingChannel(clock, newChannel(host, port)));
     // A node that was away for long is to be asked at once.
-    channel.resetConnectBackoff();
+    channel.managed().resetConnectBackoff();
     return channel;
   }
 
@@ -411,7 +416,7 @@ public final class MembershipRpc implements Closeable {
   @Override
   public synchronized void close() {
     closed = true;
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.values().forEach(channel -> channel.managed().shutdownNow());
     channels.clear();
   }
 }

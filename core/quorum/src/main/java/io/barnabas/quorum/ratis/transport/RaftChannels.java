@@ -1,13 +1,16 @@
 package io.barnabas.quorum.ratis.transport;
 
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.world.Clock;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.PeerProxyMap;
@@ -15,47 +18,50 @@ import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has Ratis send over {@link RatisStreams}. Ratis (3.3.0) lets no other code make its channels, so
- * each new client gets other ones before its first call.
+ * Has Ratis send through a {@link ReconnectingChannel}, and over {@link RatisStreams} where they
+ * apply. Ratis (3.3.0) lets no other code make its channels, so each new client gets other ones
+ * before its first call.
  */
 public final class RaftChannels {
   private RaftChannels() {}
 
   /** For a server that has not started. */
-  @SuppressWarnings("unchecked")
-  public // The class of the clients is not public.
-  static void install(RaftServer server, RatisStreams streams) {
+  @SuppressWarnings("unchecked") // The class of the clients is not public.
+  public static void install(Clock clock, RaftServer server, Optional<RatisStreams> streams) {
     PeerProxyMap<?> clients = ((GrpcServicesImpl) server.getServerRpc()).getProxies();
     var usual =
         (CheckedFunction<RaftPeer, Object, IOException>)
             Objects.requireNonNull(get(clients, "createProxy"));
-    CheckedFunction<RaftPeer, Object, IOException> carried =
+    CheckedFunction<RaftPeer, Object, IOException> ours =
         peer -> {
           Object client = usual.apply(peer);
           QuorumMember member = PeerNames.member(peer);
-          streams.channelTo(member.host(), member.port()).ifPresent(to -> replace(client, to));
+          replace(
+              clock, client, streams.flatMap(all -> all.channelTo(member.host(), member.port())));
           return client;
         };
-    set(clients, "createProxy", carried);
+    set(clients, "createProxy", ours);
   }
 
-  private static void replace(Object client, NettyChannelBuilder to) {
+  private static void replace(Clock clock, Object client, Optional<NettyChannelBuilder> carried) {
     if (get(client, "pool") != null) {
       throw new LinkageError("This version of Ratis has further channels than 3.3.0");
     }
-    ManagedChannel entries = replace(client, "channel", to);
+    Channel entries = new ReconnectingChannel(clock, channel(client, "channel", carried));
     set(client, "asyncStub", RaftServerProtocolServiceGrpc.newStub(entries));
     set(client, "blockingStub", RaftServerProtocolServiceGrpc.newBlockingStub(entries));
-    ManagedChannel heartbeats = replace(client, "hbChannel", to);
+    Channel heartbeats = new ReconnectingChannel(clock, channel(client, "hbChannel", carried));
     set(client, "hbAsyncStub", RaftServerProtocolServiceGrpc.newStub(heartbeats));
   }
 
-  private static ManagedChannel replace(Object client, String name, NettyChannelBuilder to) {
-    if (get(client, name) instanceof ManagedChannel unused) {
-      unused.shutdownNow();
+  private static ManagedChannel channel(
+      Object client, String name, Optional<NettyChannelBuilder> carried) {
+    var channel = (ManagedChannel) Objects.requireNonNull(get(client, name));
+    if (carried.isPresent()) {
+      channel.shutdownNow();
+      channel = carried.get().build();
+      set(client, name, channel);
     }
-    ManagedChannel channel = to.build();
-    set(client, name, channel);
     return channel;
   }
 

@@ -95,7 +95,7 @@ class RatisTlsTest {
             tls,
             its.tuning());
     QuorumMember asking = new QuorumMember(9, new UUID(9, 9), its.host(), its.port());
-    try (MembershipRpc rpc = new MembershipRpc(options)) {
+    try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
       return rpc.ask(
               its.host(),
               its.port(),

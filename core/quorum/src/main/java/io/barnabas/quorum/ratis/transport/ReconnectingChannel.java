@@ -1,0 +1,186 @@
+package io.barnabas.quorum.ratis.transport;
+
+import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.world.Clock;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
+import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCallListener;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Gives up a connection, and cancels its calls, if no response at all follows a request in time.
+ * gRPC would keep it for ever, even one whose handshake never ends. Its keepalive is no remedy: the
+ * servers of earlier releases disconnect a client that pings often. Thread-safe.
+ */
+public final class ReconnectingChannel extends Channel {
+  /** Counts from the first request after the last response. */
+  public static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A large request gets the time to cross a link this slow. Else it would begin anew for ever. */
+  static final int MIN_BYTES_PER_SECOND = 32 * 1024;
+
+  private final Clock clock;
+  private final ManagedChannel channel;
+
+  // Under this. Unlike a call, its context may be cancelled by any thread.
+  private Context.CancellableContext calls = Context.ROOT.withCancellation();
+  private boolean awaitsResponse;
+  private long deadlineNanos;
+  private long transferEndNanos;
+  private boolean hasTimer;
+
+  public ReconnectingChannel(Clock clock, ManagedChannel channel) {
+    this.clock = clock;
+    this.channel = channel;
+    transferEndNanos = clock.nanoTime();
+  }
+
+  /** For the owner, which shuts it down. Calls made on it directly are not watched. */
+  public ManagedChannel managed() {
+    return channel;
+  }
+
+  @Override
+  public String authority() {
+    return channel.authority();
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+    Context context = context();
+    Context previous = context.attach();
+    try {
+      return new Requests<>(channel.newCall(method, options));
+    } finally {
+      context.detach(previous);
+    }
+  }
+
+  private synchronized Context context() {
+    return calls;
+  }
+
+  private synchronized void requested() {
+    if (!awaitsResponse) {
+      awaitsResponse = true;
+      deadlineNanos = clock.nanoTime() + MAX_SILENCE_NANOS;
+    }
+    if (!hasTimer) {
+      hasTimer = true;
+      var _ = clock.schedule(remainingNanos(), this::reconnectIfSilent);
+    }
+  }
+
+  private synchronized void transferring(int bytes) {
+    long endNanos = clock.nanoTime() + TimeUnit.SECONDS.toNanos(bytes / MIN_BYTES_PER_SECOND);
+    if (endNanos - transferEndNanos > 0) {
+      transferEndNanos = endNanos;
+    }
+  }
+
+  private synchronized long remainingNanos() {
+    long now = clock.nanoTime();
+    return Math.max(deadlineNanos - now, transferEndNanos - now);
+  }
+
+  private synchronized void responded() {
+    awaitsResponse = false;
+  }
+
+  private void reconnectIfSilent() {
+    if (takeExpiry()) {
+      QuorumLogger.LOG.debug("No response from {}: reconnecting", authority());
+      // Idle first, because a cancelled caller may try again at once.
+      channel.enterIdle();
+      var _ = replaceContext().cancel(new TimeoutException("The connection stayed silent"));
+    }
+  }
+
+  /** Whether the deadline has passed. If it has moved, the timer follows it. */
+  private synchronized boolean takeExpiry() {
+    hasTimer = false;
+    if (!awaitsResponse) {
+      return false;
+    }
+    if (remainingNanos() > 0) {
+      requested();
+      return false;
+    }
+    awaitsResponse = false;
+    return true;
+  }
+
+  private synchronized Context.CancellableContext replaceContext() {
+    Context.CancellableContext former = calls;
+    calls = Context.ROOT.withCancellation();
+    return former;
+  }
+
+  private final class Requests<Q, A> extends SimpleForwardingClientCall<Q, A> {
+    Requests(ClientCall<Q, A> call) {
+      super(call);
+    }
+
+    @Override
+    public void start(Listener<A> listener, Metadata headers) {
+      super.start(new Responses<>(listener), headers);
+    }
+
+    /** Ratis holds a request back until its stream is ready. */
+    @Override
+    public boolean isReady() {
+      boolean ready = super.isReady();
+      if (!ready) {
+        requested();
+      }
+      return ready;
+    }
+
+    @Override
+    public void sendMessage(Q request) {
+      if (request instanceof MessageLite message && super.isReady()) {
+        transferring(message.getSerializedSize());
+      }
+      requested();
+      super.sendMessage(request);
+    }
+  }
+
+  private final class Responses<A>
+      extends ForwardingClientCallListener.SimpleForwardingClientCallListener<A> {
+    Responses(ClientCall.Listener<A> listener) {
+      super(listener);
+    }
+
+    @Override
+    public void onMessage(A response) {
+      responded();
+      super.onMessage(response);
+    }
+
+    /**
+     * The peer's errors are responses. But after a failed connection attempt, gRPC itself fails all
+     * calls until a later attempt has succeeded, and that one may hang.
+     */
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (!status.isOk()
+          && status.getCode() != Status.Code.CANCELLED
+          && status.getCode() != Status.Code.DEADLINE_EXCEEDED
+          && channel.getState(false) == ConnectivityState.READY) {
+        responded();
+      }
+      super.onClose(status, trailers);
+    }
+  }
+}
