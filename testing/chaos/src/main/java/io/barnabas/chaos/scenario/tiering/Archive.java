@@ -21,11 +21,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** A topic of random records, with the SHA-256 of what was written to each partition. */
+/** A topic of random records, with digests of what was written to each partition. */
 final class Archive {
   static final String TOPIC = "archive";
   static final int PARTITIONS = 4;
@@ -33,6 +35,9 @@ final class Archive {
 
   private final long recordsPerPartition;
   private final AtomicLong acknowledged = new AtomicLong();
+
+  /** Of the values, by partition. */
+  record Digests(List<String> sha256, List<Long> crc32c) {}
 
   private interface Job<T> {
     T run(int partition) throws Exception;
@@ -56,10 +61,12 @@ final class Archive {
    *
    * @param permits one is taken for each record
    */
-  List<String> write(ClientAccess cluster, Semaphore permits) throws Exception {
+  Digests write(ClientAccess cluster, Semaphore permits) throws Exception {
     List<MessageDigest> digests = new ArrayList<>();
+    List<CRC32C> checksums = new ArrayList<>();
     for (int partition = 0; partition < PARTITIONS; partition++) {
       digests.add(sha256());
+      checksums.add(new CRC32C());
     }
     SplittableRandom random = new SplittableRandom(0);
     CompletableFuture<Exception> failure = new CompletableFuture<>();
@@ -74,6 +81,7 @@ final class Archive {
         }
         int partition = (int) (i % PARTITIONS);
         digests.get(partition).update(value.array());
+        checksums.get(partition).update(value.array());
         var _ =
             producer.send(
                 new ProducerRecord<>(TOPIC, partition, null, value.array()),
@@ -89,11 +97,36 @@ final class Archive {
     if (failure.isDone()) {
       throw failure.get();
     }
-    return digests.stream().map(Archive::hex).toList();
+    return new Digests(
+        digests.stream().map(Archive::hex).toList(),
+        checksums.stream().map(CRC32C::getValue).toList());
   }
 
-  /** Reads each partition with a consumer of its own, and returns the digests. */
-  static List<String> read(ClientAccess cluster) throws InterruptedException, ExecutionException {
+  /** Reads each partition with a consumer of its own. */
+  static List<String> readSha256(ClientAccess cluster)
+      throws InterruptedException, ExecutionException {
+    return inParallel(partition -> {
+      MessageDigest digest = sha256();
+      read(cluster, partition, digest::update);
+      return hex(digest);
+    });
+  }
+
+  /**
+   * For a read that is timed. On a processor without SHA instructions, SHA-256 at the link's rate
+   * would take half a core from the nodes and the store.
+   */
+  static List<Long> readCrc32c(ClientAccess cluster)
+      throws InterruptedException, ExecutionException {
+    return inParallel(partition -> {
+      CRC32C checksum = new CRC32C();
+      read(cluster, partition, checksum::update);
+      return checksum.getValue();
+    });
+  }
+
+  private static void read(ClientAccess cluster, int partition, Consumer<byte[]> values)
+      throws IOException {
     Map<String, String> settings = new HashMap<>(cluster.settings());
     settings.putAll(
         Map.of(
@@ -103,16 +136,12 @@ final class Archive {
             "4194304",
             "auto.offset.reset",
             "none"));
-    return inParallel(partition -> {
-      MessageDigest digest = sha256();
-      new ClientAccess(settings)
-          .readAll(new TopicPartition(TOPIC, partition), record -> digest.update(record.value()));
-      return hex(digest);
-    });
+    new ClientAccess(settings)
+        .readAll(new TopicPartition(TOPIC, partition), record -> values.accept(record.value()));
   }
 
   /**
-   * Downloads the segments from the store itself, on as many threads as {@link #read} has.
+   * Downloads the segments from the store itself, on as many threads as there are consumers.
    *
    * @return bytes per second
    */

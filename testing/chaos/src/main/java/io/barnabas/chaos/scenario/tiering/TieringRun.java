@@ -3,6 +3,7 @@ package io.barnabas.chaos.scenario.tiering;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Testbed;
 import io.barnabas.chaos.scenario.cluster.LoggedErrors;
+import io.barnabas.chaos.scenario.tiering.Archive.Digests;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Configs;
@@ -93,7 +94,7 @@ final class TieringRun {
   }
 
   void carryOut(Testbed bed) throws Exception {
-    List<String> digests;
+    Digests digests;
     try (ClusterProcess cluster = bed.in("first").startCluster(3, settings);
         Admin admin = cluster.clients().admin()) {
       cluster
@@ -103,6 +104,7 @@ final class TieringRun {
       digests = writeUnderFaults(cluster, admin);
       awaitLocalRetention(cluster);
       compareRates(cluster, admin, digests);
+      readBack(cluster, digests);
       addBroker(cluster, admin);
       uploadTheRest(admin);
       LoggedErrors.check(cluster, report);
@@ -114,10 +116,9 @@ final class TieringRun {
   }
 
   /** Each fault comes in the middle of a stage of the writing, and lasts to the stage's end. */
-  private List<String> writeUnderFaults(ClusterProcess cluster, Admin admin) throws Exception {
+  private Digests writeUnderFaults(ClusterProcess cluster, Admin admin) throws Exception {
     Semaphore permits = new Semaphore(0);
-    FutureTask<List<String>> writer =
-        new FutureTask<>(() -> archive.write(cluster.clients(), permits));
+    FutureTask<Digests> writer = new FutureTask<>(() -> archive.write(cluster.clients(), permits));
     Thread.ofPlatform().daemon().start(writer);
     int perStage = Math.toIntExact(Math.ceilDiv(archive.records(), STAGES));
     for (int stage = 1; stage <= STAGES; stage++) {
@@ -182,23 +183,19 @@ final class TieringRun {
     return sum;
   }
 
-  private void readBack(ClusterProcess cluster, List<String> written)
+  private void readBack(ClusterProcess cluster, Digests written)
       throws InterruptedException, ExecutionException {
-    List<String> read = Archive.read(cluster.clients());
+    expect("the partitions' SHA-256", written.sha256(), Archive.readSha256(cluster.clients()));
     step("all is read back");
-    if (!read.equals(written)) {
-      report.complain("the partitions have the SHA-256 " + read + " in place of " + written);
-    }
   }
 
   /** The records that are still on the leaders' disks do not cross the link, and do not count. */
-  private void compareRates(ClusterProcess cluster, Admin admin, List<String> written)
-      throws Exception {
+  private void compareRates(ClusterProcess cluster, Admin admin, Digests written) throws Exception {
     double remoteBytes =
         (double) Offsets.sum(admin, TOPIC, OffsetSpec.earliestLocal()) * Archive.RECORD_BYTES;
     double cpuBeforeSeconds = cpuSeconds(cluster);
     long readNanos = System.nanoTime();
-    readBack(cluster, written);
+    expect("the partitions' CRC-32C", written.crc32c(), Archive.readCrc32c(cluster.clients()));
     double consumed = remoteBytes * 1e3 / Until.millisSince(readNanos);
     double cpuSeconds = cpuSeconds(cluster) - cpuBeforeSeconds;
     double downloaded = Archive.downloadRate(store);
@@ -263,7 +260,7 @@ final class TieringRun {
     return Offsets.sum(admin, TOPIC, OffsetSpec.earliestPendingUpload());
   }
 
-  private void restore(Testbed bed, List<String> digests) throws Exception {
+  private void restore(Testbed bed, Digests digests) throws Exception {
     try (ClusterProcess cluster = bed.startCluster(3, settings);
         Admin admin = cluster.clients().admin()) {
       Operator operator = new Operator(bed.launcher(), cluster.bootstrapServers(), bed.directory());
@@ -287,9 +284,9 @@ final class TieringRun {
     }
   }
 
-  private <T> void expect(String what, T expected, T restored) {
-    if (!expected.equals(restored)) {
-      report.complain("%s is %s in place of %s".formatted(what, restored, expected));
+  private <T> void expect(String what, T expected, T actual) {
+    if (!expected.equals(actual)) {
+      report.complain("%s is %s in place of %s".formatted(what, actual, expected));
     }
   }
 
