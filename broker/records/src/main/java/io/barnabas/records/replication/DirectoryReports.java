@@ -230,7 +230,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
       looked = newest;
       told.keySet().removeIf(each -> !isHere(each));
       told.entrySet().removeIf(each -> isObsolete(each.getKey(), each.getValue()));
-      actual = Map.copyOf(told);
+      actual = new HashMap<>(told);
     } finally {
       lock.unlock();
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class Peers implements AutoCloseable {
   private final Map<InetSocketAddress, PeerConnection> connections = new HashMap<>();
 
   /** Connections that newer ones have replaced. They only wait for their last replies. */
-  private final Set<PeerConnection> replaced = new HashSet<>();
+  private final Set<PeerConnection> replaced = new LinkedHashSet<>();
 
   private boolean closed;
 

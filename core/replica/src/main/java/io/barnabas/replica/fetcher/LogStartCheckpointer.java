@@ -6,7 +6,7 @@ import io.barnabas.replica.Worker;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Mutex;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -25,7 +25,7 @@ final class LogStartCheckpointer {
   private final Mutex lock = new Mutex();
 
   /** The directories with raised logs so far. Guarded by the lock. */
-  private final Map<DataDirectory, Writer> writers = new HashMap<>();
+  private final Map<DataDirectory, Writer> writers = new LinkedHashMap<>();
 
   LogStartCheckpointer(World world) {
     this.world = world;

@@ -18,7 +18,6 @@ import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -182,7 +181,7 @@ final class DirectoryReconciler {
   }
 
   private void resumeMoves() {
-    Map<PartitionLog, LogDirectory> targets = new HashMap<>();
+    Map<PartitionLog, LogDirectory> targets = new LinkedHashMap<>();
     for (TopicIdPartition id : node.strays().unfinishedMoves()) {
       own(id)
           .ifPresent(replica ->

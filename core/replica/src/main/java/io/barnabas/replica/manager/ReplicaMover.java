@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ final class ReplicaMover {
   private final Mutex lock = new Mutex();
 
   /** By source and target. Guarded by the lock. */
-  private final Map<List<DataDirectory>, Way> ways = new HashMap<>();
+  private final Map<List<DataDirectory>, Way> ways = new LinkedHashMap<>();
 
   /**
    * The way of each replica's last order. Opening a copy waits for a disk, and meanwhile its move
@@ -95,7 +96,7 @@ final class ReplicaMover {
    */
   CompletableFuture<Map<TopicIdPartition, Errors>> begin(Map<PartitionLog, LogDirectory> targets) {
     Map<TopicIdPartition, Errors> results = new ConcurrentHashMap<>();
-    Map<Way, Map<PartitionLog, LogDirectory>> byWay = new HashMap<>();
+    Map<Way, Map<PartitionLog, LogDirectory>> byWay = new LinkedHashMap<>();
     targets.forEach((log, target) -> {
       Optional<Way> way =
           log.directory() == target ? Optional.empty() : Optional.of(way(log, target));
@@ -107,7 +108,7 @@ final class ReplicaMover {
         cancel(log.id());
         results.put(log.id(), Errors.REPLICA_NOT_AVAILABLE);
       } else {
-        byWay.computeIfAbsent(way.get(), _ -> new HashMap<>()).put(log, target);
+        byWay.computeIfAbsent(way.get(), _ -> new LinkedHashMap<>()).put(log, target);
       }
     });
     List<CompletableFuture<Boolean>> begun = new ArrayList<>();

@@ -124,7 +124,7 @@ final class ReplicaReconciler {
    * moves have begun.
    */
   CompletableFuture<Map<TopicIdPartition, Errors>> move(Map<Replica, LogDirectory> targets) {
-    Map<PartitionLog, LogDirectory> logs = new HashMap<>();
+    Map<PartitionLog, LogDirectory> logs = new LinkedHashMap<>();
     targets.forEach((replica, target) -> logs.put(replica.log(), target));
     return node.moves().begin(logs);
   }
