@@ -230,6 +230,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
       looked = newest;
       told.keySet().removeIf(each -> !isHere(each));
       told.entrySet().removeIf(each -> isObsolete(each.getKey(), each.getValue()));
+      // The order of Map.copyOf differs between processes, so a seed would not repeat.
       actual = new HashMap<>(told);
     } finally {
       lock.unlock();

@@ -6,24 +6,21 @@ import io.barnabas.net.sasl.TokenSettings;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /** The keys of all issuers whose tokens clients may authenticate with. Thread-safe. */
 public final class IssuerKeys implements AutoCloseable {
-  private final Map<TokenSettings.Keys, TokenKeys> all;
+  private final Map<TokenSettings.Keys, TokenKeys> all = new LinkedHashMap<>();
 
   /** Those that the settings name. Listeners with the same ones share them. */
   public IssuerKeys(World world, NodeSettings settings) {
-    Map<TokenSettings.Keys, TokenKeys> found = new HashMap<>();
     SecuritySettings.of(settings)
         .mechanisms()
         .map(SaslSettings.Mechanism::tokens)
         .flatMap(Optional::stream)
-        .forEach(
-            tokens -> found.computeIfAbsent(tokens.keys(), keys -> new TokenKeys(world, keys)));
-    all = Map.copyOf(found);
+        .forEach(tokens -> all.computeIfAbsent(tokens.keys(), keys -> new TokenKeys(world, keys)));
   }
 
   /** Begins to read them. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DuplicateBrokerRegistrationException;
@@ -237,7 +238,8 @@ public record RegisterBroker(
           .filter(each -> !directories.contains(each))
           .forEach(each -> epochs.put(each, before.epoch()));
     }
-    old.forEach((each, epoch) -> {
+    Map<Uuid, Long> sorted = new TreeMap<>(old);
+    sorted.forEach((each, epoch) -> {
       // If no broker has used a directory, an operator has put its files there.
       if (epoch >= 0) {
         epochs.putIfAbsent(each, epoch);

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -196,7 +197,7 @@ final class DirectoryReconciler {
 
   /** Closes corrupt replicas. {@link #open} then decides about their repair. */
   private void takeOutCorrupt(ClusterImage wanted) {
-    for (TopicIdPartition id : Set.copyOf(corruptions.keySet())) {
+    for (TopicIdPartition id : List.copyOf(corruptions.keySet())) {
       if (node.moves().isEnding(id)) {
         continue;
       }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -99,8 +98,8 @@ final class StrayReplicas {
     return Optional.ofNullable(unfinishedMoves.remove(id));
   }
 
-  Set<TopicIdPartition> unfinishedMoves() {
-    return Set.copyOf(unfinishedMoves.keySet());
+  List<TopicIdPartition> unfinishedMoves() {
+    return List.copyOf(unfinishedMoves.keySet());
   }
 
   private void findCopies(LogDirectory directory, ClusterImage wanted) {

@@ -41,7 +41,7 @@ class RepeatableRunTest {
   }
 
   @Test
-  void manyReplicasMoveAtOnce() {
+  void aFollowerStopsAfterManyMovesHaveBegun() {
     assertRepeats(RepeatableRunTest::moveAll);
   }
 
@@ -56,7 +56,9 @@ class RepeatableRunTest {
         };
     SimulatedCluster.run(1, 3, SETTINGS, run);
     SimulatedCluster.run(1, 3, SETTINGS, run);
-    assertThat(hashes.get(1)).isEqualTo(hashes.get(0));
+    assertThat(hashes.get(1))
+        .as("the trace, which -Dsimulation.traces writes")
+        .isEqualTo(hashes.get(0));
   }
 
   private static void fill(SimulatedCluster cluster) throws IOException {
@@ -78,6 +80,7 @@ class RepeatableRunTest {
       var response =
           client.call(ApiKeys.DELETE_RECORDS, 2, request, DeleteRecordsResponseData.class);
       assertThat(response.topics())
+          .hasSameSizeAs(TOPICS)
           .extracting(topic -> topic.partitions().find(0).lowWatermark())
           .containsOnly(1L);
     }
@@ -95,6 +98,7 @@ class RepeatableRunTest {
           client.call(
               ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request, AlterReplicaLogDirsResponseData.class);
       assertThat(response.results())
+          .hasSameSizeAs(TOPICS)
           .extracting(topic -> Errors.forCode(topic.partitions().getFirst().errorCode()))
           .containsOnly(Errors.NONE);
     }
