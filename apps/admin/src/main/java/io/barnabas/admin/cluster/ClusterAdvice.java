@@ -24,6 +24,10 @@ import java.util.stream.Stream;
  * findings, and {@code explain} adds the evidence from the nodes' reports.
  */
 public final class ClusterAdvice {
+  /** Follows each advice to remove a broker that is down. */
+  public static final String REMOVAL_NEEDS =
+      "For that, each of its partitions needs a leader and a spare broker.";
+
   private static final int MOST_NAMED = 3;
   private static final int USUAL_REPLICAS = 3;
 
@@ -123,7 +127,8 @@ public final class ClusterAdvice {
               "Node %s is fenced.",
               toStart(ids(fenced))
                   + " A node that lost its disk starts with an empty directory; for one that will"
-                  + " not return, run 'barnabas cluster remove-broker NODE'."
+                  + " not return, run 'barnabas cluster remove-broker NODE'. "
+                  + REMOVAL_NEEDS
                   + healing(view, fenced)));
     }
     findings.addAll(aboutVoters(view));
@@ -262,8 +267,8 @@ public final class ClusterAdvice {
                     "Node %s has replicas, but is not registered.".formatted(id))
                 .step(
                     ("Replace the replicas of the unregistered node %s:"
-                            + " 'barnabas cluster remove-broker %s'.")
-                        .formatted(id, id))
+                            + " 'barnabas cluster remove-broker %s'. %s")
+                        .formatted(id, id, REMOVAL_NEEDS))
                 .at(OptionalInt.of(id)))
         .toList();
   }

@@ -326,7 +326,8 @@ class ClusterAdviceTest {
         .containsExactly(
             "Start node 2 again, or see its log output if it runs. A node that lost its disk starts"
                 + " with an empty directory; for one that will not return, run 'barnabas cluster"
-                + " remove-broker NODE'.");
+                + " remove-broker NODE'. For that, each of its partitions needs a leader and a"
+                + " spare broker.");
     assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 2, 3), topic("t", 2), members)))
         .hasSize(2)
         .first()

@@ -221,13 +221,23 @@ public final class MembershipRequests {
           command.id());
       return;
     }
+    long usedEpoch = MembershipFields.usedEpoch(request).orElse(UNUSED);
+    if (usedEpoch == UNUSED) {
+      LOG.warn(
+          "Broker {} starts with new data directories, and copies its replicas from their leaders."
+              + " A partition that no other broker can lead stays without a leader until the former"
+              + " directories return, or until an unclean election. Only directories that you have"
+              + " filled from a backup need \"barnabas restore\"",
+          command.id());
+      return;
+    }
     LOG.warn(
         "Broker {} starts with old or other files: they were last used with epoch {}, and {}. Its"
             + " replicas are out of sync. A partition that no other broker can lead stays without a"
             + " leader until an unclean election. If newer files do not exist any more, stop it,"
             + " run \"barnabas restore\" with its data directories, and start it",
         command.id(),
-        MembershipFields.usedEpoch(request).orElse(UNUSED),
+        usedEpoch,
         before
             .map(known -> "the broker had epoch %s since".formatted(known.epoch()))
             .orElse("the broker was unregistered, so that they cannot be told from old ones"));

@@ -70,6 +70,23 @@ class LogLinesTest {
   }
 
   @Test
+  void aReplacedBrokerIsNotToldToStop() {
+    SimulatedCluster.run(
+        1,
+        3,
+        cluster -> {
+          int broker = cluster.other();
+          cluster.kill(broker);
+          DirectoryCopy.clear(
+              cluster.world().machine(SimulatedCluster.machine(broker)).disk(), DATA);
+          start(cluster, broker);
+          assertThat(lines("stop it")).isEmpty();
+          assertThat(lines("Broker %s starts with new data directories".formatted(broker)))
+              .hasSize(1);
+        });
+  }
+
+  @Test
   void aLeaderComesBackWithARecordThatNobodyElseGot() {
     SimulatedCluster.run(
         1,

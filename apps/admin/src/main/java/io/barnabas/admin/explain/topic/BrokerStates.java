@@ -73,7 +73,9 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
         Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
             .step(ClusterAdvice.toStart(List.of(node)))
             .step(
-                "If it will not return, remove it. Other brokers take any replicas that it has.",
+                "If it has lost its disk, start it with an empty directory. If it will not return,"
+                    + " remove it. "
+                    + ClusterAdvice.REMOVAL_NEEDS,
                 ShellCommand.of("cluster remove-broker", node));
     return fencing(node).map(event -> finding.since(event.timeMs())).orElse(finding);
   }

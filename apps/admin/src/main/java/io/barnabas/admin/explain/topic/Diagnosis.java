@@ -29,7 +29,8 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
               TopicCause.BROKER_UNREGISTERED,
               "Node %s is not registered in the cluster.".formatted(node),
               Step.of(
-                  "Start it, or else reassign its replicas to the other nodes.",
+                  "Start it, or else reassign its replicas to the other nodes. "
+                      + ClusterAdvice.REMOVAL_NEEDS,
                   ShellCommand.of("cluster remove-broker", node))));
     }
     return ofDisk(node, replica.disk().orElse(DiskState.UNKNOWN))

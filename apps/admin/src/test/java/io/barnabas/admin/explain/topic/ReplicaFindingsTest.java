@@ -69,6 +69,16 @@ class ReplicaFindingsTest {
   }
 
   @Test
+  void theAdviceToRemoveABrokerSaysWhatThatNeeds() {
+    assertThat(BROKERS.fenced(3).steps().getLast().text())
+        .contains("empty directory", "a leader and a spare broker");
+    PartitionView onUnregistered =
+        partition(0, "'leader':1,'isr':[1]", LEADER + ",{'node':4,'source':'NONE'}");
+    assertThat(findings(List.of(), onUnregistered).getFirst().steps().getFirst().text())
+        .contains("a leader and a spare broker");
+  }
+
+  @Test
   void anOfflinePartitionWaitsOnlyForItsEligibleReplicas() {
     String replicas =
         "{'node':3,'source':'NONE'},{'node':4,'source':'NONE'},{'node':2,'source':'OWN'}";
