@@ -56,7 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} brokers are fenced."
-          do: Restart them. 'barnabas cluster status' says when the balancer replaces their replicas. 'barnabas cluster remove-broker' removes a broker that is permanently lost.
+          do: Restart them. 'barnabas cluster status' says when the balancer replaces their replicas. 'barnabas cluster remove-broker' removes a broker that is permanently lost, if each of its partitions has a leader and a spare broker.
       - alert: BarnabasBrokerFlaps
         expr: barnabas_broker_recent_failures{job="barnabas"} >= 3
         labels: {severity: warning}

@@ -1,7 +1,11 @@
 package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.admin.balance.BrokerRemoval;
+import io.barnabas.admin.balance.MoveExecutor;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
 import io.barnabas.world.real.RealWorld;
@@ -10,10 +14,14 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +163,50 @@ class MembershipCommandsTest {
     assertThat(terminal.output("cluster remove-broker --from-node 2")).isEmpty();
     start(2);
     terminal.await(3, "cluster ready-to-remove 2", "Node 2 is not cordoned");
+  }
+
+  @Test
+  void aTopicThatIsCreatedDuringARemovalLeavesTheBrokerBeforeItStops() {
+    Iterator<String> late = List.of("t --partitions 2 --replicas 1").iterator();
+    BrokerRemoval removal =
+        removeSecond(line -> {
+          late.forEachRemaining(this::createTopic);
+          if (line.startsWith("Stop node 2")) {
+            stop(2);
+          }
+        });
+    assertThat(removal.movedPartitions()).isOne();
+    terminal.await(0, "cluster status", " 1 node,");
+  }
+
+  @Test
+  void aBrokerThatGetsAReplicaJustBeforeItStopsStaysRegistered() {
+    Consumer<String> operator =
+        line -> {
+          if (line.startsWith("Stop node 2")) {
+            createTopic("t --replicas 2");
+            stop(2);
+          }
+        };
+    assertThatThrownBy(() -> removeSecond(operator))
+        .hasMessageContaining("no other broker for a replica of t-0");
+    terminal.await(3, "cluster status", " 2 nodes");
+  }
+
+  /** Runs what {@code remove-broker} runs. It waits while the operator reacts to a line. */
+  private BrokerRemoval removeSecond(Consumer<String> operator) {
+    int port = Objects.requireNonNull(nodes.get(1)).addresses().getFirst().getPort();
+    Properties config = new Properties();
+    config.setProperty("bootstrap.servers", "127.0.0.1:" + port);
+    try (Admin admin = Admin.create(config);
+        Reports reports = new Reports(config)) {
+      return BrokerRemoval.run(new MoveExecutor(admin, reports, 0, 1, operator), 2, List.of(2));
+    }
+  }
+
+  private void createTopic(String arguments) {
+    terminal.output("topics create " + arguments);
+    awaitOnEachNode(status -> status.contains(" 1 topic,"));
   }
 
   /** A command may ask any node, so each node must know the last change first. */

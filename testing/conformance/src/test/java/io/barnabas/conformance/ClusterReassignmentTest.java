@@ -131,6 +131,33 @@ class ClusterReassignmentTest {
     assertThat(subject.read(topic, 0)).hasSize(BIG_RECORDS);
   }
 
+  /** Kafka has no balancer, so there the command makes the reassignment itself. */
+  @Test
+  void aCommandFailsIfItsMoveIsCancelledAndCanBeRepeated() throws Exception {
+    Topic topic = bigTopic();
+    TopicPartition partition = new TopicPartition(topic.name(), 0);
+    String command =
+        "topics replicas %s 3 -b %s"
+            .formatted(topic.name(), subject.cluster().node(1).bootstrapServers());
+    Process slow =
+        CommandLine.begin(directory, List.of((command + " --throttle 10KiB").split(" ", -1)));
+    try (Admin admin = subject.admin(1)) {
+      ClusterSubject.await(
+          "the move has begun",
+          () -> admin.listPartitionReassignments().reassignments().get().containsKey(partition));
+      admin.alterPartitionReassignments(Map.of(partition, Optional.empty())).all().get();
+      ClusterSubject.await("the command has ended", () -> !slow.isAlive());
+      assertThat(slow.exitValue()).isOne();
+      assertThat(directory.resolve("err")).content().contains("cancelled or replaced");
+    } finally {
+      slow.destroyForcibly();
+    }
+    awaitReplicas(topic, Map.of(0, List.of(1, 2)));
+    CommandLine.Result again = CommandLine.run(List.of(command.split(" ", -1)));
+    assertThat(again.exitCode()).as("%s", again).isZero();
+    awaitReplicas(topic, Map.of(0, List.of(1, 2, 3)));
+  }
+
   /** A replica that no running broker can take stays to come, until it is given up. */
   @Test
   void toABrokerThatIsDown() throws Exception {

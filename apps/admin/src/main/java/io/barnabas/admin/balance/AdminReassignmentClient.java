@@ -1,6 +1,7 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.topics.Topics;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,14 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -25,7 +30,25 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param admin the caller closes it
  */
 record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
-  private static final long PAUSE_MS = 250;
+  @Override
+  public Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of) {
+    Set<String> names = of.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    Map<TopicPartition, Assignment> assignments = new HashMap<>();
+    for (TopicDescription topic : Topics.describeExisting(admin, names)) {
+      for (TopicPartitionInfo each : topic.partitions()) {
+        TopicPartition id = new TopicPartition(topic.name(), each.partition());
+        if (of.contains(id)) {
+          assignments.put(
+              id, new Assignment(ids(each.replicas()), ids(each.isr()), Topics.hasLeader(each)));
+        }
+      }
+    }
+    return assignments;
+  }
+
+  private static Set<Integer> ids(List<Node> nodes) {
+    return nodes.stream().map(Node::id).collect(Collectors.toUnmodifiableSet());
+  }
 
   @Override
   public void move(Map<TopicPartition, List<Integer>> targets) {

@@ -1,28 +1,48 @@
 package io.barnabas.admin.balance;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.balance.MoveExecutor.Round;
+import io.barnabas.admin.balance.ReassignmentClient.Assignment;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.balancer.plan.BalancePlan.Move;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
-/** Carries out a plan in a cluster without a balancer, a few partitions at a time. */
+/**
+ * Carries out a plan in a cluster without a balancer, a few partitions at a time. For one use by
+ * one thread.
+ */
 final class BalanceExecution {
   /** The copied bytes are reported after this many checks. */
   private static final int LOOKS = 8;
 
+  /** A partition may lack a leader this long. A restart takes less. */
+  private static final long PATIENT_LOOKS = 60_000 / ReassignmentClient.PAUSE_MS;
+
+  /** For so long a broker's metadata may not show that a reassignment has completed. */
+  private static final long LAGGING_LOOKS = 10_000 / ReassignmentClient.PAUSE_MS;
+
   private final ReassignmentClient cluster;
   private final Throttle throttle;
   private final Consumer<String> progress;
+
+  /** The target replicas of each reassignment that has begun, and has not completed. */
+  private final Map<TopicPartition, List<Integer>> incomplete = new LinkedHashMap<>();
+
+  private int done;
 
   /**
    * Prepares an execution.
@@ -53,24 +73,81 @@ final class BalanceExecution {
   /**
    * Waits for the moves that are under way, carries out the new moves, and removes the throttle.
    *
-   * @param moving the moves that are under way
+   * @param concerns selects the moves under way that the plan relies on
+   * @throws AdminException if a move is cancelled, or cannot begin for lack of a leader
    */
-  void move(List<Move> moves, Map<TopicPartition, PartitionReassignment> moving, int atOnce) {
+  void move(Round plan, BiPredicate<TopicPartition, PartitionReassignment> concerns, int atOnce) {
     List<Throttle.Copying> underWay =
-        moving.entrySet().stream().map(e -> copying(e.getKey(), e.getValue())).toList();
+        plan.underWay().entrySet().stream().map(e -> copying(e.getKey(), e.getValue())).toList();
+    plan.underWay().forEach((id, way) -> incomplete.put(id, target(way)));
     throttle.add(underWay);
-    awaitArrival(underWay, 0, moving.size());
-    for (int done = 0; done < moves.size(); done += atOnce) {
-      List<Move> next = moves.subList(done, Math.min(moves.size(), done + atOnce));
-      List<Throttle.Copying> copies = next.stream().map(BalanceExecution::copying).toList();
-      throttle.add(copies);
-      Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
-      next.forEach(move -> targets.put(move.id(), move.to()));
-      cluster.move(targets);
-      awaitArrival(copies, done, moves.size());
-      electPreferred(targets.keySet());
+    awaitEnd(underWay, underWay.size());
+    plan.underWay().entrySet().stream()
+        .filter(e -> !concerns.test(e.getKey(), e.getValue()))
+        .forEach(e -> incomplete.remove(e.getKey()));
+    done = 0;
+    List<Move> left = moveThoseWithLeaders(plan.moves(), atOnce);
+    for (int looks = 0; looks < PATIENT_LOOKS && !left.isEmpty() && incomplete.isEmpty(); looks++) {
+      if (looks == 0) {
+        progress.accept("Waiting for a leader of %s.".formatted(left.getFirst().id()));
+      }
+      cluster.pause();
+      if (assignments(left).values().stream().anyMatch(Assignment::hasLeader)) {
+        left = moveThoseWithLeaders(left, atOnce);
+      }
     }
     throttle.remove(underWay);
+    if (!incomplete.isEmpty()) {
+      throw new AdminException(
+          ("The move of %s was cancelled or replaced, or a new replica has left the ISR."
+                  + " To go on, run the command again.")
+              .formatted(incomplete.keySet().iterator().next()));
+    } else if (!left.isEmpty()) {
+      throw new AdminException(
+          "%s has no leader, so it was not moved. Start its brokers, and run the command again."
+              .formatted(left.getFirst().id()));
+    }
+  }
+
+  /**
+   * Returns the other moves. Without a leader nothing is copied, and an unclean election would
+   * choose the new, empty replica.
+   */
+  private List<Move> moveThoseWithLeaders(List<Move> moves, int atOnce) {
+    int of = done + moves.size();
+    List<Move> leaderless = new ArrayList<>();
+    for (int from = 0; from < moves.size() && incomplete.isEmpty(); from += atOnce) {
+      List<Move> next = moves.subList(from, Math.min(moves.size(), from + atOnce));
+      Map<TopicPartition, Assignment> now = assignments(next);
+      List<Move> led = new ArrayList<>();
+      for (Move move : next) {
+        Assignment its = now.get(move.id());
+        // The controller refuses a partition that does not exist.
+        (its == null || its.hasLeader() ? led : leaderless).add(move);
+      }
+      if (!led.isEmpty()) {
+        moveTogether(led, of);
+      }
+    }
+    return leaderless;
+  }
+
+  private Map<TopicPartition, Assignment> assignments(List<Move> moves) {
+    return cluster.assignments(moves.stream().map(Move::id).collect(Collectors.toSet()));
+  }
+
+  private void moveTogether(List<Move> moves, int of) {
+    List<Throttle.Copying> copies = moves.stream().map(BalanceExecution::copying).toList();
+    throttle.add(copies);
+    Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
+    moves.forEach(move -> targets.put(move.id(), move.to()));
+    cluster.move(targets);
+    incomplete.putAll(targets);
+    awaitEnd(copies, of);
+    targets.keySet().removeAll(incomplete.keySet());
+    if (!targets.isEmpty()) {
+      electPreferred(targets.keySet());
+    }
   }
 
   private static Throttle.Copying copying(Move move) {
@@ -83,18 +160,26 @@ final class BalanceExecution {
     return new Throttle.Copying(id, senders, way.addingReplicas());
   }
 
-  private void awaitArrival(List<Throttle.Copying> copies, int doneBefore, int of) {
+  /** A cancelled reassignment leaves the controller's list too, so the replicas must tell. */
+  private void awaitEnd(List<Throttle.Copying> copies, int of) {
     List<Throttle.Copying> waiting = new ArrayList<>(copies);
-    int done = doneBefore;
+    Map<TopicPartition, Integer> looksSinceEnd = new HashMap<>();
     for (int look = 1; !waiting.isEmpty(); look++) {
-      Set<TopicPartition> asked = new HashSet<>();
-      waiting.forEach(copying -> asked.add(copying.id()));
-      Set<TopicPartition> moving = cluster.moving(asked).keySet();
-      for (Throttle.Copying copying : List.copyOf(waiting)) {
-        if (!moving.contains(copying.id())) {
+      Set<TopicPartition> ended = new HashSet<>();
+      waiting.forEach(copying -> ended.add(copying.id()));
+      ended.removeAll(cluster.moving(ended).keySet());
+      Map<TopicPartition, Assignment> now = ended.isEmpty() ? Map.of() : cluster.assignments(ended);
+      for (Throttle.Copying copying :
+          waiting.stream().filter(it -> ended.contains(it.id())).toList()) {
+        Assignment its = now.get(copying.id());
+        if (its == null || isComplete(copying, its)) {
           waiting.remove(copying);
+          incomplete.remove(copying.id());
           done++;
-          progress.accept("%s is reassigned (%s of %s)".formatted(copying.id(), done, of));
+          String outcome = its == null ? "does not exist any more" : "is reassigned";
+          progress.accept("%s %s (%s of %s)".formatted(copying.id(), outcome, done, of));
+        } else if (looksSinceEnd.merge(copying.id(), 1, Integer::sum) > LAGGING_LOOKS) {
+          waiting.remove(copying);
         }
       }
       if (!waiting.isEmpty()) {
@@ -104,6 +189,12 @@ final class BalanceExecution {
         cluster.pause();
       }
     }
+  }
+
+  /** Metadata from before a cancellation lists the new replicas, but not in the ISR. */
+  private boolean isComplete(Throttle.Copying copying, Assignment now) {
+    return now.replicas().equals(Set.copyOf(incomplete.getOrDefault(copying.id(), List.of())))
+        && now.isr().containsAll(copying.receivers());
   }
 
   /**

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.cluster.Voters;
+import io.barnabas.admin.topics.Topics;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
@@ -11,6 +12,9 @@ import org.apache.kafka.clients.admin.Admin;
 /** A broker that was removed from the cluster. */
 public record BrokerRemoval(int node, int movedPartitions) {
   private static final long PAUSE_MS = 500;
+
+  /** For so long a broker's metadata may still show a replica that has moved. */
+  private static final long LAGGING_LOOKS = 5_000 / PAUSE_MS;
 
   /**
    * Moves a broker's replicas away, removes it from the voters, waits until it is stopped, and
@@ -28,6 +32,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
       throw new AdminException("The cluster has no broker %s.".formatted(id));
     }
     int moved = BrokerDrain.empty(executor, input, id, leaving);
+    moved += moveNewReplicas(executor, id, leaving);
     if (Voters.remove(admin, id).isChanged()) {
       progress.accept("Node %s is not a voter any more.".formatted(id));
       progress.accept(Voters.tolerance(Voters.countWithout(admin, id)));
@@ -38,10 +43,38 @@ public record BrokerRemoval(int node, int movedPartitions) {
         Blocking.sleep(PAUSE_MS);
       }
     }
+    moved += moveNewReplicas(executor, id, leaving);
     if (isRegistered) {
       Blocking.await(admin.unregisterBroker(id).all());
     }
     return new BrokerRemoval(id, moved);
+  }
+
+  /** A broker that is not cordoned gets its share of the partitions that are created meanwhile. */
+  private static int moveNewReplicas(MoveExecutor executor, int id, List<Integer> leaving) {
+    int moved = 0;
+    for (int rounds = 0; keepsReplicas(executor.admin(), id); rounds++) {
+      if (rounds == QueuedExecution.MOST_ROUNDS) {
+        throw new AdminException(
+            "Node %s keeps getting new replicas. While it runs, use 'barnabas cluster drain %s'."
+                .formatted(id, id));
+      }
+      moved += BrokerDrain.empty(executor, executor.input(), id, leaving);
+    }
+    return moved;
+  }
+
+  private static boolean keepsReplicas(Admin admin, int id) {
+    for (int looks = 0; looks < LAGGING_LOOKS; looks++) {
+      if (Topics.describeExisting(admin, Topics.names(admin, true)).stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .flatMap(partition -> partition.replicas().stream())
+          .noneMatch(replica -> replica.id() == id)) {
+        return false;
+      }
+      Blocking.sleep(PAUSE_MS);
+    }
+    return true;
   }
 
   /** Unregisters a node that is gone for good, without copying its replicas. */

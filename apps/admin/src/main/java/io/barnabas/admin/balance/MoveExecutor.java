@@ -53,8 +53,7 @@ public record MoveExecutor(
   /** Waits until the moves are made. */
   void run(Task task, Round first) {
     if (BalancerView.read(reports, BalancerQuery.page(0, 0)).isEmpty()) {
-      BalanceExecution.of(admin, bytesPerSecond, progress)
-          .move(first.moves(), first.underWay(), atOnce);
+      BalanceExecution.of(admin, bytesPerSecond, progress).move(first, task.concerns(), atOnce);
       return;
     }
     new QueuedExecution(new RemoteBalancer(reports, new Pace(bytesPerSecond, atOnce)), progress)

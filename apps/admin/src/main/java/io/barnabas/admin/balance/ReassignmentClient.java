@@ -11,6 +11,14 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** The requests that are needed to move partitions. Each method waits for the response. */
 interface ReassignmentClient {
+  long PAUSE_MS = 250;
+
+  /** A partition as one broker's metadata shows it, which may lag behind the controller's. */
+  record Assignment(Set<Integer> replicas, Set<Integer> isr, boolean hasLeader) {}
+
+  /** Leaves out partitions that do not exist. */
+  Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of);
+
   void move(Map<TopicPartition, List<Integer>> targets);
 
   /** The moves of these partitions that are still under way. */

@@ -164,7 +164,7 @@ public final class BalancerText {
           Step.of("Let it act.", ShellCommand.of("cluster config set", "balancer.mode=on"));
       case "BROKERS_AWAY" ->
           Step.of(
-              "Start them, or remove each that is lost for good.",
+              "Start them, or remove each that is lost for good. " + ClusterAdvice.REMOVAL_NEEDS,
               ShellCommand.of("cluster remove-broker", "NODE"));
       case "UPGRADE_UNDER_WAY" -> Step.of("Finish the rolling upgrade.");
       case "BROKER_AWAITED" ->

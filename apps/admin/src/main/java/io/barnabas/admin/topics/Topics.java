@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -112,10 +113,28 @@ public final class Topics {
 
   /** Describes all topics that the principal may see. */
   public static Collection<TopicDescription> describeAll(Admin admin, boolean withInternal) {
-    Set<String> names =
-        Blocking.await(
-            admin.listTopics(new ListTopicsOptions().listInternal(withInternal)).names());
-    return Blocking.await(admin.describeTopics(names).allTopicNames()).values();
+    return Blocking.await(admin.describeTopics(names(admin, withInternal)).allTopicNames())
+        .values();
+  }
+
+  public static Set<String> names(Admin admin, boolean withInternal) {
+    return Blocking.await(
+        admin.listTopics(new ListTopicsOptions().listInternal(withInternal)).names());
+  }
+
+  /** Leaves out the topics that the responding broker does not know. */
+  public static List<TopicDescription> describeExisting(Admin admin, Set<String> names) {
+    return admin.describeTopics(names).topicNameValues().values().stream()
+        .flatMap(Topics::existing)
+        .toList();
+  }
+
+  private static Stream<TopicDescription> existing(KafkaFuture<TopicDescription> response) {
+    try {
+      return Stream.of(Blocking.await(response));
+    } catch (UnknownTopicOrPartitionException e) {
+      return Stream.empty();
+    }
   }
 
   /** Whether a partition has a leader. Kafka's client has two ways to say that it has none. */

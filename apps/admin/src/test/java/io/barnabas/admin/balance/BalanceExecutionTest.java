@@ -1,7 +1,9 @@
 package io.barnabas.admin.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.admin.balance.ReassignmentClient.Assignment;
 import io.barnabas.balancer.plan.BalancePlan;
 import io.barnabas.balancer.plan.BalancePlan.Move;
 import java.util.ArrayList;
@@ -22,6 +24,8 @@ class BalanceExecutionTest {
   private static final TopicPartition P0 = new TopicPartition("t", 0);
   private static final TopicPartition P1 = new TopicPartition("t", 1);
   private static final TopicPartition U0 = new TopicPartition("u", 0);
+  private static final Assignment ON_FIRST = new Assignment(Set.of(1), Set.of(1), true);
+  private static final Assignment OFFLINE = new Assignment(Set.of(1), Set.of(), false);
 
   private final FakeCluster cluster = new FakeCluster();
   private final List<String> told = new ArrayList<>();
@@ -35,6 +39,22 @@ class BalanceExecutionTest {
     private final List<String> asked = new ArrayList<>();
     private int looks = 1;
     private int paused;
+    private final Map<TopicPartition, Set<Integer>> arrived = new HashMap<>();
+
+    /** What the metadata shows in place of a completed move, for so many pauses. */
+    private final Map<TopicPartition, Assignment> shown = new HashMap<>();
+
+    private int shownPauses = Integer.MAX_VALUE;
+
+    @Override
+    public Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of) {
+      Map<TopicPartition, Assignment> some = new HashMap<>();
+      for (TopicPartition id : of) {
+        Set<Integer> replicas = arrived.getOrDefault(id, Set.of(1));
+        some.put(id, shown.getOrDefault(id, new Assignment(replicas, replicas, true)));
+      }
+      return some;
+    }
 
     @Override
     public void move(Map<TopicPartition, List<Integer>> targets) {
@@ -91,7 +111,11 @@ class BalanceExecutionTest {
     @Override
     public void pause() {
       if (++paused == looks) {
+        moving.forEach((id, way) -> arrived.put(id, Set.copyOf(BalanceExecution.target(way))));
         moving.clear();
+      }
+      if (--shownPauses == 0) {
+        shown.clear();
       }
     }
   }
@@ -99,7 +123,7 @@ class BalanceExecutionTest {
   private void run(
       long rate, int atOnce, Map<TopicPartition, PartitionReassignment> moving, Move... moves) {
     new BalanceExecution(cluster, new Throttle(cluster, rate), told::add)
-        .move(List.of(moves), moving, atOnce);
+        .move(new MoveExecutor.Round(List.of(moves), moving), (id, _) -> !id.equals(U0), atOnce);
   }
 
   private static Move move(TopicPartition id, List<Integer> from, List<Integer> to) {
@@ -169,6 +193,65 @@ class BalanceExecutionTest {
     assertThat(cluster.asked).hasSize(2).first().asString().startsWith("move {t-0=[2]}");
     assertThat(told).startsWith("u-0 is reassigned (1 of 1)");
     assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void aCancelledMoveFailsAndLeavesNoThrottle() {
+    cluster.shown.put(P0, ON_FIRST);
+    assertThatThrownBy(() -> run(1_000, 1, Map.of(), toSecond(P0), toSecond(P1)))
+        .hasMessageContaining("t-0 was cancelled");
+    assertThat(told).noneMatch(line -> line.contains("is reassigned"));
+    assertThat(cluster.asked).singleElement().asString().startsWith("move {t-0=[2]}");
+    assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void aNewReplicaOutsideTheIsrDoesNotCompleteAMove() {
+    cluster.shown.put(P0, new Assignment(Set.of(1, 2), Set.of(1), true));
+    assertThatThrownBy(() -> run(0, 1, Map.of(), move(P0, List.of(1), List.of(1, 2))))
+        .hasMessageContaining("t-0 was cancelled");
+  }
+
+  @Test
+  void aCancelledMoveOfAnotherRunMattersOnlyIfThePlanReliesOnIt() {
+    PartitionReassignment way = new PartitionReassignment(List.of(2, 1), List.of(2), List.of(1));
+    cluster.shown.putAll(Map.of(U0, ON_FIRST, P0, ON_FIRST));
+    run(0, 1, Map.of(U0, way));
+    assertThat(told).noneMatch(line -> line.contains("is reassigned"));
+    assertThatThrownBy(() -> run(0, 1, Map.of(P0, way))).hasMessageContaining("t-0 was cancelled");
+  }
+
+  @Test
+  void laggingMetadataIsNoCancellation() {
+    cluster.shown.put(P0, ON_FIRST);
+    cluster.shownPauses = 5;
+    run(0, 1, Map.of(), toSecond(P0));
+    assertThat(told).containsExactly("t-0 is reassigned (1 of 1)");
+  }
+
+  @Test
+  void aPartitionWithoutALeaderGetsNoEmptyReplicaAndHoldsUpNoOther() {
+    cluster.shown.put(P0, OFFLINE);
+    assertThatThrownBy(() -> run(1_000, 2, Map.of(), toSecond(P0), toSecond(P1)))
+        .hasMessageContaining("t-0 has no leader");
+    assertThat(cluster.arrived).containsOnlyKeys(P1);
+    assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void aPartitionMovesOnceItsLeaderIsBack() {
+    cluster.shown.put(P0, OFFLINE);
+    cluster.shownPauses = 100;
+    run(0, 2, Map.of(), toSecond(P0), toSecond(P1));
+    assertThat(told)
+        .containsExactly(
+            "t-1 is reassigned (1 of 2)",
+            "Waiting for a leader of t-0.",
+            "t-0 is reassigned (2 of 2)");
+  }
+
+  private static Move toSecond(TopicPartition id) {
+    return move(id, List.of(1), List.of(2));
   }
 
   @Test

@@ -224,10 +224,11 @@ public final class MembershipRequests {
     long usedEpoch = MembershipFields.usedEpoch(request).orElse(UNUSED);
     if (usedEpoch == UNUSED) {
       LOG.warn(
-          "Broker {} starts with new data directories, and copies its replicas from their leaders."
-              + " A partition that no other broker can lead stays without a leader until the former"
-              + " directories return, or until an unclean election. Only directories that you have"
-              + " filled from a backup need \"barnabas restore\"",
+          "Broker {} starts with new data directories, or ones without a valid broker.epoch, and"
+              + " copies its replicas from their leaders. A partition that no other broker can lead"
+              + " stays without a leader until the former directories return, or until an unclean"
+              + " election. Only directories that hold the newest records need"
+              + " \"barnabas restore\"",
           command.id());
       return;
     }
