@@ -1,6 +1,7 @@
 package io.barnabas.cli;
 
 import io.barnabas.server.Node;
+import io.barnabas.server.Quorums;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Threads;
 import java.io.IOException;
@@ -83,6 +84,7 @@ final class RehearsedCluster implements AutoCloseable {
         return false;
       }
     }
+    Quorums.rehearse();
     return true;
   }
 

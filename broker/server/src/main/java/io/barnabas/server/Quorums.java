@@ -14,6 +14,7 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
 import io.barnabas.quorum.ratis.RatisQuorum;
+import io.barnabas.quorum.ratis.RatisRehearsal;
 import io.barnabas.quorum.ratis.config.ExistingData;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisTuning;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** The quorums that ship: Apache Ratis if the settings name voters, else a standalone node's. */
-final class Quorums implements QuorumFactory {
+public final class Quorums implements QuorumFactory {
   /** Cannot be a partition's folder, because the names of those end with a number. */
   private static final String STANDALONE_FOLDER = "quorum";
 
@@ -43,6 +44,13 @@ final class Quorums implements QuorumFactory {
 
   /** Empty until a node with a quorum has asked for it. */
   private volatile Optional<ControllerPort> port = Optional.empty();
+
+  Quorums() {}
+
+  /** For the AOT cache: loads the classes that only some failovers need. */
+  public static void rehearse() {
+    RatisRehearsal.describeReply();
+  }
 
   @Override
   public Optional<ControllerPort> port(World world, NodeSettings settings) throws StartupException {
