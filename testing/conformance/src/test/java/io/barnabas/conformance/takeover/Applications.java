@@ -8,10 +8,12 @@ import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Configs;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.harness.KafkaRelease;
+import io.barnabas.harness.RawClient;
 import io.barnabas.harness.Reads;
 import io.barnabas.harness.TakeoverCluster;
 import io.barnabas.harness.Until;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +49,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -213,6 +218,35 @@ final class Applications implements AutoCloseable {
                 .all()
                 .get()
                 .isEmpty());
+    awaitReplicas(topic.name(), Objects.requireNonNull(topic.replicasAssignments().get(0)));
+  }
+
+  /** Waits for every broker's metadata, because a client's next request may go to any of them. */
+  void awaitReplicas(String topic, List<Integer> replicas) throws Exception {
+    Until.holds(
+        "all brokers have %s on %s".formatted(topic, replicas),
+        () -> {
+          for (Node broker : admin.describeCluster().nodes().get()) {
+            if (!replicasSeenBy(broker, topic).equals(replicas)) {
+              return false;
+            }
+          }
+          return true;
+        });
+  }
+
+  private static List<Integer> replicasSeenBy(Node broker, String topic) throws IOException {
+    var request =
+        new MetadataRequestData()
+            .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)))
+            .setAllowAutoTopicCreation(false);
+    try (RawClient client =
+        RawClient.connect(new InetSocketAddress(broker.host(), broker.port()))) {
+      return client.call(ApiKeys.METADATA, 9, request, MetadataResponseData.class).topics().stream()
+          .flatMap(each -> each.partitions().stream())
+          .flatMap(partition -> partition.replicaNodes().stream())
+          .toList();
+    }
   }
 
   /** Each segment has five records. Compaction leaves gaps, and nothing of the second. */

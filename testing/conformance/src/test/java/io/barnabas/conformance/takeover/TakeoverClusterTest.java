@@ -274,9 +274,7 @@ class TakeoverClusterTest {
     Until.holds(
         "the reassignment has ended",
         () -> admin.listPartitionReassignments().reassignments().get().isEmpty());
-    assertThat(cluster.clients().partitions(List.of(MOVING)).getFirst().replicas())
-        .extracting(Node::id)
-        .containsExactly(3);
+    applications.awaitReplicas(MOVING, List.of(3));
     assertThat(applications.read(MOVING)).hasSize(MOVED_RECORDS);
     Until.holds(
         "the commit has its marker",
