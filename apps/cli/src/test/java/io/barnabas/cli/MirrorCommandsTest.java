@@ -116,11 +116,12 @@ class MirrorCommandsTest {
       there.output(produce("orders"));
       here.output("mirror create old --from " + source.address());
       awaitCopy(here);
+      here.await("mirror status old --json", it -> it.contains("\"lagMs\":0"));
       here.output("mirror pause old");
-      // A fetch that was already waiting can bring the first of these.
+      // The copying ends a moment after the command. From then on, the lag in time grows.
+      here.await("mirror status old --json", it -> it.matches("(?s).*\"lagMs\":[1-9].*"));
       there.output(produce("orders"));
-      there.output(produce("orders"));
-      here.await("mirror status old", it -> it.matches("(?s).*paused. Lag: [36] records.*"));
+      here.await("mirror status old", it -> it.contains("paused. Lag: 3 records"));
       there.output("topics trim orders --before end --execute");
       here.output("mirror resume old");
       here.await("mirror status old --json", it -> it.contains("DELETED_BEFORE_COPIED"));
