@@ -1,11 +1,14 @@
 package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.admin.balance.BrokerDrain;
 import io.barnabas.admin.balance.BrokerRemoval;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.topics.TopicSummary;
 import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
 import io.barnabas.world.real.RealWorld;
@@ -13,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -22,6 +26,11 @@ import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsResult;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -188,20 +197,92 @@ class MembershipCommandsTest {
             stop(2);
           }
         };
-    assertThatThrownBy(() -> removeSecond(operator))
+    assertThatThrownBy(() -> removeSecond(listingStaleTopicsOnce(), operator))
         .hasMessageContaining("no other broker for a replica of t-0");
     terminal.await(3, "cluster status", " 2 nodes");
   }
 
+  @Test
+  void aBrokerThatIsStartedAgainToGiveUpAReplicaMustStopAgain() {
+    Iterator<String> late = List.of("t --partitions 2 --replicas 1").iterator();
+    BrokerRemoval removal =
+        removeSecond(line -> {
+          if (line.startsWith("Stop node 2")) {
+            late.forEachRemaining(this::createTopic);
+            stop(2);
+          } else if (!nodes.containsKey(2)) {
+            assertThatNoException().isThrownBy(() -> start(2));
+          }
+        });
+    assertThat(removal.movedPartitions()).isOne();
+    assertThat(nodes).containsOnlyKeys(1);
+    terminal.await(0, "cluster status", " 1 node,");
+  }
+
+  @Test
+  void aTopicThatALaggingBrokerDoesNotKnowStillKeepsItsBrokers() {
+    createTopic("t --replicas 2");
+    try (Admin admin = findingNoTopic(2);
+        Reports reports = new Reports(clientConfig())) {
+      assertThat(BrokerDrain.check(admin, reports, List.of(2)).reasons())
+          .containsExactly("Node 2 has 1 replica.");
+    }
+  }
+
+  @Test
+  void aTopicThatIsDeletedAfterItWasListedIsLeftOut() {
+    createTopic("t --replicas 2");
+    try (Admin admin = findingNoTopic(Integer.MAX_VALUE);
+        Reports reports = new Reports(clientConfig())) {
+      assertThat(TopicSummary.list(admin, true)).isEmpty();
+      assertThat(BrokerDrain.check(admin, reports, List.of(2)).reasons())
+          .containsExactly("Node 2 is not cordoned, so it may get new replicas.");
+    }
+  }
+
   /** Runs what {@code remove-broker} runs. It waits while the operator reacts to a line. */
   private BrokerRemoval removeSecond(Consumer<String> operator) {
+    return removeSecond(Admin.create(clientConfig()), operator);
+  }
+
+  private BrokerRemoval removeSecond(Admin admin, Consumer<String> operator) {
+    try (admin;
+        Reports reports = new Reports(clientConfig())) {
+      return BrokerRemoval.run(new MoveExecutor(admin, reports, 0, 1, operator), 2, List.of(2));
+    }
+  }
+
+  private Properties clientConfig() {
     int port = Objects.requireNonNull(nodes.get(1)).addresses().getFirst().getPort();
     Properties config = new Properties();
     config.setProperty("bootstrap.servers", "127.0.0.1:" + port);
-    try (Admin admin = Admin.create(config);
-        Reports reports = new Reports(config)) {
-      return BrokerRemoval.run(new MoveExecutor(admin, reports, 0, 1, operator), 2, List.of(2));
-    }
+    return config;
+  }
+
+  /** A client whose second listing after node 2 has stopped shows the topics of the beginning. */
+  private Admin listingStaleTopicsOnce() {
+    return new ForwardingAdmin(Utils.propsToMap(clientConfig())) {
+      private final List<ListTopicsResult> listings = new ArrayList<>();
+      private int sinceStop;
+
+      @Override
+      public ListTopicsResult listTopics(ListTopicsOptions options) {
+        listings.add(super.listTopics(options));
+        return !nodes.containsKey(2) && ++sinceStop == 2 ? listings.getFirst() : listings.getLast();
+      }
+    };
+  }
+
+  /** A client whose first descriptions come from a broker that knows no topic. */
+  private Admin findingNoTopic(int times) {
+    return new ForwardingAdmin(Utils.propsToMap(clientConfig())) {
+      private int requests;
+
+      @Override
+      public DescribeTopicsResult describeTopics(Collection<String> names) {
+        return super.describeTopics(requests++ < times ? List.of("unknown") : names);
+      }
+    };
   }
 
   private void createTopic(String arguments) {

@@ -92,7 +92,8 @@ final class BalanceExecution {
         progress.accept("Waiting for a leader of %s.".formatted(left.getFirst().id()));
       }
       cluster.pause();
-      if (assignments(left).values().stream().anyMatch(Assignment::hasLeader)) {
+      Map<TopicPartition, Assignment> now = assignments(left);
+      if (now.size() < left.size() || now.values().stream().anyMatch(Assignment::hasLeader)) {
         left = moveThoseWithLeaders(left, atOnce);
       }
     }

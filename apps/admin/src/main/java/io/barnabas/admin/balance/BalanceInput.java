@@ -63,7 +63,7 @@ record BalanceInput(
     moving.putAll(Blocking.await(admin.listPartitionReassignments().reassignments()));
 
     List<BalancePlan.Partition> partitions = new ArrayList<>();
-    for (TopicDescription topic : Topics.describeExisting(admin, Topics.names(admin, true))) {
+    for (TopicDescription topic : Topics.describeAll(admin)) {
       for (TopicPartitionInfo partition : topic.partitions()) {
         TopicPartition id = new TopicPartition(topic.name(), partition.partition());
         partitions.add(

@@ -5,16 +5,21 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.cluster.Voters;
 import io.barnabas.admin.topics.Topics;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 
 /** A broker that was removed from the cluster. */
 public record BrokerRemoval(int node, int movedPartitions) {
   private static final long PAUSE_MS = 500;
 
   /** For so long a broker's metadata may still show a replica that has moved. */
-  private static final long LAGGING_LOOKS = 5_000 / PAUSE_MS;
+  private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / PAUSE_MS;
 
   /**
    * Moves a broker's replicas away, removes it from the voters, waits until it is stopped, and
@@ -37,17 +42,24 @@ public record BrokerRemoval(int node, int movedPartitions) {
       progress.accept("Node %s is not a voter any more.".formatted(id));
       progress.accept(Voters.tolerance(Voters.countWithout(admin, id)));
     }
+    // The operator may start the broker again, so that a late replica can be copied from it.
+    do {
+      awaitStop(admin, id, progress);
+      moved += moveNewReplicas(executor, id, leaving);
+    } while (Brokers.runs(admin, id));
+    if (isRegistered) {
+      Blocking.await(admin.unregisterBroker(id).all());
+    }
+    return new BrokerRemoval(id, moved);
+  }
+
+  private static void awaitStop(Admin admin, int id, Consumer<String> progress) {
     if (Brokers.runs(admin, id)) {
       progress.accept("Stop node %s now. This command waits for that.".formatted(id));
       while (Brokers.runs(admin, id)) {
         Blocking.sleep(PAUSE_MS);
       }
     }
-    moved += moveNewReplicas(executor, id, leaving);
-    if (isRegistered) {
-      Blocking.await(admin.unregisterBroker(id).all());
-    }
-    return new BrokerRemoval(id, moved);
   }
 
   /** A broker that is not cordoned gets its share of the partitions that are created meanwhile. */
@@ -64,12 +76,21 @@ public record BrokerRemoval(int node, int movedPartitions) {
     return moved;
   }
 
+  /** A replica that one broker has shown is not gone because another lacks its partition. */
   private static boolean keepsReplicas(Admin admin, int id) {
+    Set<TopicPartition> kept = new HashSet<>();
     for (int looks = 0; looks < LAGGING_LOOKS; looks++) {
-      if (Topics.describeExisting(admin, Topics.names(admin, true)).stream()
-          .flatMap(topic -> topic.partitions().stream())
-          .flatMap(partition -> partition.replicas().stream())
-          .noneMatch(replica -> replica.id() == id)) {
+      for (TopicDescription topic : Topics.describeAll(admin)) {
+        for (TopicPartitionInfo each : topic.partitions()) {
+          TopicPartition partition = new TopicPartition(topic.name(), each.partition());
+          if (each.replicas().stream().anyMatch(replica -> replica.id() == id)) {
+            kept.add(partition);
+          } else {
+            kept.remove(partition);
+          }
+        }
+      }
+      if (kept.isEmpty()) {
         return false;
       }
       Blocking.sleep(PAUSE_MS);

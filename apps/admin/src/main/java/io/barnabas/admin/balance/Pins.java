@@ -74,7 +74,7 @@ public record Pins(Admin admin, Reports reports) {
 
   private Set<TopicPartition> partitions(BalancerRequest.Pins request) {
     Set<TopicPartition> all = new HashSet<>();
-    for (TopicDescription topic : Topics.describeAll(admin, true)) {
+    for (TopicDescription topic : Topics.describeAll(admin)) {
       topic.partitions().stream()
           .filter(each -> request.selects(topic.name(), each.partition()))
           .forEach(each -> all.add(new TopicPartition(topic.name(), each.partition())));

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.balance.BalancerClient.Look;
 import io.barnabas.admin.balance.MoveExecutor.Round;
 import io.barnabas.admin.balance.MoveExecutor.Task;
+import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.units.Amounts;
@@ -32,7 +33,7 @@ final class QueuedExecution {
   static final long PATIENT_LOOKS = 60_000 / BalancerClient.PAUSE_MS;
 
   /** For so long the brokers' metadata may not show a move that the controller has queued. */
-  private static final long LAGGING_LOOKS = 5_000 / BalancerClient.PAUSE_MS;
+  private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / BalancerClient.PAUSE_MS;
 
   /** The bytes that are left are reported after this many looks. */
   private static final int LOOKS_PER_LINE = 8;

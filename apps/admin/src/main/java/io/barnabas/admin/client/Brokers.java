@@ -15,6 +15,9 @@ import org.apache.kafka.common.Node;
 
 /** Looks up the brokers that a user has named. */
 public final class Brokers {
+  /** For so long a command allows for a broker whose metadata does not show a change yet. */
+  public static final long METADATA_LAG_MS = 5_000;
+
   private Brokers() {}
 
   /** The registered broker with this id. It may be fenced. */

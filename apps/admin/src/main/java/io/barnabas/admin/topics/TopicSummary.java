@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 public record TopicSummary(
     String topic, Uuid id, int partitions, int replicas, long withoutLeader, long underReplicated) {
   public static List<TopicSummary> list(Admin admin, boolean withInternal) {
-    return Topics.describeAll(admin, withInternal).stream()
+    return Topics.describeExisting(admin, Topics.names(admin, withInternal)).stream()
         .map(TopicSummary::of)
         .sorted(Comparator.comparing(TopicSummary::topic))
         .toList();

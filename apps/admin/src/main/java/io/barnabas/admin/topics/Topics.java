@@ -3,14 +3,16 @@ package io.barnabas.admin.topics;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.metadata.TopicImage;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -24,6 +26,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Creates, grows and deletes topics. */
 public final class Topics {
+  private static final long PAUSE_MS = 250;
+
   private Topics() {}
 
   public record Created(String topic, Uuid id, int partitions, int replicas) {}
@@ -112,9 +116,27 @@ public final class Topics {
   }
 
   /** Describes all topics that the principal may see. */
-  public static Collection<TopicDescription> describeAll(Admin admin, boolean withInternal) {
-    return Blocking.await(admin.describeTopics(names(admin, withInternal)).allTopicNames())
-        .values();
+  public static List<TopicDescription> describeAll(Admin admin) {
+    return describeUnlessDeleted(admin, names(admin, true));
+  }
+
+  /**
+   * Describes topics that some broker has shown. One that the responding broker does not know is
+   * deleted or new, so it is left out only once that broker has had time to catch up.
+   */
+  public static List<TopicDescription> describeUnlessDeleted(Admin admin, Set<String> names) {
+    Set<String> unknown = new HashSet<>(names);
+    List<TopicDescription> all = new ArrayList<>();
+    for (long waitedMs = 0; ; waitedMs += PAUSE_MS) {
+      for (TopicDescription topic : describeExisting(admin, unknown)) {
+        unknown.remove(topic.name());
+        all.add(topic);
+      }
+      if (unknown.isEmpty() || waitedMs >= Brokers.METADATA_LAG_MS) {
+        return all;
+      }
+      Blocking.sleep(PAUSE_MS);
+    }
   }
 
   public static Set<String> names(Admin admin, boolean withInternal) {
@@ -124,17 +146,7 @@ public final class Topics {
 
   /** Leaves out the topics that the responding broker does not know. */
   public static List<TopicDescription> describeExisting(Admin admin, Set<String> names) {
-    return admin.describeTopics(names).topicNameValues().values().stream()
-        .flatMap(Topics::existing)
-        .toList();
-  }
-
-  private static Stream<TopicDescription> existing(KafkaFuture<TopicDescription> response) {
-    try {
-      return Stream.of(Blocking.await(response));
-    } catch (UnknownTopicOrPartitionException e) {
-      return Stream.empty();
-    }
+    return LedPartitions.existing(admin.describeTopics(names).topicNameValues().values());
   }
 
   /** Whether a partition has a leader. Kafka's client has two ways to say that it has none. */

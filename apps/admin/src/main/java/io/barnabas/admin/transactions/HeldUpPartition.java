@@ -30,7 +30,8 @@ public record HeldUpPartition(
     @Json.Inline TopicPartition id, long records, @Json.Ignore ProducerState producer) {
   /** Finds the held-up partitions of all topics. */
   static List<HeldUpPartition> all(Admin admin) {
-    return of(admin, LedPartitions.of(admin, Topics.describeAll(admin, true)));
+    return of(
+        admin, LedPartitions.of(admin, Topics.describeExisting(admin, Topics.names(admin, true))));
   }
 
   /** Finds the held-up partitions among the given ones. */

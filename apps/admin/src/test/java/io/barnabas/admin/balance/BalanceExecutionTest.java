@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
 class BalanceExecutionTest {
@@ -45,6 +46,7 @@ class BalanceExecutionTest {
     private final Map<TopicPartition, Assignment> shown = new HashMap<>();
 
     private int shownPauses = Integer.MAX_VALUE;
+    private int pausesUntilDeletion = Integer.MAX_VALUE;
 
     @Override
     public Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of) {
@@ -53,12 +55,15 @@ class BalanceExecutionTest {
         Set<Integer> replicas = arrived.getOrDefault(id, Set.of(1));
         some.put(id, shown.getOrDefault(id, new Assignment(replicas, replicas, true)));
       }
-      return some;
+      return pausesUntilDeletion > 0 ? some : Map.of();
     }
 
     @Override
     public void move(Map<TopicPartition, List<Integer>> targets) {
       assertThat(moving).isEmpty();
+      if (pausesUntilDeletion <= 0) {
+        throw new UnknownTopicOrPartitionException();
+      }
       asked.add("move " + new TreeMap<>(named(targets)) + " with " + settings);
       targets.forEach(
           (id, to) -> moving.put(id, new PartitionReassignment(to, List.of(), List.of())));
@@ -114,6 +119,7 @@ class BalanceExecutionTest {
         moving.forEach((id, way) -> arrived.put(id, Set.copyOf(BalanceExecution.target(way))));
         moving.clear();
       }
+      pausesUntilDeletion--;
       if (--shownPauses == 0) {
         shown.clear();
       }
@@ -248,6 +254,22 @@ class BalanceExecutionTest {
             "t-1 is reassigned (1 of 2)",
             "Waiting for a leader of t-0.",
             "t-0 is reassigned (2 of 2)");
+  }
+
+  @Test
+  void theWaitForALeaderEndsWithItsTopic() {
+    cluster.shown.put(P0, OFFLINE);
+    cluster.pausesUntilDeletion = 3;
+    assertThatThrownBy(() -> run(0, 1, Map.of(), toSecond(P0)))
+        .isInstanceOf(UnknownTopicOrPartitionException.class);
+    assertThat(cluster.paused).isEqualTo(3);
+  }
+
+  @Test
+  void aMoveEndsWithItsTopic() {
+    cluster.pausesUntilDeletion = 1;
+    run(0, 1, Map.of(), toSecond(P0));
+    assertThat(told).containsExactly("t-0 does not exist any more (1 of 1)");
   }
 
   private static Move toSecond(TopicPartition id) {
