@@ -220,6 +220,26 @@ class MembershipCommandsTest {
   }
 
   @Test
+  void anUnregisteredBrokerThatIsStartedToGiveUpAReplicaIsUnregisteredAgain() {
+    createTopic("t --partitions 2 --replicas 1");
+    stop(2);
+    terminal.await("cluster unregister 2", "Node 2 is unregistered.\n"::equals);
+    terminal.await(3, "cluster status", " 1 node,");
+    BrokerRemoval removal =
+        removeSecond(line -> {
+          if (line.startsWith("Stop node 2")) {
+            stop(2);
+          } else if (!nodes.containsKey(2)) {
+            assertThatNoException().isThrownBy(() -> start(2));
+            awaitOnEachNode(status -> status.contains(" 2 nodes") && !status.contains("fenced"));
+            terminal.output("cluster elect-unclean t");
+          }
+        });
+    assertThat(removal.movedPartitions()).isOne();
+    terminal.await(0, "cluster status", " 1 node,");
+  }
+
+  @Test
   void aTopicThatALaggingBrokerDoesNotKnowStillKeepsItsBrokers() {
     createTopic("t --replicas 2");
     try (Admin admin = findingNoTopic(2);

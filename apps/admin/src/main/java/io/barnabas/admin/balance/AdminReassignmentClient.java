@@ -34,7 +34,7 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   public Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of) {
     Set<String> names = of.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     Map<TopicPartition, Assignment> assignments = new HashMap<>();
-    for (TopicDescription topic : Topics.describeUnlessDeleted(admin, names)) {
+    for (TopicDescription topic : Topics.describeExisting(admin, names)) {
       for (TopicPartitionInfo each : topic.partitions()) {
         TopicPartition id = new TopicPartition(topic.name(), each.partition());
         if (of.contains(id)) {

@@ -32,7 +32,7 @@ final class BalanceExecution {
   /** A partition may lack a leader this long. A restart takes less. */
   private static final long PATIENT_LOOKS = 60_000 / ReassignmentClient.PAUSE_MS;
 
-  /** For so long a broker's metadata may not show that a reassignment has completed. */
+  /** For so long a broker's metadata may not show a new partition or a completed reassignment. */
   private static final long LAGGING_LOOKS = 10_000 / ReassignmentClient.PAUSE_MS;
 
   private final ReassignmentClient cluster;
@@ -41,6 +41,9 @@ final class BalanceExecution {
 
   /** The target replicas of each reassignment that has begun, and has not completed. */
   private final Map<TopicPartition, List<Integer>> incomplete = new LinkedHashMap<>();
+
+  /** The partitions that were not found when their move was to begin. */
+  private final List<TopicPartition> unknown = new ArrayList<>();
 
   private int done;
 
@@ -74,7 +77,7 @@ final class BalanceExecution {
    * Waits for the moves that are under way, carries out the new moves, and removes the throttle.
    *
    * @param concerns selects the moves under way that the plan relies on
-   * @throws AdminException if a move is cancelled, or cannot begin for lack of a leader
+   * @throws AdminException if a move is cancelled, or its partition or leader is missing
    */
   void move(Round plan, BiPredicate<TopicPartition, PartitionReassignment> concerns, int atOnce) {
     List<Throttle.Copying> underWay =
@@ -87,13 +90,12 @@ final class BalanceExecution {
         .forEach(e -> incomplete.remove(e.getKey()));
     done = 0;
     List<Move> left = moveThoseWithLeaders(plan.moves(), atOnce);
-    for (int looks = 0; looks < PATIENT_LOOKS && !left.isEmpty() && incomplete.isEmpty(); looks++) {
+    for (int looks = 0; looks < PATIENT_LOOKS && !left.isEmpty() && isPlanValid(); looks++) {
       if (looks == 0) {
         progress.accept("Waiting for a leader of %s.".formatted(left.getFirst().id()));
       }
       cluster.pause();
-      Map<TopicPartition, Assignment> now = assignments(left);
-      if (now.size() < left.size() || now.values().stream().anyMatch(Assignment::hasLeader)) {
+      if (!findLed(left).isEmpty()) {
         left = moveThoseWithLeaders(left, atOnce);
       }
     }
@@ -103,6 +105,10 @@ final class BalanceExecution {
           ("The move of %s was cancelled or replaced, or a new replica has left the ISR."
                   + " To go on, run the command again.")
               .formatted(incomplete.keySet().iterator().next()));
+    } else if (!unknown.isEmpty()) {
+      throw new AdminException(
+          "%s was not found: its topic may have been deleted. To go on, run the command again."
+              .formatted(unknown.getFirst()));
     } else if (!left.isEmpty()) {
       throw new AdminException(
           "%s has no leader, so it was not moved. Start its brokers, and run the command again."
@@ -117,24 +123,42 @@ final class BalanceExecution {
   private List<Move> moveThoseWithLeaders(List<Move> moves, int atOnce) {
     int of = done + moves.size();
     List<Move> leaderless = new ArrayList<>();
-    for (int from = 0; from < moves.size() && incomplete.isEmpty(); from += atOnce) {
+    for (int from = 0; from < moves.size() && isPlanValid(); from += atOnce) {
       List<Move> next = moves.subList(from, Math.min(moves.size(), from + atOnce));
-      Map<TopicPartition, Assignment> now = assignments(next);
-      List<Move> led = new ArrayList<>();
-      for (Move move : next) {
-        Assignment its = now.get(move.id());
-        // The controller refuses a partition that does not exist.
-        (its == null || its.hasLeader() ? led : leaderless).add(move);
-      }
-      if (!led.isEmpty()) {
-        moveTogether(led, of);
+      Set<TopicPartition> led = findLed(next);
+      next.stream().filter(move -> !led.contains(move.id())).forEach(leaderless::add);
+      if (!led.isEmpty() && isPlanValid()) {
+        moveTogether(next.stream().filter(move -> led.contains(move.id())).toList(), of);
       }
     }
     return leaderless;
   }
 
-  private Map<TopicPartition, Assignment> assignments(List<Move> moves) {
-    return cluster.assignments(moves.stream().map(Move::id).collect(Collectors.toSet()));
+  private boolean isPlanValid() {
+    return incomplete.isEmpty() && unknown.isEmpty();
+  }
+
+  /** Returns the partitions that have a leader, and notes those that are unknown. */
+  private Set<TopicPartition> findLed(List<Move> moves) {
+    Set<TopicPartition> ids = moves.stream().map(Move::id).collect(Collectors.toSet());
+    Map<TopicPartition, Assignment> now = awaitAssignments(ids);
+    moves.stream().map(Move::id).filter(id -> !now.containsKey(id)).forEach(unknown::add);
+    return now.entrySet().stream()
+        .filter(each -> each.getValue().hasLeader())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /** A partition that the responding broker does not know is deleted, or new. */
+  private Map<TopicPartition, Assignment> awaitAssignments(Set<TopicPartition> ids) {
+    Map<TopicPartition, Assignment> found = new HashMap<>();
+    for (int looks = 0; looks <= LAGGING_LOOKS && found.size() < ids.size(); looks++) {
+      if (looks > 0) {
+        cluster.pause();
+      }
+      found.putAll(cluster.assignments(ids));
+    }
+    return found;
   }
 
   private void moveTogether(List<Move> moves, int of) {
@@ -169,7 +193,7 @@ final class BalanceExecution {
       Set<TopicPartition> ended = new HashSet<>();
       waiting.forEach(copying -> ended.add(copying.id()));
       ended.removeAll(cluster.moving(ended).keySet());
-      Map<TopicPartition, Assignment> now = ended.isEmpty() ? Map.of() : cluster.assignments(ended);
+      Map<TopicPartition, Assignment> now = awaitAssignments(ended);
       for (Throttle.Copying copying :
           waiting.stream().filter(it -> ended.contains(it.id())).toList()) {
         Assignment its = now.get(copying.id());

@@ -30,10 +30,10 @@ public record BrokerRemoval(int node, int movedPartitions) {
   public static BrokerRemoval run(MoveExecutor executor, int id, List<Integer> leaving) {
     Admin admin = executor.admin();
     Consumer<String> progress = executor.progress();
-    boolean isRegistered = Brokers.find(admin, id).isPresent();
+    boolean wasRegistered = Brokers.find(admin, id).isPresent();
     BalanceInput input = executor.input();
     // Partitions stay assigned to a broker that was unregistered.
-    if (!isRegistered && input.replicasOn(id) == 0) {
+    if (!wasRegistered && input.replicasOn(id) == 0) {
       throw new AdminException("The cluster has no broker %s.".formatted(id));
     }
     int moved = BrokerDrain.empty(executor, input, id, leaving);
@@ -47,7 +47,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
       awaitStop(admin, id, progress);
       moved += moveNewReplicas(executor, id, leaving);
     } while (Brokers.runs(admin, id));
-    if (isRegistered) {
+    if (wasRegistered || Brokers.find(admin, id).isPresent()) {
       Blocking.await(admin.unregisterBroker(id).all());
     }
     return new BrokerRemoval(id, moved);

@@ -16,7 +16,7 @@ interface ReassignmentClient {
   /** A partition as one broker's metadata shows it, which may lag behind the controller's. */
   record Assignment(Set<Integer> replicas, Set<Integer> isr, boolean hasLeader) {}
 
-  /** Leaves out partitions that do not exist. */
+  /** Leaves out partitions that the responding broker does not know. */
   Map<TopicPartition, Assignment> assignments(Set<TopicPartition> of);
 
   void move(Map<TopicPartition, List<Integer>> targets);

@@ -124,7 +124,7 @@ public final class Topics {
    * Describes topics that some broker has shown. One that the responding broker does not know is
    * deleted or new, so it is left out only once that broker has had time to catch up.
    */
-  public static List<TopicDescription> describeUnlessDeleted(Admin admin, Set<String> names) {
+  private static List<TopicDescription> describeUnlessDeleted(Admin admin, Set<String> names) {
     Set<String> unknown = new HashSet<>(names);
     List<TopicDescription> all = new ArrayList<>();
     for (long waitedMs = 0; ; waitedMs += PAUSE_MS) {

@@ -9,6 +9,7 @@ import io.barnabas.balancer.plan.BalancePlan.Move;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,9 @@ class BalanceExecutionTest {
     /** What the metadata shows in place of a completed move, for so many pauses. */
     private final Map<TopicPartition, Assignment> shown = new HashMap<>();
 
+    /** What the metadata lacks, for as many pauses. */
+    private final Set<TopicPartition> missing = new HashSet<>();
+
     private int shownPauses = Integer.MAX_VALUE;
     private int pausesUntilDeletion = Integer.MAX_VALUE;
 
@@ -55,6 +59,7 @@ class BalanceExecutionTest {
         Set<Integer> replicas = arrived.getOrDefault(id, Set.of(1));
         some.put(id, shown.getOrDefault(id, new Assignment(replicas, replicas, true)));
       }
+      some.keySet().removeAll(missing);
       return pausesUntilDeletion > 0 ? some : Map.of();
     }
 
@@ -122,6 +127,7 @@ class BalanceExecutionTest {
       pausesUntilDeletion--;
       if (--shownPauses == 0) {
         shown.clear();
+        missing.clear();
       }
     }
   }
@@ -260,9 +266,34 @@ class BalanceExecutionTest {
   void theWaitForALeaderEndsWithItsTopic() {
     cluster.shown.put(P0, OFFLINE);
     cluster.pausesUntilDeletion = 3;
-    assertThatThrownBy(() -> run(0, 1, Map.of(), toSecond(P0)))
-        .isInstanceOf(UnknownTopicOrPartitionException.class);
-    assertThat(cluster.paused).isEqualTo(3);
+    assertThatThrownBy(() -> run(1_000, 1, Map.of(), toSecond(P0), toSecond(U0)))
+        .satisfies(_ -> assertThat(cluster.settings).isEmpty())
+        .hasMessageStartingWith("t-0 was not found");
+    assertThat((long) cluster.paused).isEqualTo(3 + 10_000 / ReassignmentClient.PAUSE_MS);
+  }
+
+  @Test
+  void aPartitionThatALaggingBrokerDoesNotKnowIsMoved() {
+    cluster.missing.add(P1);
+    cluster.shownPauses = 3;
+    run(0, 1, Map.of(), toSecond(P1));
+    assertThat(told).containsExactly("t-1 is reassigned (1 of 1)");
+  }
+
+  @Test
+  void noMoveBeginsBesideThatOfADeletedTopic() {
+    cluster.missing.add(P0);
+    assertThatThrownBy(() -> run(0, 2, Map.of(), toSecond(U0), toSecond(P0)))
+        .hasMessageStartingWith("t-0 was not found");
+    assertThat(cluster.asked).isEmpty();
+  }
+
+  @Test
+  void aTopicThatIsDeletedBeforeItsMoveLeavesNoThrottle() {
+    cluster.missing.add(P0);
+    assertThatThrownBy(() -> run(1_000, 1, Map.of(), toSecond(U0), toSecond(P0)))
+        .satisfies(_ -> assertThat(cluster.settings).isEmpty())
+        .hasMessageStartingWith("t-0 was not found");
   }
 
   @Test
