@@ -158,6 +158,27 @@ class ClusterReassignmentTest {
     awaitReplicas(topic, Map.of(0, List.of(1, 2, 3)));
   }
 
+  /** On Kafka the command sets each broker's rates by a request to that broker. */
+  @Test
+  void aThrottledCommandDoesNotNeedAFencedBroker() throws Exception {
+    Topic topic = subject.newTopic(Map.of(0, List.of(1, 3)), Map.of());
+    subject.produce(topic, 0, List.of("before"));
+    String command =
+        "topics replicas %s 3 --throttle 7MiB -b %s"
+            .formatted(topic.name(), subject.cluster().node(1).bootstrapServers());
+    subject.cluster().node(3).stop();
+    try {
+      subject.awaitOnEveryNode(
+          topic.name(), told -> told.partitions().getFirst().offlineReplicas().contains(3));
+      CommandLine.Result result = CommandLine.run(List.of(command.split(" ", -1)));
+      assertThat(result.exitCode()).as("%s", result).isZero();
+    } finally {
+      subject.cluster().node(3).restart();
+    }
+    awaitReplicas(topic, Map.of(0, List.of(1, 3, 2)));
+    awaitNoSetting("rate=" + (7 << 20), 1, "--entity-type", "brokers", "--all", "--describe");
+  }
+
   /** A replica that no running broker can take stays to come, until it is given up. */
   @Test
   void toABrokerThatIsDown() throws Exception {

@@ -1,6 +1,7 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.topics.Topics;
 import java.util.Collection;
 import java.util.HashMap;
@@ -66,6 +67,11 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   public Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of) {
     return LeaderElections.failures(
         Blocking.await(admin.electLeaders(ElectionType.PREFERRED, of).partitions()));
+  }
+
+  @Override
+  public List<Integer> unfencedBrokers() {
+    return Brokers.unfenced(admin);
   }
 
   @Override

@@ -99,7 +99,7 @@ final class BalanceExecution {
         left = moveThoseWithLeaders(left, atOnce);
       }
     }
-    throttle.remove(underWay);
+    removeThrottle(underWay);
     if (!incomplete.isEmpty()) {
       throw new AdminException(
           ("The move of %s was cancelled or replaced, or a new replica has left the ISR."
@@ -113,6 +113,15 @@ final class BalanceExecution {
       throw new AdminException(
           "%s has no leader, so it was not moved. Start its brokers, and run the command again."
               .formatted(left.getFirst().id()));
+    }
+  }
+
+  private void removeThrottle(List<Throttle.Copying> underWay) {
+    for (int id : throttle.remove(underWay)) {
+      progress.accept(
+          ("Node %s is fenced, and may keep a throttle. If it returns, run"
+                  + " 'barnabas cluster config unset %s --node %s'.")
+              .formatted(id, String.join(" ", Throttle.RATES), id));
     }
   }
 
@@ -228,6 +237,7 @@ final class BalanceExecution {
   private void tellCopied(List<Throttle.Copying> waiting) {
     Set<Integer> nodes = new TreeSet<>();
     waiting.forEach(copying -> nodes.addAll(copying.brokers()));
+    nodes.retainAll(cluster.unfencedBrokers());
     Map<Integer, Map<TopicPartition, Long>> sizes = cluster.sizes(nodes);
     long copied = 0;
     long of = 0;

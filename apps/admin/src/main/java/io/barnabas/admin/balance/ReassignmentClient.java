@@ -27,6 +27,9 @@ interface ReassignmentClient {
   /** Elects the preferred leaders. Returns the reason for each partition whose election failed. */
   Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of);
 
+  /** A request for any other broker's settings or sizes would wait until it times out. */
+  List<Integer> unfencedBrokers();
+
   void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes);
 
   /** The bytes of each partition on each node. Leaves out nodes that do not respond. */

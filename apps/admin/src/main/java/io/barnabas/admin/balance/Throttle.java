@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Limits how fast moving partitions are copied, by the settings that Kafka's tools use too. */
 final class Throttle {
-  private static final List<String> RATES =
+  static final List<String> RATES =
       List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
   private static final String SENDERS = "leader.replication.throttled.replicas";
   private static final String RECEIVERS = "follower.replication.throttled.replicas";
@@ -68,11 +68,18 @@ final class Throttle {
                 List.of(
                     append(SENDERS, its, Copying::senders),
                     append(RECEIVERS, its, Copying::receivers))));
-    for (Copying copying : growing) {
-      copying.brokers().forEach(id -> changes.put(broker(id), limit()));
-      remember(copying);
+    growing.forEach(copying -> topics.add(copying.id().topic()));
+    for (int id : unfenced(growing.stream().flatMap(it -> it.brokers().stream()).toList())) {
+      changes.put(broker(id), limit());
+      brokers.add(id);
     }
     alter(changes);
+  }
+
+  private List<Integer> unfenced(Collection<Integer> ids) {
+    return ids.isEmpty()
+        ? List.of()
+        : cluster.unfencedBrokers().stream().filter(ids::contains).toList();
   }
 
   private void remember(Copying copying) {
@@ -99,13 +106,17 @@ final class Throttle {
   /**
    * Removes the limits that this throttle has set, and the limits that another run has set for the
    * given copies.
+   *
+   * @return the brokers whose rates could not be removed, because they are fenced
    */
-  void remove(Collection<Copying> ofOthers) {
+  List<Integer> remove(Collection<Copying> ofOthers) {
     ofOthers.forEach(this::remember);
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
     topics.forEach(name -> changes.put(topic(name), deleted(List.of(SENDERS, RECEIVERS))));
-    brokers.forEach(id -> changes.put(broker(id), deleted(RATES)));
+    List<Integer> unfenced = unfenced(brokers);
+    unfenced.forEach(id -> changes.put(broker(id), deleted(RATES)));
     alter(changes);
+    return brokers.stream().filter(id -> !unfenced.contains(id)).toList();
   }
 
   private static Collection<AlterConfigOp> deleted(List<String> settings) {

@@ -52,8 +52,11 @@ public final class Brokers {
 
   /** The data directories of all unfenced brokers, by node and path. */
   public static SortedMap<Integer, Map<String, LogDirDescription>> logDirs(Admin admin) {
-    List<Integer> nodes =
-        Blocking.await(admin.describeCluster().nodes()).stream().map(Node::id).toList();
-    return new TreeMap<>(Blocking.await(admin.describeLogDirs(nodes).allDescriptions()));
+    return new TreeMap<>(Blocking.await(admin.describeLogDirs(unfenced(admin)).allDescriptions()));
+  }
+
+  /** The ids of the brokers to which an admin client can send requests. */
+  public static List<Integer> unfenced(Admin admin) {
+    return Blocking.await(admin.describeCluster().nodes()).stream().map(Node::id).toList();
   }
 }

@@ -49,6 +49,7 @@ class BalanceExecutionTest {
     /** What the metadata lacks, for as many pauses. */
     private final Set<TopicPartition> missing = new HashSet<>();
 
+    private int pausesUntilThirdIsFenced = Integer.MAX_VALUE;
     private int shownPauses = Integer.MAX_VALUE;
     private int pausesUntilDeletion = Integer.MAX_VALUE;
 
@@ -95,8 +96,16 @@ class BalanceExecutionTest {
     }
 
     @Override
+    public List<Integer> unfencedBrokers() {
+      return pausesUntilThirdIsFenced > 0 ? List.of(1, 2, 3) : List.of(1, 2);
+    }
+
+    @Override
     public void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
       changes.forEach((resource, ops) -> {
+        if (resource.type() == ConfigResource.Type.BROKER) {
+          assertThat(unfencedBrokers()).contains(Integer.valueOf(resource.name()));
+        }
         assertThat(ops).extracting(op -> op.configEntry().name()).doesNotHaveDuplicates();
         for (AlterConfigOp op : ops) {
           String name = resource.name() + "/" + op.configEntry().name();
@@ -113,6 +122,7 @@ class BalanceExecutionTest {
 
     @Override
     public Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes) {
+      assertThat(nodes).isSubsetOf(unfencedBrokers());
       Map<Integer, Map<TopicPartition, Long>> some = new HashMap<>(sizes);
       some.keySet().retainAll(nodes);
       return some;
@@ -125,6 +135,7 @@ class BalanceExecutionTest {
         moving.clear();
       }
       pausesUntilDeletion--;
+      pausesUntilThirdIsFenced--;
       if (--shownPauses == 0) {
         shown.clear();
         missing.clear();
@@ -172,6 +183,29 @@ class BalanceExecutionTest {
             "elect [t-1]");
     assertThat(cluster.settings).isEmpty();
     assertThat(told).containsExactly("t-0 is reassigned (1 of 2)", "t-1 is reassigned (2 of 2)");
+  }
+
+  @Test
+  void aFencedBrokerIsNeitherThrottledNorAskedForSizes() {
+    cluster.pausesUntilThirdIsFenced = 0;
+    cluster.looks = 10;
+    run(1_000, 1, Map.of(), move(P0, List.of(1, 3), List.of(1, 2)));
+    assertThat(cluster.asked.getFirst())
+        .contains("1/leader.replication.throttled.rate", "2/follower.replication.throttled.rate");
+    assertThat(told).hasSize(2).endsWith("t-0 is reassigned (1 of 1)");
+    assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void aBrokerThatIsFencedDuringTheMoveIsNamedAndAloneKeepsItsThrottle() {
+    cluster.pausesUntilThirdIsFenced = 1;
+    run(1_000, 1, Map.of(), move(P0, List.of(1, 3), List.of(1, 2)));
+    assertThat(told.getLast())
+        .startsWith("Node 3 is fenced, and may keep a throttle.")
+        .contains("--node 3");
+    assertThat(cluster.settings)
+        .containsOnlyKeys(
+            "3/leader.replication.throttled.rate", "3/follower.replication.throttled.rate");
   }
 
   @Test
