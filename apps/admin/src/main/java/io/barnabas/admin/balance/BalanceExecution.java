@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * Carries out a plan in a cluster without a balancer, a few partitions at a time. For one use by
@@ -237,7 +238,13 @@ final class BalanceExecution {
   private void tellCopied(List<Throttle.Copying> waiting) {
     Set<Integer> nodes = new TreeSet<>();
     waiting.forEach(copying -> nodes.addAll(copying.brokers()));
-    nodes.retainAll(cluster.unfencedBrokers());
+    try {
+      nodes.retainAll(cluster.unfencedBrokers());
+    } catch (RetriableException e) {
+      // Ending here would leave the throttle behind.
+      progress.accept("The progress is unknown: no broker has responded.");
+      return;
+    }
     Map<Integer, Map<TopicPartition, Long>> sizes = cluster.sizes(nodes);
     long copied = 0;
     long of = 0;

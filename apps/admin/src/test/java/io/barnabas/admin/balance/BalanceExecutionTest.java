@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,7 @@ class BalanceExecutionTest {
     private final List<String> asked = new ArrayList<>();
     private int looks = 1;
     private int paused;
+    private boolean brokersTimeOutWhileMoving;
     private final Map<TopicPartition, Set<Integer>> arrived = new HashMap<>();
 
     /** What the metadata shows in place of a completed move, for so many pauses. */
@@ -97,6 +99,9 @@ class BalanceExecutionTest {
 
     @Override
     public List<Integer> unfencedBrokers() {
+      if (brokersTimeOutWhileMoving && !moving.isEmpty()) {
+        throw new TimeoutException("no response");
+      }
       return pausesUntilThirdIsFenced > 0 ? List.of(1, 2, 3) : List.of(1, 2);
     }
 
@@ -193,6 +198,17 @@ class BalanceExecutionTest {
     assertThat(cluster.asked.getFirst())
         .contains("1/leader.replication.throttled.rate", "2/follower.replication.throttled.rate");
     assertThat(told).hasSize(2).endsWith("t-0 is reassigned (1 of 1)");
+    assertThat(cluster.settings).isEmpty();
+  }
+
+  @Test
+  void aFailedProgressReportLeavesNoThrottleBehind() {
+    cluster.brokersTimeOutWhileMoving = true;
+    cluster.looks = 10;
+    run(1_000, 1, Map.of(), move(P0, List.of(1, 3), List.of(1, 2)));
+    assertThat(told)
+        .containsExactly(
+            "The progress is unknown: no broker has responded.", "t-0 is reassigned (1 of 1)");
     assertThat(cluster.settings).isEmpty();
   }
 
