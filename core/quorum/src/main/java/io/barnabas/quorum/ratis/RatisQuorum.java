@@ -151,7 +151,8 @@ public final class RatisQuorum implements Quorum {
                     new Recipient(
                         PeerNames.peerId(self),
                         () -> node().votes(),
-                        index -> node().isPast(index)),
+                        index -> node().isPast(index),
+                        () -> node().isCommitEntryDue()),
                     new MembershipRpc.Responses(this::respond, this::respondToReadIndex),
                     gate)),
             gate,

@@ -387,6 +387,12 @@ public final class RaftNode {
         && current.getRaftLog().getNextIndex() > index + 1;
   }
 
+  /** As {@link CommitEntries#isOneDue}. */
+  public boolean isCommitEntryDue() {
+    RaftServer.Division current = division;
+    return current != null && CommitEntries.isOneDue(current.getRaftLog());
+  }
+
   public @Nullable RaftConfiguration configuration() {
     RaftServer.Division current = division;
     return current == null ? null : current.getRaftConf();

@@ -24,6 +24,7 @@ public final class OfferedEntries {
 
   OfferedEntries(Clock clock) {
     this.clock = clock;
+    lastNanos = clock.nanoTime();
   }
 
   synchronized void offer() {
@@ -33,6 +34,11 @@ public final class OfferedEntries {
       firstNanos = nowNanos;
     }
     lastNanos = nowNanos;
+  }
+
+  /** When entries came last; before the first ones, when this node started. */
+  synchronized long lastNanos() {
+    return lastNanos;
   }
 
   /**

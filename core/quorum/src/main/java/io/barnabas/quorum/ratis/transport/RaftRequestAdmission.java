@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
@@ -20,6 +21,9 @@ import java.util.stream.LongStream;
 public final class RaftRequestAdmission {
   private static final long PATIENCE_NANOS = 2_000_000_000L;
   private static final long LOOK_AGAIN_NANOS = 1_000_000L;
+
+  /** Leaves most of a hand-over's second for the election. */
+  private static final long COMMIT_ENTRY_NANOS = 300_000_000L;
 
   /** A call of another server, which brings requests. */
   interface Call {
@@ -105,6 +109,22 @@ public final class RaftRequestAdmission {
       return true;
     } finally {
       now.turn.unlock();
+    }
+  }
+
+  /**
+   * Delays the election of a hand-over until this log is as long as the leader's will be. Ratis
+   * (3.3.0) calls the successor as soon as it has the last entry, but appends another one when that
+   * is committed. Voters with the longer log would refuse their votes.
+   *
+   * <p>A leader whose disk hangs commits nothing, so the limit counts from its last entries.
+   */
+  void awaitCommitEntry(BooleanSupplier isDue) {
+    long sinceNanos = entries.lastNanos();
+    while (open
+        && world.clock().nanoTime() - sinceNanos < COMMIT_ENTRY_NANOS
+        && isDue.getAsBoolean()) {
+      world.threads().sleep(LOOK_AGAIN_NANOS);
     }
   }
 

@@ -9,5 +9,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * @param votes whether it has a vote, as far as it knows
  * @param isPast whether it has committed an index, and has entries behind it
+ * @param isCommitEntryDue whether its log lacks the entry that a leader appends after a commit
  */
-public record Recipient(RaftPeerId id, BooleanSupplier votes, LongPredicate isPast) {}
+public record Recipient(
+    RaftPeerId id, BooleanSupplier votes, LongPredicate isPast, BooleanSupplier isCommitEntryDue) {}

@@ -76,6 +76,9 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     } else if (message instanceof InstallSnapshotRequestProto) {
       // Each rewrites the membership file without a lock, and a leader repeats a slow one.
       hasPassed = gate.handOver(0, -1, request);
+    } else if (message instanceof StartLeaderElectionRequestProto) {
+      gate.awaitCommitEntry(self.isCommitEntryDue());
+      request.run();
     } else {
       request.run();
     }

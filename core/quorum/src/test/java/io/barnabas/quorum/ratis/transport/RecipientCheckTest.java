@@ -11,12 +11,14 @@ import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -32,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecipientCheckTest {
   private static final long LAST_COMMITTED = 7;
   private static final Recipient SELF =
-      new Recipient(RaftPeerId.valueOf("1"), () -> true, index -> index <= LAST_COMMITTED);
+      new Recipient(
+          RaftPeerId.valueOf("1"), () -> true, index -> index <= LAST_COMMITTED, () -> false);
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   @ParameterizedTest
@@ -136,6 +139,46 @@ class RecipientCheckTest {
                   .build());
     });
     assertThat(passedNanos.get()).isGreaterThanOrEqualTo(fsyncedNanos);
+  }
+
+  /** The times count from the leader's last entries, on the simulated clock. */
+  @ParameterizedTest
+  @CsvSource({
+    "10, 0, 10",
+    "10, 100, 100",
+    // The leader's disk hangs.
+    "10, 60000, 300",
+    "1500, 60000, 1500"
+  })
+  void aSuccessorAwaitsTheCommitEntryBeforeItsElection(
+      long calledMs, long commitEntryMs, long electionMs) {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    AtomicLong passedMs = new AtomicLong(-1);
+    world.run(() -> {
+      RaftRequestAdmission gate = new RaftRequestAdmission(world);
+      gate.open();
+      world.threads().sleep(SECOND_NANOS);
+      long beganNanos = world.clock().nanoTime();
+      LongSupplier nowMs = () -> (world.clock().nanoTime() - beganNanos) / 1_000_000;
+      Recipient successor =
+          new Recipient(
+              SELF.id(), SELF.votes(), SELF.isPast(), () -> nowMs.getAsLong() < commitEntryMs);
+      ServerCall.Listener<Object> ratis =
+          new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(Object message) {
+              passedMs.set(nowMs.getAsLong());
+            }
+          };
+      new RecipientCheck<>(successor, gate, new EndedCall<>(), ratis).onMessage(entriesFor("1"));
+      world.threads().sleep(calledMs * 1_000_000);
+      new RecipientCheck<>(successor, gate, new EndedCall<>(), ratis)
+          .onMessage(
+              StartLeaderElectionRequestProto.newBuilder()
+                  .setServerRequest(entriesFor("1").getServerRequest())
+                  .build());
+    });
+    assertThat(passedMs.get()).isBetween(electionMs, electionMs + 5);
   }
 
   @Test
