@@ -242,7 +242,7 @@ final class BalanceExecution {
       nodes.retainAll(cluster.unfencedBrokers());
     } catch (RetriableException e) {
       // Ending here would leave the throttle behind.
-      progress.accept("The progress is unknown: no broker has responded.");
+      progress.accept("The progress is unknown: the brokers could not be listed.");
       return;
     }
     Map<Integer, Map<TopicPartition, Long>> sizes = cluster.sizes(nodes);

@@ -208,7 +208,8 @@ class BalanceExecutionTest {
     run(1_000, 1, Map.of(), move(P0, List.of(1, 3), List.of(1, 2)));
     assertThat(told)
         .containsExactly(
-            "The progress is unknown: no broker has responded.", "t-0 is reassigned (1 of 1)");
+            "The progress is unknown: the brokers could not be listed.",
+            "t-0 is reassigned (1 of 1)");
     assertThat(cluster.settings).isEmpty();
   }
 

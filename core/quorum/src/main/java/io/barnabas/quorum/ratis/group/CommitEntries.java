@@ -6,8 +6,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * After each commit, the leader appends an entry that holds the commit index. Ratis calls it a
- * metadata entry, but it has nothing of the cluster's metadata.
+ * When it has committed other entries, the leader appends one that holds the commit index. Ratis
+ * calls it a metadata entry, but it has nothing of the cluster's metadata.
  */
 final class CommitEntries {
   private CommitEntries() {}

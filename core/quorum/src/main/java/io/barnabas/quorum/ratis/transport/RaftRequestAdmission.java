@@ -25,6 +25,9 @@ public final class RaftRequestAdmission {
   /** Leaves most of a hand-over's second for the election. */
   private static final long COMMIT_ENTRY_NANOS = 300_000_000L;
 
+  /** No commit is expected of older entries: the leader's disk may hang. */
+  private static final long STALLED_NANOS = 1_000_000_000L;
+
   /** A call of another server, which brings requests. */
   interface Call {
     /** Ends the call, so that the other server begins a new one. */
@@ -116,11 +119,12 @@ public final class RaftRequestAdmission {
    * Delays the election of a hand-over until this log is as long as the leader's will be. Ratis
    * (3.3.0) calls the successor as soon as it has the last entry, but appends another one when that
    * is committed. Voters with the longer log would refuse their votes.
-   *
-   * <p>A leader whose disk hangs commits nothing, so the limit counts from its last entries.
    */
   void awaitCommitEntry(BooleanSupplier isDue) {
-    long sinceNanos = entries.lastNanos();
+    long sinceNanos = world.clock().nanoTime();
+    if (sinceNanos - entries.lastNanos() > STALLED_NANOS) {
+      return;
+    }
     while (open
         && world.clock().nanoTime() - sinceNanos < COMMIT_ENTRY_NANOS
         && isDue.getAsBoolean()) {

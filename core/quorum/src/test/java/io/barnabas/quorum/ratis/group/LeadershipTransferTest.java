@@ -46,6 +46,31 @@ class LeadershipTransferTest {
     });
   }
 
+  @Test
+  void aCommitEntryIsDueOnlyWhileAnEntryIsInFlight() throws Exception {
+    try (TestNodes nodes = new TestNodes(root, PATIENT, 2, 0)) {
+      nodes.start(1, 2);
+      nodes.commit("before");
+      int leaderId = nodes.awaitActive();
+      RatisQuorum leader = nodes.get(leaderId).quorum();
+      RaftServer.Division division = Objects.requireNonNull(leader.node().division());
+      RaftNode follower = nodes.get(3 - leaderId).quorum().node();
+      while (!hasAllEntries(division, follower.id()) || follower.isCommitEntryDue()) {
+        nodes.world.threads().sleep(1_000_000);
+      }
+      assertThat(leader.node().isCommitEntryDue()).isFalse();
+
+      nodes.stop(3 - leaderId);
+      long nextIndex = division.getRaftLog().getNextIndex();
+      var proposed = leader.propose(1, "in flight".getBytes(UTF_8));
+      while (division.getRaftLog().getNextIndex() == nextIndex) {
+        assertThat(proposed).isNotDone();
+        nodes.world.threads().sleep(1_000_000);
+      }
+      assertThat(leader.node().isCommitEntryDue()).isTrue();
+    }
+  }
+
   /** Ratis calls the successor on an executor, and looks at once whether that has failed. */
   private void commitsAfterAFailedHandOver(Executor calling) throws Exception {
     try (TestNodes nodes = new TestNodes(root, PATIENT, 3, 0)) {

@@ -146,8 +146,10 @@ class RecipientCheckTest {
   @CsvSource({
     "10, 0, 10",
     "10, 100, 100",
+    // The successor's fsync was slow.
+    "400, 450, 450",
     // The leader's disk hangs.
-    "10, 60000, 300",
+    "10, 60000, 310",
     "1500, 60000, 1500"
   })
   void aSuccessorAwaitsTheCommitEntryBeforeItsElection(
@@ -261,6 +263,7 @@ class RecipientCheckTest {
     RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
     gate.watch(_ -> true);
     assertThat(gate.handOver(5, 5, () -> fail("it has passed"))).isFalse();
+    gate.awaitCommitEntry(() -> fail("it has read a log that may be closed"));
   }
 
   /** A stop that failed at it would end the node. */
