@@ -70,17 +70,18 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     Runnable request =
         () -> super.onMessage(withoutStaleMembers(committingOnlyWhatMatches(message)));
     boolean hasPassed = true;
-    if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
-      long firstIndex = append.getEntries(0).getIndex();
-      hasPassed = gate.handOver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
-    } else if (message instanceof InstallSnapshotRequestProto) {
+    switch (message) {
+      case AppendEntriesRequestProto append when append.getEntriesCount() > 0 -> {
+        long firstIndex = append.getEntries(0).getIndex();
+        hasPassed = gate.handOver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
+      }
       // Each rewrites the membership file without a lock, and a leader repeats a slow one.
-      hasPassed = gate.handOver(0, -1, request);
-    } else if (message instanceof StartLeaderElectionRequestProto) {
-      gate.awaitCommitEntry(self.isCommitEntryDue());
-      request.run();
-    } else {
-      request.run();
+      case InstallSnapshotRequestProto _ -> hasPassed = gate.handOver(0, -1, request);
+      case StartLeaderElectionRequestProto _ -> {
+        gate.awaitCommitEntry(self.isCommitEntryDue());
+        request.run();
+      }
+      default -> request.run();
     }
     if (!hasPassed) {
       refuse("Not running any more");
