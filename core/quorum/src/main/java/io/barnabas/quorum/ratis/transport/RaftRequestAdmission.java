@@ -77,7 +77,7 @@ public final class RaftRequestAdmission {
     open = true;
   }
 
-  /** From now on {@link #handOver} asks these {@link UnflushedEntries}. */
+  /** From now on {@link #deliver} asks these {@link UnflushedEntries}. */
   public void watch(LongPredicate entriesUnderWay) {
     writing = new Writing(entriesUnderWay, new ReentrantLock());
   }
@@ -89,8 +89,8 @@ public final class RaftRequestAdmission {
    *
    * @return false if the gate has closed before
    */
-  boolean handOver(long firstIndex, long lastIndex, Runnable request) {
-    while (!tryHandOver(writing, firstIndex, lastIndex, request)) {
+  boolean deliver(long firstIndex, long lastIndex, Runnable request) {
+    while (!tryDeliver(writing, firstIndex, lastIndex, request)) {
       if (!open) {
         return false;
       }
@@ -99,7 +99,7 @@ public final class RaftRequestAdmission {
     return true;
   }
 
-  private static boolean tryHandOver(
+  private static boolean tryDeliver(
       Writing now, long firstIndex, long lastIndex, Runnable request) {
     if (!now.turn.tryLock()) {
       return false;

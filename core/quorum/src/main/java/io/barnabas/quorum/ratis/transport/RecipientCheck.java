@@ -73,10 +73,10 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     switch (message) {
       case AppendEntriesRequestProto append when append.getEntriesCount() > 0 -> {
         long firstIndex = append.getEntries(0).getIndex();
-        hasPassed = gate.handOver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
+        hasPassed = gate.deliver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
       }
       // Each rewrites the membership file without a lock, and a leader repeats a slow one.
-      case InstallSnapshotRequestProto _ -> hasPassed = gate.handOver(0, -1, request);
+      case InstallSnapshotRequestProto _ -> hasPassed = gate.deliver(0, -1, request);
       case StartLeaderElectionRequestProto _ -> {
         gate.awaitCommitEntry(self.isCommitEntryDue());
         request.run();

@@ -196,8 +196,8 @@ class RecipientCheckTest {
             world.threads().sleep(SECOND_NANOS);
             events.add("ends");
           };
-      WorldThread other = world.threads().startVirtual("call", () -> gate.handOver(5, 5, slow));
-      gate.handOver(5, 6, slow);
+      WorldThread other = world.threads().startVirtual("call", () -> gate.deliver(5, 5, slow));
+      gate.deliver(5, 6, slow);
       other.join();
     });
     assertThat(events).containsExactly("begins", "ends", "begins", "ends");
@@ -262,7 +262,7 @@ class RecipientCheckTest {
   void aRequestDoesNotWaitAtAClosedGate() {
     RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
     gate.watch(_ -> true);
-    assertThat(gate.handOver(5, 5, () -> fail("it has passed"))).isFalse();
+    assertThat(gate.deliver(5, 5, () -> fail("it has passed"))).isFalse();
     gate.awaitCommitEntry(() -> fail("it has read a log that may be closed"));
   }
 
