@@ -145,14 +145,17 @@ public final class TransactionRun {
     }
   }
 
-  private static Map<TopicPartition, Ends> ends(Admin admin, List<TopicPartition> ids)
+  static Map<TopicPartition, Ends> ends(Admin admin, List<TopicPartition> ids)
       throws InterruptedException, ExecutionException {
     // In this order, a marker between the two responses cannot look like an open transaction.
     Map<TopicPartition, Long> high =
         Offsets.of(admin, ids, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+    Map<TopicPartition, Long> stable =
+        Offsets.of(admin, ids, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
     Map<TopicPartition, Ends> ends = new HashMap<>();
-    Offsets.of(admin, ids, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED)
-        .forEach((id, end) -> ends.put(id, new Ends(end, Objects.requireNonNull(high.get(id)))));
+    // Such a marker has raised the high watermark, too.
+    stable.forEach((id, end) ->
+        ends.put(id, new Ends(end, Math.max(end, Objects.requireNonNull(high.get(id))))));
     return ends;
   }
 

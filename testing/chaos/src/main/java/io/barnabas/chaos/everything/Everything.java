@@ -116,19 +116,15 @@ public final class Everything {
     void run() throws IOException, InterruptedException, ExecutionException;
   }
 
-  /**
-   * After the run's final reading, while the cluster runs.
-   *
-   * @param ends the high watermarks of the run's topics
-   */
-  public void finish(Map<TopicPartition, Long> ends) throws InterruptedException {
+  /** After the run's final reading, while the cluster runs. */
+  public void finish() throws InterruptedException {
     // First, so that the last backup before the restore has these changes.
     check(errands::tidyUp);
     check(this::finishPlain);
     check(() -> tally.add("records removed by compaction", compacted.check(work.clients())));
     check(() -> tally.add("records removed by retention or trims", trimmed.check(work.clients())));
     check(() -> mirrors.promoteInbound(admin, tally));
-    check(() -> mirrors.promoteStandby(ends, tally));
+    check(() -> mirrors.promoteStandby(admin, tally));
     check(() ->
         tally.add(
             "records that the standby lacks by compaction",

@@ -82,22 +82,32 @@ final class Mirrors {
   }
 
   /** Promotes the standby, which must show what the final reading has found. */
-  void promoteStandby(Map<TopicPartition, Long> ends, Tally tally)
-      throws IOException, InterruptedException {
-    try (Admin admin = second.admin()) {
-      Until.holds(
-          "the standby catches up",
-          () -> {
-            Thread.sleep(PAUSE_MS);
-            if (Offsets.of(admin, work.parts().topics(), OffsetSpec.latest()).equals(ends)) {
-              return true;
-            }
-            throw new IOException(atSecond.attempt("mirror", "status", STANDBY).output());
-          });
+  void promoteStandby(Admin source, Tally tally) throws IOException, InterruptedException {
+    try (Admin standby = second.admin()) {
+      Until.holds("the standby catches up", () -> hasCaughtUp(source, standby));
     }
     atSecond.run("mirror", "promote", STANDBY, "--execute");
     tally.add(
         "records in the standby",
         work.at(second.bootstrapServers()).readCopy("the standby", work.parts().topics()));
+  }
+
+  /**
+   * Throws instead of returning false, so that the report has the offsets. The source is asked each
+   * time: it gets a marker even after the final reading if a new coordinator repeats one, or if a
+   * transaction times out that had added the partition without writing to it.
+   */
+  private boolean hasCaughtUp(Admin source, Admin standby)
+      throws IOException, InterruptedException, ExecutionException {
+    Thread.sleep(PAUSE_MS);
+    Map<TopicPartition, Long> due = Offsets.of(source, work.parts().topics(), OffsetSpec.latest());
+    Map<TopicPartition, Long> copied =
+        Offsets.of(standby, work.parts().topics(), OffsetSpec.latest());
+    if (!copied.equals(due)) {
+      throw new IOException(
+          "the source ends at %s, and the standby at %s. %s"
+              .formatted(due, copied, atSecond.attempt("mirror", "status", STANDBY).output()));
+    }
+    return true;
   }
 }
