@@ -30,7 +30,6 @@ final class SecuringCluster implements AutoCloseable {
   static final String ADMIN = "admin";
 
   private static final String TLS_MODE = "controller.quorum.tls.mode";
-  private static final String JVM_OPTIONS = "BARNABAS_JVM_OPTIONS";
   private static final int LIMIT_SECONDS = 60;
 
   private final Testbed bed;
@@ -180,8 +179,6 @@ final class SecuringCluster implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(commandOutput().toFile());
     builder.environment().put("BARNABAS_BOOTSTRAP", settings.getProperty("bootstrap.servers"));
-    // With the nodes' policy, root's JVM would undo the niceness for each new thread.
-    builder.environment().merge(JVM_OPTIONS, " -XX:ThreadPriorityPolicy=0", String::concat);
     Process process = builder.start();
     if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();

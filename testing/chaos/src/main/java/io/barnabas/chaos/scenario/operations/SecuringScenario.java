@@ -4,7 +4,11 @@ import io.barnabas.chaos.clients.Traffic;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
+import io.barnabas.harness.ClientAccess;
+import java.security.GeneralSecurityException;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,6 +23,7 @@ import picocli.CommandLine.Option;
           + " open."
     })
 public final class SecuringScenario extends Scenario {
+  private static final int WARM_UP_DERIVATIONS = 100;
 
   @Option(
       names = "--longest-wait-ms",
@@ -42,6 +47,7 @@ public final class SecuringScenario extends Scenario {
 
   @Override
   protected String run(Testbed bed, Report report) throws Exception {
+    warmUpScram();
     try (SecuringCluster cluster = SecuringCluster.start(bed, report)) {
       cluster
           .open()
@@ -57,5 +63,17 @@ public final class SecuringScenario extends Scenario {
         + " open. No client waited for more than %s ms.".formatted(longestWaitMs)
         + " Two waits have no limit: that of a new producer's first records, and that of the"
         + " consumers while they restart to move.";
+  }
+
+  /**
+   * Kafka's producer derives its key for each connection, on the thread that also sends records and
+   * takes acknowledgements. Until the JIT has compiled that, it holds them up for seconds.
+   */
+  private static void warmUpScram() throws GeneralSecurityException {
+    ScramMechanism mechanism = ScramMechanism.forMechanismName(ClientAccess.SCRAM);
+    ScramFormatter scram = new ScramFormatter(mechanism);
+    for (int i = 0; i < WARM_UP_DERIVATIONS; i++) {
+      var _ = scram.saltedPassword("warm-up", scram.secureRandomBytes(), mechanism.minIterations());
+    }
   }
 }
