@@ -110,6 +110,36 @@ public record Workload(
   }
 
   /**
+   * Checks that the partitions have only got markers since they had these high watermarks. One can
+   * follow the final reading if a new coordinator repeats it, or if a transaction times out that
+   * had added the partition without writing to it.
+   */
+  public void checkOnlyMarkersFollow(Map<TopicPartition, Long> ends) throws IOException {
+    Duration limit = Duration.ofMillis(Until.LIMIT_MS);
+    try (var consumer = clients.consumer(IsolationLevel.READ_UNCOMMITTED, Map.of())) {
+      consumer.assign(ends.keySet());
+      ends.forEach(consumer::seek);
+      Map<TopicPartition, Long> present = consumer.endOffsets(ends.keySet(), limit);
+      ends.forEach((id, end) -> {
+        long now = present.getOrDefault(id, 0L);
+        if (now < end) {
+          findings.add(
+              AnomalyKind.WATERMARK_BACK, "%s ended at %s, and then at %s".formatted(id, end, now));
+        }
+      });
+      Reads.upTo(
+          consumer,
+          present,
+          limit,
+          late ->
+              findings.add(
+                  AnomalyKind.NOT_WELL,
+                  "%s got offset %s after the final reading"
+                      .formatted(parts.of(late).id(), late.offset())));
+    }
+  }
+
+  /**
    * Reads the committed records of a copy of these topics, which must be those of the final
    * reading.
    *

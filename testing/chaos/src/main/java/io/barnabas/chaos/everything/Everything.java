@@ -116,8 +116,12 @@ public final class Everything {
     void run() throws IOException, InterruptedException, ExecutionException;
   }
 
-  /** After the run's final reading, while the cluster runs. */
-  public void finish() throws InterruptedException {
+  /**
+   * After the run's final reading, while the cluster runs.
+   *
+   * @param ends the high watermarks of the run's topics
+   */
+  public void finish(Map<TopicPartition, Long> ends) throws InterruptedException {
     // First, so that the last backup before the restore has these changes.
     check(errands::tidyUp);
     check(this::finishPlain);
@@ -125,6 +129,7 @@ public final class Everything {
     check(() -> tally.add("records removed by retention or trims", trimmed.check(work.clients())));
     check(() -> mirrors.promoteInbound(admin, tally));
     check(() -> mirrors.promoteStandby(admin, tally));
+    check(() -> work.checkOnlyMarkersFollow(ends));
     check(() ->
         tally.add(
             "records that the standby lacks by compaction",

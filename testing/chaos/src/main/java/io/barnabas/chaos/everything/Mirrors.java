@@ -94,8 +94,7 @@ final class Mirrors {
 
   /**
    * Throws instead of returning false, so that the report has the offsets. The source is asked each
-   * time: it gets a marker even after the final reading if a new coordinator repeats one, or if a
-   * transaction times out that had added the partition without writing to it.
+   * time, because it can get a marker even after the final reading.
    */
   private boolean hasCaughtUp(Admin source, Admin standby)
       throws IOException, InterruptedException, ExecutionException {

@@ -176,7 +176,7 @@ public final class FaultRun {
     }
     if (everything.isPresent()) {
       tell("the other features");
-      everything.get().finish();
+      everything.get().finish(ends);
       pauseBalancer(admin);
       awaitWhole(admin);
     }
