@@ -67,7 +67,7 @@ public final class SecuringScenario extends Scenario {
 
   /**
    * Kafka's producer derives its key for each connection, on the thread that also sends records and
-   * takes acknowledgements. Until the JIT has compiled that, it holds them up for seconds.
+   * takes acknowledgements. Interpreted, the derivation holds them up for seconds.
    */
   private static void warmUpScram() throws GeneralSecurityException {
     ScramMechanism mechanism = ScramMechanism.forMechanismName(ClientAccess.SCRAM);
