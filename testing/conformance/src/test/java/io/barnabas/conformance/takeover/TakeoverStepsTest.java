@@ -11,6 +11,7 @@ import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.harness.Configs;
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
+import io.barnabas.harness.Until;
 import io.barnabas.server.Node;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.takeover.KeptFiles;
@@ -21,6 +22,7 @@ import io.barnabas.takeover.plan.Plan;
 import io.barnabas.takeover.source.KafkaMetadata;
 import io.barnabas.takeover.source.KraftLog;
 import io.barnabas.world.Disk;
+import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,6 +103,10 @@ class TakeoverStepsTest {
           applications.write(topic, "x".repeat(200) + i);
         }
       }
+      // A fast machine is here before the log has rolled. Kafka's no-op records keep it growing.
+      Disk disk = RealWorld.create().disk();
+      Path log = cluster.data(1).resolve(KraftLog.FOLDER);
+      Until.holds("a snapshot covers a segment", () -> !coveredBySnapshot(disk, log).isEmpty());
       Configs.set(
           applications.admin(),
           ConfigResource.Type.BROKER,
@@ -184,15 +190,7 @@ class TakeoverStepsTest {
   @Test
   void aSnapshotStandsForTheSegmentsBeforeItAndAnOpenTransactionIsDropped() throws Exception {
     Plan whole = plan(copy);
-    long snapshotEnd =
-        copy.disk.list(metadataLog).stream()
-            .map(Path::toString)
-            .filter(name -> name.endsWith(".checkpoint"))
-            .mapToLong(name -> Long.parseLong(name, 0, 20, 10))
-            .max()
-            .orElseThrow();
-    NavigableMap<Long, Path> segments = BatchFile.segmentsIn(copy.disk, metadataLog);
-    Collection<Path> covered = segments.headMap(segments.floorKey(snapshotEnd), false).values();
+    Collection<Path> covered = coveredBySnapshot(copy.disk, metadataLog);
     assertThat(covered).isNotEmpty();
     for (Path segment : covered) {
       copy.disk.delete(segment);
@@ -200,6 +198,18 @@ class TakeoverStepsTest {
     append(new BeginTransactionRecord(), 0);
     append(new TopicRecord().setName("half-created").setTopicId(Uuid.randomUuid()), 0);
     assertThat(plan(copy).image().topics()).isEqualTo(whole.image().topics());
+  }
+
+  private static Collection<Path> coveredBySnapshot(Disk disk, Path log) throws IOException {
+    long snapshotEnd =
+        disk.list(log).stream()
+            .map(Path::toString)
+            .filter(name -> name.endsWith(".checkpoint"))
+            .mapToLong(name -> Long.parseLong(name, 0, 20, 10))
+            .max()
+            .orElseThrow();
+    NavigableMap<Long, Path> segments = BatchFile.segmentsIn(disk, log);
+    return segments.headMap(segments.floorKey(snapshotEnd), false).values();
   }
 
   static Stream<Arguments> records() {
