@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
@@ -201,15 +202,17 @@ class TakeoverStepsTest {
   }
 
   private static Collection<Path> coveredBySnapshot(Disk disk, Path log) throws IOException {
-    long snapshotEnd =
+    OptionalLong snapshotEnd =
         disk.list(log).stream()
             .map(Path::toString)
             .filter(name -> name.endsWith(".checkpoint"))
             .mapToLong(name -> Long.parseLong(name, 0, 20, 10))
-            .max()
-            .orElseThrow();
+            .max();
+    if (snapshotEnd.isEmpty()) {
+      return List.of();
+    }
     NavigableMap<Long, Path> segments = BatchFile.segmentsIn(disk, log);
-    return segments.headMap(segments.floorKey(snapshotEnd), false).values();
+    return segments.headMap(segments.floorKey(snapshotEnd.getAsLong()), false).values();
   }
 
   static Stream<Arguments> records() {
