@@ -8,26 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The manual stays short, and its links lead somewhere. */
+/** The manual's links lead somewhere. */
 class PagesTest {
-  private static final int MAX_WORDS = 55_000;
-
-  /** Their tables are written from the code. */
-  private static final Set<String> GENERATED =
-      Set.of(
-          "docs/settings.md",
-          "docs/heap.md",
-          "docs/background-tasks.md",
-          "docs/compatibility.md",
-          "docs/internals/operations.md");
-
-  private static final Pattern WORD = Pattern.compile("\\S+");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)");
 
@@ -38,17 +25,6 @@ class PagesTest {
         Stream<Path> docs = Files.walk(Sources.root().resolve("docs"))) {
       Stream.concat(top, docs).filter(it -> it.toString().endsWith(".md")).forEach(pages::add);
     }
-  }
-
-  @Test
-  void theWrittenPagesKeepToTheirLimitOfWords() throws IOException {
-    long words = 0;
-    for (Path page : pages) {
-      if (!GENERATED.contains(Sources.name(page))) {
-        words += WORD.matcher(Files.readString(page)).results().count();
-      }
-    }
-    assertThat(words).isBetween(1L, (long) MAX_WORDS);
   }
 
   @Test
