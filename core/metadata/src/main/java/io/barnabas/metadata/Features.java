@@ -13,7 +13,7 @@ import java.util.Optional;
  * all their nodes support them.
  *
  * <p>{@code barnabas.version} says which releases' nodes may be in the cluster. Level 0 is that of
- * the first release, which does not name it; level 3 is that of this one. Metadata records, files
+ * the first release, which does not name it; level 4 is that of this one. Metadata records, files
  * and records that older nodes cannot read wait for the level of the release that brought them. An
  * operator raises it when no node is to go back, or the cluster does after a while.
  *
@@ -52,7 +52,7 @@ public final class Features {
 
   private static final List<FeatureRange> SUPPORTED =
       List.of(
-          new FeatureRange(RELEASE, (short) 0, (short) 3),
+          new FeatureRange(RELEASE, (short) 0, (short) 4),
           new FeatureRange(METADATA_VERSION, (short) 33, (short) 33),
           new FeatureRange("eligible.leader.replicas.version", (short) 1, (short) 1),
           new FeatureRange("kraft.version", (short) 1, (short) 1),
