@@ -34,12 +34,13 @@ class SetAsideReportsTest {
               folder("words", 0, "Why."),
               folder("words", 1, "Why."),
               folder(LONG.substring(0, 255 - "-0".length() - SUFFIX.length()), 0, "Why."),
-              new Damaged(Path.of("/data/write-ahead" + SUFFIX), Optional.empty(), 9, 10, "Why.")));
+              new Damaged(
+                  Path.of("/data/write-ahead" + SUFFIX), Optional.empty(), 9, 10, "Why.", false)));
 
   private static Damaged folder(String topic, int number, String reason) {
     TopicPartition partition = new TopicPartition(topic, number);
     return new Damaged(
-        Path.of("/data", partition + SUFFIX), Optional.of(partition), number, 10, reason);
+        Path.of("/data", partition + SUFFIX), Optional.of(partition), number, 10, reason, false);
   }
 
   private static SetAsideQuery of(String topic) {

@@ -54,9 +54,16 @@ public final class DamagedFolders {
    *
    * @param partition empty for a journal. A very long name of a topic lacks its end
    * @param reason sentences for the operator
+   * @param isUnacceptedLoss whether it stands for acknowledged records that the partition no longer
+   *     serves, and no operator has accepted that yet
    */
   public record Damaged(
-      Path folder, Optional<TopicPartition> partition, long timeMs, long bytes, String reason) {
+      Path folder,
+      Optional<TopicPartition> partition,
+      long timeMs,
+      long bytes,
+      String reason,
+      boolean isUnacceptedLoss) {
     /** Whether the topic's name may lack its end. */
     public boolean isNameCut() {
       return PartitionFolders.isCut(folder);
@@ -103,6 +110,17 @@ public final class DamagedFolders {
     return new SetAsideFiles(disk, reserve, nextFolder(id), reason, this::note);
   }
 
+  /**
+   * Like {@link #forPartition}, for acknowledged records that the partition will no longer serve.
+   * The cluster's status reports the folder from {@link SetAsideFiles#finish} until an operator
+   * accepts the loss. The folder need not get any records.
+   *
+   * @param reason sentences for the operator, which name the offsets
+   */
+  public SetAsideFiles forLoss(TopicIdPartition id, String reason) throws IOException {
+    return forPartition(id, reason).asLossOf(id.topicId());
+  }
+
   /** Prepares to set the files of a journal aside. */
   public SetAsideFiles forJournal(String reason) {
     return new SetAsideFiles(disk, reserve, folders.damagedJournal(unique()), reason, this::note);
@@ -137,7 +155,8 @@ public final class DamagedFolders {
               PartitionFolders.partitionOfDamaged(folder),
               timeMs,
               bytes,
-              disk.exists(file) ? reasonIn(file) : WITHOUT_REASON));
+              disk.exists(file) ? reasonIn(file) : WITHOUT_REASON,
+              disk.exists(folder.resolve(SetAsideFiles.UNACCEPTED_LOSS))));
     } catch (NoSuchFileException | NotDirectoryException e) {
       LOG.info("{} is no folder, or is being removed", folder);
     }

@@ -13,11 +13,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 
 /** Fills a folder with what a log gives up at one time. For one thread. */
 public final class SetAsideFiles {
   /** A file in the folder with a sentence that says why it exists. */
   public static final String REASON = "reason.txt";
+
+  /**
+   * A file that marks the folder as standing for acknowledged records that the partition no longer
+   * serves. It has the topic's ID, and is deleted when an operator accepts the loss.
+   */
+  public static final String UNACCEPTED_LOSS = "unaccepted-loss";
 
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -40,6 +48,9 @@ public final class SetAsideFiles {
   private final String reason;
   private final Listener listener;
 
+  /** The topic that loses acknowledged records. Empty if the folder is only a note. */
+  private final Optional<Uuid> losingTopic;
+
   /**
    * Writes nothing yet.
    *
@@ -47,11 +58,27 @@ public final class SetAsideFiles {
    */
   public SetAsideFiles(
       Disk disk, ReservedSpace reserve, Path folder, String reason, Listener listener) {
+    this(disk, reserve, folder, reason, listener, Optional.empty());
+  }
+
+  private SetAsideFiles(
+      Disk disk,
+      ReservedSpace reserve,
+      Path folder,
+      String reason,
+      Listener listener,
+      Optional<Uuid> losingTopic) {
     this.disk = disk;
     this.reserve = reserve;
     this.folder = folder;
     this.reason = reason;
     this.listener = listener;
+    this.losingTopic = losingTopic;
+  }
+
+  /** Returns a copy whose {@code begin} methods also write {@link #UNACCEPTED_LOSS}. */
+  public SetAsideFiles asLossOf(Uuid topicId) {
+    return new SetAsideFiles(disk, reserve, folder, reason, listener, Optional.of(topicId));
   }
 
   public Path folder() {
@@ -110,6 +137,9 @@ public final class SetAsideFiles {
         disk.createDirectories(folder);
         writing.run();
         AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
+        if (losingTopic.isPresent()) {
+          AtomicFiles.replace(disk, folder.resolve(UNACCEPTED_LOSS), losingTopic.get() + "\n");
+        }
       } catch (DiskFullException | TooManyFilesException | NotWrittenException e) {
         cancel();
         throw e instanceof NotWrittenException same ? same : new NotWrittenException(folder, e);
