@@ -204,8 +204,12 @@ final class BatchPrinter {
         control
             .filter(BatchPrinter::endsTransaction)
             .map(_ -> EndTransactionMarker.deserialize(record).coordinatorEpoch()),
-        RecordContent.of(bytes(record.key()), bytes(record.value()), record.headers()),
+        contentOf(record),
         InternalRecord.of(file, record).map(InternalRecords::json));
+  }
+
+  static RecordContent contentOf(Record record) {
+    return RecordContent.of(bytes(record.key()), bytes(record.value()), record.headers());
   }
 
   private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {

@@ -10,5 +10,5 @@ import picocli.CommandLine.Command;
       "Inspect a log's files: no node is needed, and nothing is changed.",
       "While a node runs, its newest file may end in the middle of a batch."
     },
-    subcommands = {LogDump.class, LogVerify.class, LogOffsets.class})
+    subcommands = {LogDump.class, LogExport.class, LogVerify.class, LogOffsets.class})
 public final class LogCommand extends CommandGroup {}
