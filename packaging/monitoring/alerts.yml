@@ -93,6 +93,12 @@ groups:
         annotations:
           summary: The disk of {{ $labels.directory }} at {{ $labels.instance }} is nearly full, or will be within a day.
           do: Run 'barnabas cluster disks --topics'. Lower retention.ms of the largest topics, or add a disk.
+      - alert: BarnabasRecordsLost
+        expr: barnabas_log_directory_unaccepted_losses{job="barnabas"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Partitions in {{ $labels.directory }} at {{ $labels.instance }} have lost acknowledged records.
+          do: Run 'barnabas explain cluster', which names the offsets. Save what is set aside with 'barnabas log export', and then run 'barnabas cluster accept-loss'.
       - alert: BarnabasStrayFolders
         expr: barnabas_log_directory_stray_folders{job="barnabas"} > 0
         for: 1h

@@ -59,6 +59,7 @@ class AlertRulesTest {
               "DiskFills",
               DIRECTORY.formatted("free_bytes", "1000-1"),
               DIRECTORY.formatted("size_bytes", 1000)),
+          fires("RecordsLost", DIRECTORY.formatted("unaccepted_losses", 1)),
           fires("StrayFolders", DIRECTORY.formatted("stray_folders", 1)),
           fires("BackgroundTaskFails", "barnabas_task_failing{task=\"SWEEP\"} 1"),
           fires("BackupIsOld", "barnabas_task_success_age_seconds{task=\"BACKUPS\"} 0+60"),

@@ -84,6 +84,7 @@ public final class DiagnosticsFeature implements Feature {
         Operation.of(PartitionsQuery.class, BY_RESOURCE, topics::partitions),
         Operation.of(RetentionQuery.class, BY_RESOURCE, topics::retention),
         Operation.of(SetAsideQuery.class, BY_RESOURCE, this::setAside),
+        new AcceptLossHandler(controller::image, storage.directories()).operation(),
         Operation.of(NodeQuery.class, DESCRIBE_CLUSTER, (_, call) -> node(call.access())),
         Operation.of(
             TasksQuery.class,

@@ -5,6 +5,8 @@ import io.barnabas.api.OperationAcl;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Access;
+import io.barnabas.replica.manager.UnacceptedLoss;
+import io.barnabas.reports.replicas.Losses;
 import io.barnabas.reports.replicas.SetAsideQuery;
 import io.barnabas.reports.replicas.SetAsideReport;
 import io.barnabas.world.Printable;
@@ -40,7 +42,31 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
         selected.stream()
             .limit(SetAsideReport.MAX_FOLDERS)
             .map(each -> folder(each, showsFiles))
+            .toList(),
+        Optional.of(losses(UnacceptedLoss.among(selected, image), showsFiles)));
+  }
+
+  /** Lists the newest of some losses. */
+  static Losses losses(List<UnacceptedLoss> all, boolean showsFiles) {
+    return new Losses(
+        all.size(),
+        all.stream()
+            .sorted(
+                Comparator.comparingLong((UnacceptedLoss it) -> it.folder().timeMs()).reversed())
+            .limit(Losses.MAX_LISTED)
+            .map(each -> loss(each, showsFiles))
             .toList());
+  }
+
+  private static Losses.Loss loss(UnacceptedLoss loss, boolean showsFiles) {
+    SetAsideReport.Folder folder = folder(loss.folder(), showsFiles);
+    return new Losses.Loss(
+        loss.partition().topic(),
+        loss.partition().partition(),
+        folder.timeMs(),
+        loss.folder().hasRecords(),
+        folder.path(),
+        folder.reason());
   }
 
   private boolean isSelected(Damaged folder, SetAsideQuery query, Access access) {

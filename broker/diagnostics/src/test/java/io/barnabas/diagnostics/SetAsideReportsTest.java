@@ -8,6 +8,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Access;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.replicas.Losses;
 import io.barnabas.reports.replicas.SetAsideQuery;
 import io.barnabas.reports.replicas.SetAsideReport;
 import java.nio.file.Path;
@@ -35,12 +36,26 @@ class SetAsideReportsTest {
               folder("words", 1, "Why."),
               folder(LONG.substring(0, 255 - "-0".length() - SUFFIX.length()), 0, "Why."),
               new Damaged(
-                  Path.of("/data/write-ahead" + SUFFIX), Optional.empty(), 9, 10, "Why.", false)));
+                  Path.of("/data/write-ahead" + SUFFIX),
+                  Optional.empty(),
+                  9,
+                  10,
+                  "Why.",
+                  false,
+                  Optional.empty(),
+                  true)));
 
   private static Damaged folder(String topic, int number, String reason) {
     TopicPartition partition = new TopicPartition(topic, number);
     return new Damaged(
-        Path.of("/data", partition + SUFFIX), Optional.of(partition), number, 10, reason, false);
+        Path.of("/data", partition + SUFFIX),
+        Optional.of(partition),
+        number,
+        10,
+        reason,
+        false,
+        Optional.empty(),
+        true);
   }
 
   private static SetAsideQuery of(String topic) {
@@ -77,6 +92,41 @@ class SetAsideReportsTest {
     assertThat(Json.of(report)).doesNotContain("words", "xx");
     assertThatThrownBy(() -> REPORTS.report(of("words"), access))
         .isInstanceOf(TopicAuthorizationException.class);
+  }
+
+  private static Damaged loss(int number, Optional<Uuid> topicId) {
+    Damaged note =
+        folder(LONG.substring(0, 255 - ("-" + number + SUFFIX).length()), number, "Why.");
+    return new Damaged(note.folder(), note.partition(), number, 10, "Why.", true, topicId, true);
+  }
+
+  private static Losses losses(List<Damaged> folders, Access access) {
+    return new SetAsideReports(IMAGE, folders).report(of(LONG), access).losses().orElseThrow();
+  }
+
+  @Test
+  void aLossHasItsTopicsWholeNameAndEndsWithTheTopic() {
+    List<Damaged> folders =
+        List.of(
+            loss(0, Optional.of(new Uuid(1, 2))),
+            loss(1, Optional.of(new Uuid(3, 4))),
+            loss(2, Optional.empty()));
+    assertThat(losses(folders, Access.UNLIMITED).newest())
+        .map(it -> it.topic() + "-" + it.partition())
+        .containsExactly(LONG + "-2", LONG + "-0");
+    assertThat(Json.of(losses(folders, (_, type, _) -> type == ResourceType.TOPIC)))
+        .contains(LONG)
+        .doesNotContain("/data", "Why");
+  }
+
+  @Test
+  void manyLossesAreCounted() {
+    Losses losses =
+        losses(
+            IntStream.range(0, 500).mapToObj(i -> loss(i, Optional.of(new Uuid(1, 2)))).toList(),
+            Access.UNLIMITED);
+    assertThat(losses.total()).isEqualTo(500);
+    assertThat(losses.newest()).hasSize(Losses.MAX_LISTED);
   }
 
   @Test

@@ -42,6 +42,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -182,8 +183,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     housekeeper.every(
         options.watermarkIntervalMs(), CHECKPOINTS, "high watermarks", opened::writeWatermarks);
     housekeeper.every(IDLE_FILE_MS, RETENTION, "idle files", opened::freeResources);
-    housekeeper.later(0, opened.logs::removeDeletedFolders);
+    // This comes first, because the node reports no unaccepted loss until it has run.
     housekeeper.later(0, opened::tidy);
+    housekeeper.later(0, opened.logs::removeDeletedFolders);
     housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
@@ -488,6 +490,23 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /** The folders with files that were set aside, the newest first. Never waits. */
   public List<DamagedFolders.Damaged> damaged() {
     return services.damaged().all();
+  }
+
+  /** Marks the loss in one of the {@link #damaged} folders as accepted, durably. Never waits. */
+  public CompletableFuture<Void> acceptLoss(Path folder) {
+    CompletableFuture<Void> accepted = new CompletableFuture<>();
+    services.later(
+        0,
+        () -> {
+          try {
+            services.damaged().acceptLoss(folder);
+            accepted.complete(null);
+          } catch (IOException e) {
+            accepted.completeExceptionally(
+                new KafkaStorageException("%s cannot be changed: %s".formatted(folder, e), e));
+          }
+        });
+    return accepted;
   }
 
   /** Takes a partition away at once; its files go after the topic's file.delete.delay.ms. */

@@ -288,6 +288,11 @@ public final class PartitionLog {
     parts.truncation().truncateFullyAndStartAt(offset, producers, leaderEpoch);
   }
 
+  /** Like {@link #truncateFullyAndStartAt}, but reports no loss: the leader has the records. */
+  public void truncateToFetchAgain(long offset, int leaderEpoch) throws IOException {
+    parts.truncation().truncateToFetchAgain(offset, leaderEpoch);
+  }
+
   /** Lets appends go on for a while on a full disk, because other logs need them to shrink. */
   public void allowReserve() {
     parts.appender().allowReserve();

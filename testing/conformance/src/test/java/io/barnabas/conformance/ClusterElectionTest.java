@@ -95,6 +95,10 @@ class ClusterElectionTest {
     subject.awaitOnEveryNode(
         topic.name(), told -> told.partitions().getFirst().isrNodes().size() == 2);
     assertThat(subject.read(topic, 0)).containsExactly("both", "after");
+    // Other tests share the cluster, whose status would go on reporting the lost record.
+    try (Admin admin = subject.admin(1)) {
+      admin.deleteTopics(List.of(topic.name())).all().get();
+    }
   }
 
   @Test

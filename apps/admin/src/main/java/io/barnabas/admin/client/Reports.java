@@ -104,8 +104,8 @@ public final class Reports implements AutoCloseable {
     return ask(List.of(node), query);
   }
 
-  /** Asks these brokers at the same time. */
-  public <R> Responses<R> ask(Collection<Integer> nodes, Query<R> query) {
+  /** Sends a query, or a change that may arrive twice, to these brokers at the same time. */
+  public <R> Responses<R> ask(Collection<Integer> nodes, OperationRequest<R> query) {
     if (nodes.isEmpty()) {
       return Responses.merge(List.of());
     }
@@ -155,7 +155,7 @@ public final class Reports implements AutoCloseable {
     return find(node).flatMap(broker -> link(broker).send(request, SILENCE_LIMIT_MS, limitMs));
   }
 
-  private <R> Responses<R> askAtOnce(Collection<Integer> nodes, Query<R> query) {
+  private <R> Responses<R> askAtOnce(Collection<Integer> nodes, OperationRequest<R> query) {
     Executor threads = task -> AdminWorld.current().start("barnabas-query", task);
     List<CompletableFuture<Responses<R>>> responses =
         nodes.stream()

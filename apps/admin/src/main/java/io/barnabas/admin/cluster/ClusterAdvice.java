@@ -84,6 +84,7 @@ public final class ClusterAdvice {
             view.members().stream().flatMap(ClusterAdvice::aboutHungDisks),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()),
+            view.losses().toDo().stream(),
             view.members(Member.State.OK).stream()
                 .map(Member::id)
                 .filter(view.late()::contains)

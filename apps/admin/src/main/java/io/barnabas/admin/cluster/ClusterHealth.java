@@ -35,6 +35,7 @@ public record ClusterHealth(
     Optional<BalancerView> balancer,
     @Json.OmitEmpty Optional<TieringView> tiering,
     List<ClusterTasks.OnNode> failingTasks,
+    List<RecordLosses.OnNode> unacceptedLosses,
     OptionalLong backupAgeMs,
     @Json.OmitEmpty Optional<List<Integer>> nodesWithKafkaFiles) {
   /** A broker or a voter; see {@link ClusterView.Member}. */
@@ -95,6 +96,7 @@ public record ClusterHealth(
         view.flatMap(ClusterView::balancer),
         view.flatMap(ClusterView::tiering),
         tasks.failing(),
+        view.map(ClusterView::losses).orElse(RecordLosses.NONE).listed(),
         tasks.backupAgeMs(),
         Optional.of(tasks.withKafkaFiles()).filter(nodes -> !nodes.isEmpty()));
   }

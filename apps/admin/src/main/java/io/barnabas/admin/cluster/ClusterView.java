@@ -27,6 +27,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param reassigning how many partitions are on their way to other nodes; empty if no active
  *     controller has said so
  * @param copying how many partitions have only new replicas outside their ISR
+ * @param losses those that no operator has accepted
  * @param late the brokers that did not report all of their state in time
  */
 public record ClusterView(
@@ -40,6 +41,7 @@ public record ClusterView(
     Optional<BalancerView> balancer,
     Optional<TieringView> tiering,
     ClusterTasks tasks,
+    RecordLosses losses,
     List<Integer> late) {
   public ClusterView {
     topics = List.copyOf(topics);
@@ -135,6 +137,7 @@ public record ClusterView(
         active.isPresent() ? node.balancer(responding) : Optional.empty(),
         active.isPresent() ? node.tiering(responding) : Optional.empty(),
         node.tasks(responding, quorum),
+        node.losses(responding),
         node.late(brokers.values()));
   }
 
@@ -279,7 +282,8 @@ public record ClusterView(
 
   /**
    * Whether a controller is active, no broker is fenced, and no voter, leader or replica is
-   * missing. On the nodes that respond, the disks, tiered storage and the background tasks work.
+   * missing. On the nodes that respond, the disks, tiered storage and the background tasks work,
+   * and no loss of records waits to be accepted.
    */
   public boolean showsNoProblem() {
     return withoutLeader() == 0
@@ -291,6 +295,7 @@ public record ClusterView(
         && activeController.isPresent()
         && tiering.flatMap(TieringView::failure).isEmpty()
         && tasks.failing().isEmpty()
+        && losses.isEmpty()
         && quorum.isComplete();
   }
 }

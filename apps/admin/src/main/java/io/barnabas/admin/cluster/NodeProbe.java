@@ -13,6 +13,7 @@ import io.barnabas.reports.Query;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.TasksQuery;
+import io.barnabas.reports.replicas.SetAsideQuery;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
@@ -241,6 +242,10 @@ public final class NodeProbe implements Closeable {
 
   ClusterTasks tasks(Collection<Node> brokers, QuorumView quorum) {
     return ClusterTasks.of(reports(brokers, new TasksQuery()), quorum);
+  }
+
+  RecordLosses losses(Collection<Node> brokers) {
+    return RecordLosses.in(reports(brokers, SetAsideQuery.ALL));
   }
 
   /** Those of the brokers for which a wait has run out, or that broke off before a report. */

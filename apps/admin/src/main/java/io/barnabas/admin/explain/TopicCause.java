@@ -44,6 +44,8 @@ public enum TopicCause implements Cause {
   /** For another reason than those above. */
   LEADER_CHANGED(NOTE),
 
+  /** A partition no longer serves acknowledged records, and no operator has accepted that. */
+  RECORDS_LOST(ERROR),
   /** Recovery or a truncation has kept files that a log gave up. */
   FILES_SET_ASIDE(NOTE),
 

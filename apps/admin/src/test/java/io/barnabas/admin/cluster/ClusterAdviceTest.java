@@ -79,6 +79,7 @@ class ClusterAdviceTest {
         Optional.empty(),
         Optional.empty(),
         ClusterTasks.NONE,
+        RecordLosses.NONE,
         List.of());
   }
 
@@ -203,6 +204,7 @@ class ClusterAdviceTest {
         Optional.empty(),
         Optional.empty(),
         ClusterTasks.NONE,
+        RecordLosses.NONE,
         late);
   }
 
@@ -223,6 +225,7 @@ class ClusterAdviceTest {
         Optional.empty(),
         Optional.empty(),
         ClusterTasks.NONE,
+        RecordLosses.NONE,
         List.of());
   }
 

@@ -75,6 +75,7 @@ class StopCheckTest {
         Optional.empty(),
         Optional.empty(),
         ClusterTasks.NONE,
+        RecordLosses.NONE,
         List.of());
   }
 

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
       BalancerCommands.Maintenance.class,
       ElectionCommands.Preferred.class,
       ElectionCommands.Unclean.class,
+      AcceptLossCommand.class,
       DiskCommands.Show.class,
       DiskCommands.MoveToDisk.class,
       DiskCommands.Moves.class,

@@ -24,8 +24,9 @@ import picocli.CommandLine.Command;
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
       "The exit code is 0 if all brokers and voters are up and none hangs, no disk is full,"
-          + " failed or hung, tiered storage and the background tasks work, and no partition is"
-          + " offline or under-replicated; 3 if not; 1 if no node responds."
+          + " failed or hung, tiered storage and the background tasks work, no partition is"
+          + " offline or under-replicated, and no loss of records waits to be accepted;"
+          + " 3 if not; 1 if no node responds."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;
@@ -77,6 +78,7 @@ final class ClusterStatus extends ClientCommand {
                 Amounts.count(view.partitions().size(), "partition"),
                 isLed ? "" : ", as %s knew them last".formatted(node.address())));
     out.line(partitions(view));
+    view.losses().sentences().forEach(out::line);
     int reassigning = view.reassigning().orElse(0);
     if (reassigning > 0) {
       out.line(Amounts.countIs(reassigning, "partition") + " being reassigned.");

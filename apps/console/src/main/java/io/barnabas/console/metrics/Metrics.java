@@ -10,6 +10,7 @@ import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.net.http.Reply;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.replica.fetcher.FetcherStats;
+import io.barnabas.replica.manager.UnacceptedLoss;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.NodeSettings;
@@ -202,6 +203,14 @@ public final class Metrics {
         "Folders of partitions that the cluster does not have on this node.");
     for (LogDirectory each : parts.directories().all()) {
       text.sample(labels(each), each.strays().folders());
+    }
+    text.begin(
+        "barnabas_log_directory_unaccepted_losses",
+        MetricType.GAUGE,
+        "Set-aside folders that stand for lost records, whose loss no operator has accepted.");
+    for (LogDirectory each : parts.directories().all()) {
+      text.sample(
+          labels(each), UnacceptedLoss.among(each.damaged(), parts.controller().image()).size());
     }
     if (!parts.isDiskHung()) {
       text.begin(

@@ -33,6 +33,8 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     CANCEL_MOVE("cancel the move of the", "cancelled the move of the"),
     /** Gives a partition another leader. */
     ELECT_LEADER("elect a leader of the", "elected a leader of the"),
+    /** Ends the reports that a partition has lost acknowledged records. */
+    ACCEPT_LOSS("accept the loss of records of the", "accepted the loss of records of the"),
     /** Sets the level of a feature. */
     SET_FEATURE("set the", "set the"),
     /** Changes the quotas of a user or a client. */

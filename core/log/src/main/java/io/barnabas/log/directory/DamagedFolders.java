@@ -1,5 +1,6 @@
 package io.barnabas.log.directory;
 
+import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
 
 import io.barnabas.log.disk.AtomicFiles;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -31,8 +34,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The folders of a data directory with files that recovery or a truncation has set aside. They stay
  * until the operator removes them or their topic is deleted. If they take more than a tenth of the
- * disk, or a third in their first week, the oldest go first, but never the newest. Only the
- * housekeeper's thread may tidy and remove; the rest is thread-safe.
+ * disk, or a third in their first week, the oldest go first, but never the newest. A folder with an
+ * unaccepted loss then loses only its records, so that the loss is still reported.
+ *
+ * <p>Only the housekeeper's thread may tidy, accept and remove; the rest is thread-safe.
  */
 public final class DamagedFolders {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedFolders.class);
@@ -47,6 +52,7 @@ public final class DamagedFolders {
   private static final int MOST_FOLDERS = 10_000;
 
   private static final int MOST_REASON_BYTES = 500;
+  private static final Pattern TOPIC_ID = Pattern.compile("[A-Za-z0-9_-]{22}");
   private static final String WITHOUT_REASON = "The replica was corrupt.";
 
   /**
@@ -56,6 +62,8 @@ public final class DamagedFolders {
    * @param reason sentences for the operator
    * @param isUnacceptedLoss whether it stands for acknowledged records that the partition no longer
    *     serves, and no operator has accepted that yet
+   * @param topicId of an unaccepted loss; empty for other folders, and if the marker is corrupt
+   * @param hasRecords whether it has a segment
    */
   public record Damaged(
       Path folder,
@@ -63,7 +71,9 @@ public final class DamagedFolders {
       long timeMs,
       long bytes,
       String reason,
-      boolean isUnacceptedLoss) {
+      boolean isUnacceptedLoss,
+      Optional<Uuid> topicId,
+      boolean hasRecords) {
     /** Whether the topic's name may lack its end. */
     public boolean isNameCut() {
       return PartitionFolders.isCut(folder);
@@ -137,6 +147,10 @@ public final class DamagedFolders {
   }
 
   private void note(Path folder) throws IOException {
+    read(folder).ifPresent(damaged -> known.put(folder, damaged));
+  }
+
+  private Optional<Damaged> read(Path folder) throws IOException {
     try {
       long bytes = 0;
       long timeMs = 0;
@@ -147,27 +161,54 @@ public final class DamagedFolders {
           timeMs = Math.max(timeMs, disk.lastModifiedMillis(file));
         }
       }
-      Path file = folder.resolve(SetAsideFiles.REASON);
-      known.put(
-          folder,
+      Path reason = folder.resolve(SetAsideFiles.REASON);
+      Path marker = folder.resolve(SetAsideFiles.UNACCEPTED_LOSS);
+      boolean isLoss = disk.exists(marker);
+      return Optional.of(
           new Damaged(
               folder,
               PartitionFolders.partitionOfDamaged(folder),
               timeMs,
               bytes,
-              disk.exists(file) ? reasonIn(file) : WITHOUT_REASON,
-              disk.exists(folder.resolve(SetAsideFiles.UNACCEPTED_LOSS))));
+              disk.exists(reason) ? textIn(reason) : WITHOUT_REASON,
+              isLoss,
+              isLoss ? topicIdIn(marker) : Optional.empty(),
+              folders.hasSegments(folder)));
     } catch (NoSuchFileException | NotDirectoryException e) {
       LOG.info("{} is no folder, or is being removed", folder);
+      return Optional.empty();
     }
   }
 
-  private String reasonIn(Path file) throws IOException {
+  private Optional<Uuid> topicIdIn(Path marker) throws IOException {
+    // The ID is there twice, so that a flipped bit cannot make it that of a deleted topic.
+    List<String> copies = textIn(marker).lines().toList();
+    if (copies.size() == 2
+        && copies.getFirst().equals(copies.getLast())
+        && TOPIC_ID.matcher(copies.getFirst()).matches()) {
+      return Optional.of(Uuid.fromString(copies.getFirst()));
+    }
+    LOG.warn("{} is corrupt. The folder's name decides which topic has lost records", marker);
+    return Optional.empty();
+  }
+
+  private String textIn(Path file) throws IOException {
     try (DiskFile opened = disk.openForRead(file)) {
       ByteBuffer text = ByteBuffer.allocate(MOST_REASON_BYTES);
       opened.read(text, 0);
       return StandardCharsets.UTF_8.decode(text.flip()).toString().strip();
     }
+  }
+
+  /** Durably removes the marker of an unaccepted loss, if there is one. The other files stay. */
+  public void acceptLoss(Path folder) throws IOException {
+    try {
+      disk.delete(folder.resolve(SetAsideFiles.UNACCEPTED_LOSS));
+      disk.fsyncDirectory(folder);
+    } catch (NoSuchFileException e) {
+      LOG.info("{} has been removed, which also accepts its loss", folder);
+    }
+    read(folder).ifPresentOrElse(damaged -> known.put(folder, damaged), () -> known.remove(folder));
   }
 
   public void removeAllOf(String topic) throws IOException {
@@ -198,32 +239,85 @@ public final class DamagedFolders {
     Set<Path> gone = new HashSet<>(known.keySet());
     for (Path folder : folders.damaged()) {
       if (!gone.remove(folder) && !isSearched) {
-        note(folder);
+        // Another thread may have completed the folder since it was read here.
+        read(folder).ifPresent(damaged -> known.putIfAbsent(folder, damaged));
       }
     }
     known.keySet().removeAll(gone);
     isSearched = true;
-    limit();
+    limitFolders(all());
+    limitBytes(all());
   }
 
-  private void limit() throws IOException {
-    List<Damaged> all = all();
-    long bytes = all.stream().mapToLong(Damaged::bytes).sum();
-    for (int count = all.size(); count > 1; count--) {
-      Damaged oldest = all.get(count - 1);
+  /**
+   * Removes the oldest folders beyond the limit, and those with an unaccepted loss last. Each
+   * partition keeps its newest loss, so their number is bounded by that of the partitions.
+   */
+  private void limitFolders(List<Damaged> newestFirst) throws IOException {
+    if (newestFirst.size() <= MOST_FOLDERS) {
+      return;
+    }
+    Set<List<Object>> losing = new HashSet<>();
+    List<Damaged> removable = new ArrayList<>();
+    for (Damaged each : newestFirst) {
+      boolean isNewestLoss =
+          each.isUnacceptedLoss() && losing.add(List.of(each.partition(), each.topicId()));
+      if (!isNewestLoss && !each.equals(newestFirst.getFirst())) {
+        removable.add(each);
+      }
+    }
+    for (Damaged each :
+        removable.reversed().stream()
+            .sorted(comparing(Damaged::isUnacceptedLoss))
+            .limit(newestFirst.size() - MOST_FOLDERS)
+            .toList()) {
+      LOG.warn(
+          "{} is removed: the folders that were set aside are more than {}. {}",
+          each.folder(),
+          MOST_FOLDERS,
+          each.reason());
+      remove(each.folder());
+    }
+  }
+
+  private void limitBytes(List<Damaged> newestFirst) throws IOException {
+    long bytes = newestFirst.stream().mapToLong(Damaged::bytes).sum();
+    for (int index = newestFirst.size() - 1; index > 0; index--) {
+      Damaged oldest = newestFirst.get(index);
+      if (oldest.isUnacceptedLoss() && !oldest.hasRecords()) {
+        continue;
+      }
       boolean isYoung = world.clock().wallTimeMillis() - oldest.timeMs() < YOUNG_MS;
       long mostBytes = disk.totalBytes(directory) / (isYoung ? YOUNG_DISK_PARTS : DISK_PARTS);
-      if (count <= MOST_FOLDERS && bytes <= mostBytes) {
+      if (bytes <= mostBytes) {
         return;
       }
       LOG.warn(
-          "{} is removed: the folders that were set aside are more than {}, or take more than {}"
-              + " bytes",
+          "{} is {}: the folders that were set aside take more than {} bytes",
           oldest.folder(),
-          MOST_FOLDERS,
+          oldest.isUnacceptedLoss() ? "emptied of its records" : "removed",
           mostBytes);
-      remove(oldest.folder());
+      if (oldest.isUnacceptedLoss()) {
+        removeRecords(oldest.folder());
+      } else {
+        remove(oldest.folder());
+      }
       bytes -= oldest.bytes();
     }
+  }
+
+  /** Leaves only the reason and the marker in a folder. */
+  private void removeRecords(Path folder) throws IOException {
+    try {
+      for (Path name : disk.list(folder)) {
+        if (!Set.of(SetAsideFiles.REASON, SetAsideFiles.UNACCEPTED_LOSS)
+            .contains(name.toString())) {
+          disk.delete(folder.resolve(name));
+        }
+      }
+    } catch (NoSuchFileException e) {
+      LOG.info("{} has been removed already", folder);
+    }
+    note(folder);
   }
 }

@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.directory.DamagedFolders;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.ProducerStates;
@@ -54,6 +55,14 @@ public final class LogTruncation {
     this.flushes = flushes;
   }
 
+  /** What becomes of the acknowledged records that a truncation removes. */
+  private enum Removed {
+    /** The leader does not have them. */
+    LOST,
+    /** The leader has them, and this replica fetches them again. */
+    FETCHED_AGAIN
+  }
+
   private interface Truncation {
     void run() throws IOException;
   }
@@ -76,7 +85,7 @@ public final class LogTruncation {
             return;
           }
           if (offset < old.segments().getFirst().baseOffset) {
-            restart(offset, Optional.empty());
+            restart(offset, Optional.empty(), Removed.LOST);
           } else {
             truncate(old, offset);
           }
@@ -90,7 +99,12 @@ public final class LogTruncation {
       throw new KafkaStorageException(
           "The producer snapshot for offset %s of %s is corrupt".formatted(offset, log.id));
     }
-    alone(leaderEpoch, () -> restart(offset, snapshot));
+    alone(leaderEpoch, () -> restart(offset, snapshot, Removed.LOST));
+  }
+
+  /** As {@code PartitionLog.truncateToFetchAgain}. */
+  public void truncateToFetchAgain(long offset, int leaderEpoch) throws IOException {
+    alone(leaderEpoch, () -> restart(offset, Optional.empty(), Removed.FETCHED_AGAIN));
   }
 
   private void alone(int leaderEpoch, Truncation truncation) throws IOException {
@@ -124,7 +138,7 @@ public final class LogTruncation {
     BatchCursor first = old.segments().get(keep).find(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
     Segment cut = old.segments().get(keep);
-    Optional<SetAsideFiles> aside = keepAcknowledged(old, end);
+    Optional<SetAsideFiles> aside = keepAcknowledged(old, end, Removed.LOST);
     // The recovery point must not be above the end that a crash during this leaves.
     announce(cut.baseOffset, endBelow(cut, end), aside);
     leaveJournal(old, keep);
@@ -151,21 +165,33 @@ public final class LogTruncation {
    *
    * @throws NotWrittenException if the disk is full
    */
-  private Optional<SetAsideFiles> keepAcknowledged(LogState old, long offset) throws IOException {
+  private Optional<SetAsideFiles> keepAcknowledged(LogState old, long offset, Removed removed)
+      throws IOException {
     long from = Math.max(offset, old.startOffset());
     long watermark = segments.replicatedEnd();
     if (from >= Math.max(watermark, Math.min(presumedEnd, old.endOffset())) || log.isFuture()) {
       return Optional.empty();
     }
-    String reason =
-        "The offsets %s to %s were truncated to match the leader's log. %s"
-            .formatted(
-                from,
-                old.endOffset() - 1,
-                from < watermark
-                    ? "Those below %s were acknowledged.".formatted(watermark)
-                    : "A crash has left it unknown whether they were acknowledged.");
-    SetAsideFiles aside = log.directory.damaged().forPartition(log.id, reason);
+    String truncated = "The offsets %s to %s were truncated".formatted(from, old.endOffset() - 1);
+    DamagedFolders folders = log.directory.damaged();
+    SetAsideFiles aside;
+    if (removed == Removed.FETCHED_AGAIN) {
+      aside = folders.forPartition(log.id, truncated + " to be fetched again. Nothing is lost.");
+    } else if (from < watermark) {
+      aside =
+          folders.forLoss(
+              log.id,
+              "%s to match the leader's log. Those below %s were acknowledged."
+                  .formatted(truncated, watermark));
+    } else {
+      // Most crashes of a leader leave such records, and they are rarely acknowledged ones.
+      aside =
+          folders.forPartition(
+              log.id,
+              truncated
+                  + " to match the leader's log. A crash has left it unknown whether they were"
+                  + " acknowledged.");
+    }
     int index = old.indexOf(from);
     Segment segment = old.segments().get(index);
     BatchCursor first = segment.find(from, old.bytesOf(index));
@@ -296,9 +322,10 @@ public final class LogTruncation {
     flushes.allDurable(end);
   }
 
-  private void restart(long offset, Optional<ByteBuffer> snapshot) throws IOException {
+  private void restart(long offset, Optional<ByteBuffer> snapshot, Removed removed)
+      throws IOException {
     LogState old = segments.state();
-    Optional<SetAsideFiles> aside = keepAcknowledged(old, offset);
+    Optional<SetAsideFiles> aside = keepAcknowledged(old, offset, removed);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
     // No checkpoint has anything to take back of a log that ends at 0. A mirror starts thousands of
     // those at once, and each checkpoint lists all logs.

@@ -23,7 +23,8 @@ public final class SetAsideFiles {
 
   /**
    * A file that marks the folder as standing for acknowledged records that the partition no longer
-   * serves. It has the topic's ID, and is deleted when an operator accepts the loss.
+   * serves. It has the topic's ID on each of two lines, and is deleted when an operator accepts the
+   * loss.
    */
   public static final String UNACCEPTED_LOSS = "unaccepted-loss";
 
@@ -138,7 +139,8 @@ public final class SetAsideFiles {
         writing.run();
         AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
         if (losingTopic.isPresent()) {
-          AtomicFiles.replace(disk, folder.resolve(UNACCEPTED_LOSS), losingTopic.get() + "\n");
+          AtomicFiles.replace(
+              disk, folder.resolve(UNACCEPTED_LOSS), (losingTopic.get() + "\n").repeat(2));
         }
       } catch (DiskFullException | TooManyFilesException | NotWrittenException e) {
         cancel();

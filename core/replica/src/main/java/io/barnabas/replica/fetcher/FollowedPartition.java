@@ -250,7 +250,8 @@ final class FollowedPartition {
               + " from offset {}",
           id(),
           leadersStart);
-      restartAt(leadersStart);
+      log.truncateToFetchAgain(leadersStart, leaderEpoch);
+      replica.replication().truncated();
       replica.missedMarkerCheck().begunAgain();
       return;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -18,6 +19,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,7 @@ class MissedMarkerCheckTest {
   private static final long PRODUCER = 5;
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+  private final List<Damaged> setAside = new ArrayList<>();
 
   private void run(Consumer<Replica> body) {
     PartitionImage partition =
@@ -67,6 +70,7 @@ class MissedMarkerCheckTest {
                       ReplicaLinks.none())) {
             replicas.reconcile(image).join();
             body.accept(replicas.require(new TopicPartition("t", 0)));
+            setAside.addAll(directory.damaged());
           }
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -124,6 +128,16 @@ class MissedMarkerCheckTest {
       assertThat(endAfter(replica, isEmptied ? emptiedMarker(1) : plain(2), 9)).isZero();
       assertThat(replica.log().producers()).isEmpty();
     });
+  }
+
+  @Test
+  void beginningAgainIsNoLossOfRecords() {
+    run(replica -> {
+      assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+      replica.log().watchHighWatermark(() -> 1);
+      assertThat(endAfter(replica, plain(2), 9)).isZero();
+    });
+    assertThat(setAside).map(Damaged::isUnacceptedLoss).containsExactly(false);
   }
 
   @Test

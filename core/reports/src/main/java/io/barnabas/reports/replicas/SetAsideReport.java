@@ -9,8 +9,9 @@ import java.util.Optional;
  * @param total the number of folders
  * @param bytes of all of them
  * @param newest at most {@link #MAX_FOLDERS}, the newest first
+ * @param losses those folders that stand for an unaccepted loss; empty from earlier releases
  */
-public record SetAsideReport(int total, long bytes, List<Folder> newest) {
+public record SetAsideReport(int total, long bytes, List<Folder> newest, Optional<Losses> losses) {
   public static final int MAX_FOLDERS = 5;
 
   /**

@@ -131,6 +131,7 @@ public final class ClusterExplainer {
     view.tiering()
         .flatMap(it -> TieringFindings.failure(it, Times.nowMs()))
         .ifPresent(out::finding);
+    out.findings(view.losses().findings());
     out.findings(ofRunningNodes(view));
     // The failing tasks have the steps of mirrors too.
     MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()).stream()
@@ -148,7 +149,7 @@ public final class ClusterExplainer {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
       GroupSurvey.ofCluster(admin, reports).addTo(out);
-      SetAsideFindings.of(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
+      SetAsideFindings.note(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
           .ifPresent(notes::add);
     }
     // Kafka's admin client would wait for a silent broker.
@@ -292,7 +293,7 @@ public final class ClusterExplainer {
         out.finding(UsageFindings.disk(id, disk));
       }
     }
-    SetAsideFindings.of(reports.ask(id, SetAsideQuery.ALL)).ifPresent(out::finding);
+    out.findings(SetAsideFindings.of(reports.ask(id, SetAsideQuery.ALL)));
     Responses<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
     UsageFindings.load(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
         .ifPresent(out::finding);

@@ -1,19 +1,23 @@
 package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.client.Responses;
+import io.barnabas.admin.cluster.RecordLosses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.replicas.Losses;
 import io.barnabas.reports.replicas.SetAsideReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 
-/** The files that recovery or a truncation has set aside. All folders share one finding. */
+/** The files that recovery or a truncation has set aside. All folders share one note. */
 public final class SetAsideFindings {
   private record Found(int node, SetAsideReport.Folder folder) {
     String what() {
@@ -32,9 +36,25 @@ public final class SetAsideFindings {
 
   private SetAsideFindings() {}
 
-  /** Empty if no node reports a folder. Nodes of earlier releases give no report. */
-  public static Optional<Finding> of(Responses<SetAsideReport> responses) {
+  /** The errors about unaccepted losses, and the {@link #note}. */
+  public static List<Finding> of(Responses<SetAsideReport> responses) {
+    return Stream.concat(
+            RecordLosses.in(responses.byNode()).findings().stream()
+                .map(each -> each.at(OptionalInt.empty())),
+            note(responses).stream())
+        .toList();
+  }
+
+  /**
+   * Empty if no node reports a folder, or if all are unaccepted losses, which have findings of
+   * their own. Nodes of earlier releases give no report.
+   */
+  public static Optional<Finding> note(Responses<SetAsideReport> responses) {
     Map<Integer, SetAsideReport> reports = responses.byNode();
+    if (reports.values().stream()
+        .allMatch(it -> it.total() == it.losses().map(Losses::total).orElse(0))) {
+      return Optional.empty();
+    }
     List<Found> found = new ArrayList<>();
     reports.forEach(
         (node, report) -> report.newest().forEach(it -> found.add(new Found(node, it))));

@@ -122,8 +122,8 @@ public final class TopicExplainer {
     addTransactions(out, page, brokers);
     out.findings(GroupExplainer.rebalancing(reports, Optional.of(topic)));
     out.findings(LeaderFindings.of(page.partitions()));
-    SetAsideFindings.of(reports.askAll(new SetAsideQuery(Optional.of(topic), partition)))
-        .ifPresent(out::finding);
+    out.findings(
+        SetAsideFindings.of(reports.askAll(new SetAsideQuery(Optional.of(topic), partition))));
     Responses<TieringReport> tiering = reports.askAll(new TieringQuery(Optional.of(topic)));
     List<Finding> mirrored =
         MirrorFindings.read(admin, reports, tiering.byNode().keySet(), Optional.of(topic));

@@ -8,6 +8,7 @@ import io.barnabas.admin.cluster.ClusterTasks;
 import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.QuorumView;
+import io.barnabas.admin.cluster.RecordLosses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.TopicCause;
@@ -66,6 +67,7 @@ class HealthFindingsTest {
             Optional.empty(),
             Optional.empty(),
             ClusterTasks.NONE,
+            RecordLosses.NONE,
             List.of());
     return new HealthFindings(view, new BrokerStates(List.of(), List.of()), reports, replicas)
         .all();

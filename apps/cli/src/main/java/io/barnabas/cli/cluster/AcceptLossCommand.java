@@ -1,0 +1,75 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.changes.LossAcceptance;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.RecordLosses;
+import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.options.Confirmation;
+import io.barnabas.cli.text.Output;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas cluster accept-loss}. */
+@Command(
+    name = "accept-loss",
+    description = {
+      "Accept that partitions have lost acknowledged records, so that the status is well again.",
+      "The set-aside files stay, and 'barnabas log export' still reads them.",
+      "The exit code is 3 if some nodes did not confirm: repeat the command when they are back."
+    })
+final class AcceptLossCommand extends ClientCommand.WithReports {
+  private static final int NOT_ALL = 3;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "TOPIC[:PARTITIONS]",
+      description = "The partitions, such as words:0,3. Those without a loss stay as they are.")
+  private List<String> choices = new ArrayList<>();
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  private boolean isComplete;
+
+  @Override
+  protected void run(Admin admin, Reports reports, Output out) {
+    LossAcceptance acceptance =
+        LossAcceptance.preview(reports, PartitionChoice.read(admin, choices));
+    if (confirmation.isNeeded(out)) {
+      confirmation.ask(out, acceptance.losses().sentences());
+    }
+    LossAcceptance.Outcome outcome = acceptance.accept();
+    isComplete = outcome.missing().isEmpty();
+    out.show(outcome, () -> print(outcome, out));
+  }
+
+  private static void print(LossAcceptance.Outcome outcome, Output out) {
+    for (RecordLosses.OnNode each : outcome.accepted()) {
+      out.line("Accepted the loss in %s. %s".formatted(each.id(), each.sentence()));
+    }
+    if (outcome.unlisted() > 0) {
+      out.line(
+          "Accepted the losses of %s."
+              .formatted(Amounts.count(outcome.unlisted(), "further folder")));
+    }
+    if (outcome.missing().isEmpty()) {
+      out.line("These partitions have no unaccepted loss.");
+      return;
+    }
+    outcome.missing().forEach(node -> out.line(node.message()));
+    out.line(
+        "Repeat the command later: there may still be a loss on %s."
+            .formatted(Amounts.nodes(outcome.missing().stream().map(MissingNode::node).toList())));
+  }
+
+  @Override
+  protected int exitCode() {
+    return isComplete ? 0 : NOT_ALL;
+  }
+}
