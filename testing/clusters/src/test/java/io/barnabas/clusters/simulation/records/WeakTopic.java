@@ -21,6 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class WeakTopic implements SimulatedFeature {
   private static final TopicPartition PARTITION = new TopicPartition(SharedTopic.SPARSE, 0);
   private static final int PATIENCE_MS = 1_200;
+  private static final int CHECKPOINTED_MS = 600;
 
   private final Simulation run;
   private final SharedTopic topic;
@@ -90,7 +91,8 @@ public final class WeakTopic implements SimulatedFeature {
     run.awaitBriefly(PATIENCE_MS, () -> has(state -> state.isr().size() == 1));
     long end = run.logEnd(PARTITION).orElse(0);
     run.awaitBriefly(300, () -> run.logEnd(PARTITION).orElse(0) > end);
-    run.sleep(run.below(200));
+    // After a checkpoint of its high watermark, the old leader will report the records as lost.
+    run.sleep(run.below(2) == 0 ? run.below(200) : CHECKPOINTED_MS);
     run.nodes().crash(leader, Faults.anyMode(run), PATIENCE_MS + run.below(PATIENCE_MS));
     run.nodes().start(followers.getFirst());
     return run.awaitBriefly(

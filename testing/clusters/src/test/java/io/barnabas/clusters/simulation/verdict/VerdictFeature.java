@@ -13,13 +13,15 @@ import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * The verdict is true. While a producer cannot write, a consumer hangs or a background task keeps
  * failing, {@code cluster status} and {@code explain} are not healthy. A while after the last
- * fault, they warn of nothing. Features demand the same of their own troubles with {@link
+ * fault, they warn of nothing, once the operator has accepted the losses that the model allows. Any
+ * other reported loss fails the seed. Features demand the same of their own troubles with {@link
  * Verdicts}.
  */
 public final class VerdictFeature implements SimulatedFeature {
@@ -48,7 +50,13 @@ public final class VerdictFeature implements SimulatedFeature {
 
   /** Whatever the cluster does, the commands end with a verdict or a sentence. */
   private boolean look() {
-    return judgeProgress(newProducer()) || verdicts.look().isPresent();
+    return judgeProgress(newProducer()) || lookAndAccept();
+  }
+
+  private boolean lookAndAccept() {
+    Optional<Verdicts.Look> look = verdicts.look();
+    look.ifPresent(verdicts::acceptLosses);
+    return look.isPresent();
   }
 
   private SimpleProducer newProducer() {

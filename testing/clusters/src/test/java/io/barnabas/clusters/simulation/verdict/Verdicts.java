@@ -1,7 +1,9 @@
 package io.barnabas.clusters.simulation.verdict;
 
+import io.barnabas.admin.changes.LossAcceptance;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.cluster.RecordLosses;
 import io.barnabas.admin.explain.Cause;
 import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Explanation;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 
 /** Runs {@code cluster status} and {@code explain cluster}, and demands a verdict of them. */
 public final class Verdicts {
@@ -123,9 +126,33 @@ public final class Verdicts {
       try (NodeProbe probe = tools.probe(node)) {
         // explain begins by reading the status, so one reading serves both.
         ClusterHealth status = ClusterHealth.read(probe);
+        status.unacceptedLosses().forEach(it -> requireAllowed(it.id(), it.sentence()));
         return new Look(status, ClusterExplainer.cluster(status, tools.admin(), reports));
       }
     });
+  }
+
+  /** Fails if a node reports a loss in a topic that must keep all its acknowledged records. */
+  private void requireAllowed(TopicPartition partition, String reason) {
+    if (!run.mayLack(partition.topic())) {
+      throw new AssertionError(
+          "a loss is reported that the model does not allow: %s: %s".formatted(partition, reason));
+    }
+  }
+
+  /** Runs {@code cluster accept-loss} for the losses in a status. */
+  void acceptLosses(Look look) {
+    List<TopicPartition> partitions =
+        look.status().unacceptedLosses().stream().map(RecordLosses.OnNode::id).distinct().toList();
+    if (partitions.isEmpty()) {
+      return;
+    }
+    int accepted =
+        tools
+            .attempt(reports -> LossAcceptance.preview(reports, partitions).accept())
+            .map(outcome -> outcome.accepted().size())
+            .orElse(0);
+    run.count("losses accepted", accepted);
   }
 
   /**
@@ -158,8 +185,9 @@ public final class Verdicts {
   }
 
   /**
-   * Waits until neither command warns. Moves all clocks on if they recall past failures, or if a
-   * clock's jump has made a last commit minutes old: its group may just commit rarely.
+   * Waits until neither command warns, and accepts the reported losses meanwhile. Moves all clocks
+   * on if they recall past failures, or if a clock's jump has made a last commit minutes old: its
+   * group may just commit rarely.
    */
   public void awaitQuiet() {
     boolean hasJumped = run.nodes().hasInjected(Fault.CLOCK_JUMP);
@@ -184,6 +212,9 @@ public final class Verdicts {
           Optional<Look> look = look();
           look.ifPresent(looks::add);
           boolean holds = look.filter(condition).isPresent();
+          if (!holds) {
+            look.ifPresent(this::acceptLosses);
+          }
           run.sleep(holds ? 0 : 2 * PAUSE_MS);
           return holds;
         },
