@@ -6,6 +6,7 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.LeaderAndIsr;
 import io.barnabas.metadata.MetadataRecord.LeadersChanged;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumMember;
@@ -152,7 +153,7 @@ class CatchUpTest {
   }
 
   private static ClusterImage led(ClusterImage image, int leader, Integer... isr) {
-    var state = new LeaderAndIsr(0, leader, List.of(isr), List.of(), 100, 100, false);
+    var state = new LeaderAndIsr(0, leader, List.of(isr), List.of(), 100, 100, IsrTrust.FULL);
     return image.apply(
         List.of(new LeadersChanged(StartedNode.TOPIC_ID, List.of(state), Causes.UNRECORDED)));
   }

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -103,6 +104,7 @@ final class ModelCluster implements ManagedCluster {
             RegisterBroker.Files.AS_LEFT,
             Map.of(),
             Optional.empty(),
+            Set.of(),
             false,
             false);
     long epoch = submit(registration).epoch();

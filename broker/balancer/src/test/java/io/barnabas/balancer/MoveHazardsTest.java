@@ -16,6 +16,7 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.RebootstrappedBrokers;
 import io.barnabas.metadata.partition.RestoredMetadata;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import java.util.Collections;
 import java.util.List;
@@ -72,7 +73,13 @@ class MoveHazardsTest {
     PartitionImage now = partition(number);
     MetadataRecord.LeaderAndIsr state =
         new MetadataRecord.LeaderAndIsr(
-            number, leader, isr, elr, now.leaderEpoch() + 1, now.partitionEpoch() + 1, false);
+            number,
+            leader,
+            isr,
+            elr,
+            now.leaderEpoch() + 1,
+            now.partitionEpoch() + 1,
+            IsrTrust.FULL);
     cluster.apply(
         List.of(
             new MetadataRecord.LeadersChanged(

@@ -190,7 +190,7 @@ record TopicReports(
         partition.replicas(),
         partition.isr(),
         partition.elr(),
-        partition.replicas().stream().filter(partition::isLost).toList(),
+        partition.replicas().stream().filter(partition::needsRepair).toList(),
         partition.addingReplicas(),
         partition.removingReplicas(),
         replica(topic, selected.number()).map(replica -> report(replica, reason)),

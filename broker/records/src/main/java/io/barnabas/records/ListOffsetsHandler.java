@@ -4,9 +4,11 @@ import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
 import io.barnabas.control.FutureFailures;
+import io.barnabas.control.membership.ReplicaLogField;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.net.Call;
 import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
@@ -48,14 +50,15 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * A special timestamp that is newer than the request's version is UNSUPPORTED_VERSION; a partition
  * named twice is INVALID_REQUEST. A request with a broker's replica id is INVALID_REQUEST too,
- * because it cannot prove that id. Brokers use Kafka's replica id for debugging, -2. If a log is
- * not served because its end may be torn, they get its readable end beside the error.
+ * because it cannot prove that id. Brokers use Kafka's replica id for debugging, -2. They also get
+ * a {@link ReplicaLogField}, even beside the error for a log that is not served.
  */
 final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
   /** The first versions that know -1, -2, and so on. */
   private static final int[] FIRST_WITH_SPECIAL = {1, 1, 7, 8, 9, 11};
 
   private static final int FIRST_WITH_EPOCHS = 4;
+  private static final int FIRST_FLEXIBLE = 6;
 
   /** For tiered storage, unless the request names a time. */
   private static final int DEFAULT_TIMEOUT_MS = 30_000;
@@ -137,21 +140,25 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
       short version,
       ListOffsetsPartitionResponse response) {
     CompletableFuture<OffsetAndTimestamp> search;
+    boolean isSummarized =
+        limit(request) == ReadLimit.LOG_END
+            && version >= FIRST_FLEXIBLE
+            && asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP;
     try {
+      Replica replica = lookup.require(name);
+      if (isSummarized) {
+        ReplicaLogField.putHighWatermark(response, replica.highWatermark());
+      }
       search =
-          lookup
-              .require(name)
-              .findOffset(
-                  asked.timestamp(),
-                  limit(request),
-                  asked.currentLeaderEpoch() < 0
-                      ? OptionalInt.empty()
-                      : OptionalInt.of(asked.currentLeaderEpoch()));
+          replica.findOffset(
+              asked.timestamp(),
+              limit(request),
+              asked.currentLeaderEpoch() < 0
+                  ? OptionalInt.empty()
+                  : OptionalInt.of(asked.currentLeaderEpoch()));
     } catch (ApiException e) {
-      if (limit(request) == ReadLimit.LOG_END && version >= FIRST_WITH_EPOCHS) {
-        replicas
-            .tornEnd(name)
-            .ifPresent(end -> response.setOffset(end.endOffset()).setLeaderEpoch(end.epoch()));
+      if (isSummarized) {
+        replicas.unservedLog(name).ifPresent(log -> ReplicaLogField.putUnserved(response, log));
       }
       return CompletableFuture.completedFuture(refuse(response, Errors.forException(e), version));
     }

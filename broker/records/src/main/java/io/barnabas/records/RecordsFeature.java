@@ -1,6 +1,7 @@
 package io.barnabas.records;
 
 import io.barnabas.api.Feature;
+import io.barnabas.api.Operation;
 import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.Route;
 import io.barnabas.api.quotas.Quotas;
@@ -11,6 +12,7 @@ import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.records.fetch.FetchQuotaHandler;
 import io.barnabas.records.produce.ProduceHandler;
 import io.barnabas.records.produce.ProduceQuotaHandler;
+import io.barnabas.records.replication.RepairRequests;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.List;
@@ -50,5 +52,10 @@ public record RecordsFeature(
         Route.local(new OffsetForLeaderEpochHandler(replicas)),
         Route.local(new DeleteRecordsHandler(world, replicas)).audited(new RecordDeletions()),
         Route.local(new DescribeProducersHandler(replicas)));
+  }
+
+  @Override
+  public List<Operation> operations() {
+    return RepairRequests.operations(replicas);
   }
 }

@@ -35,6 +35,7 @@ public record ClusterSettings(
     int snapshotBytes,
     int heartbeatIntervalMs,
     int sessionTimeoutMs,
+    int comparisonWaitMs,
     boolean controlledShutdown) {
   private static final int SESSION_TIMEOUT_MS = 3_000;
   private static final int KAFKAS_SESSION_TIMEOUT_MS = 9_000;
@@ -108,6 +109,13 @@ public record ClusterSettings(
               "The active controller fences a broker, which loses its leaderships, after this long"
                   + " without a heartbeat; up to three times as long if most brokers are silent."
                   + " At least twice broker.heartbeat.interval.ms.");
+  static final Setting<Integer> COMPARISON_WAIT_MS =
+      DECLARE
+          .ofInt("replica.comparison.wait.ms", 5_000, atLeast(0))
+          .doc(
+              "If the replicas that could lead a partition have all crashed, how long the active"
+                  + " controller waits for a second one after the first is back. With two it can"
+                  + " tell whether a disk has lost fsynced records.");
   static final Setting<Boolean> CONTROLLED_SHUTDOWN =
       DECLARE
           .ofBoolean("controlled.shutdown.enable", true)
@@ -142,6 +150,7 @@ public record ClusterSettings(
         snapshotBytes,
         heartbeatIntervalMs,
         sessionTimeoutMs,
+        comparisonWaitMs,
         controlledShutdown);
   }
 

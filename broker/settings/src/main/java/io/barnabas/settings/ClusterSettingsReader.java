@@ -85,6 +85,7 @@ final class ClusterSettingsReader {
         Math.clamp(values.get(SNAPSHOT_BYTES), 1, Integer.MAX_VALUE),
         values.get(HEARTBEAT_MS),
         sessionTimeoutMs(),
+        values.get(ClusterSettings.COMPARISON_WAIT_MS),
         values.get(CONTROLLED_SHUTDOWN));
   }
 

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -97,6 +98,7 @@ final class ClusterCommands {
         pick(List.of(RegisterBroker.Files.values())),
         Map.of(),
         Optional.empty(),
+        Set.of(),
         oneIn(4),
         false);
   }
@@ -201,7 +203,9 @@ final class ClusterCommands {
       image
           .topicByName(name)
           .ifPresent(topic ->
-              all.add(new AssignReplicasToDirs.Assignment(topic.id(), 0, new Uuid(3, id))));
+              all.add(
+                  new AssignReplicasToDirs.Assignment(
+                      topic.id(), 0, Optional.of(new Uuid(3, id)), Optional.empty())));
     }
     return new AssignReplicasToDirs(id, epoch(image, id), all);
   }

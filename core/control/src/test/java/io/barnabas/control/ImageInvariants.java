@@ -115,7 +115,7 @@ final class ImageInvariants {
     require(!isr.isEmpty() && isDistinctPartOf(isr, partition.replicas()), "isr", topic, partition);
     require(isDistinctPartOf(partition.elr(), partition.replicas()), "elr", topic, partition);
     require(
-        !partition.doubted()
+        !partition.trust().mayHaveOlderFiles()
             || (partition.leader() == PartitionImage.NO_LEADER && partition.elr().isEmpty()),
         "doubt",
         topic,
@@ -142,7 +142,7 @@ final class ImageInvariants {
           "a broker that is gone is in sync, or leads what another could",
           topic,
           partition);
-    } else if (!partition.doubted()) {
+    } else if (!partition.trust().mayHaveOlderFiles()) {
       require(
           isr.stream().allMatch(id -> isFenced(image, id)),
           "nobody leads although one could",
@@ -180,7 +180,7 @@ final class ImageInvariants {
         is);
     boolean eligible =
         is.leader() == PartitionImage.NO_LEADER
-            || (was.isr().contains(is.leader()) && !was.doubted())
+            || (was.isr().contains(is.leader()) && !was.trust().mayHaveOlderFiles())
             || was.elr().contains(is.leader());
     // A reassignment may end with a leader that joined the in-sync replicas in the same change. So
     // may the leadership of a broker that only waited for a successor, because it was leaving or

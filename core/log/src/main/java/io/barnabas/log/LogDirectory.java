@@ -26,8 +26,10 @@ import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
 import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.log.journal.JournalReplay;
+import io.barnabas.log.recovery.BatchSource;
 import io.barnabas.log.recovery.CheckpointedOffsets;
-import io.barnabas.log.recovery.LogSalvage;
+import io.barnabas.log.recovery.LogRepair;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
@@ -432,29 +434,56 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Opens a partition's log that was found corrupt, anew, after all of it has been read and was
-   * good. What was open of it is closed.
+   * Opens a log again without creating it or changing its tail. What was open of it is closed.
    *
    * @param leaderEpoch of the partition
-   * @throws CorruptLogException if it is still corrupt, or gone
+   * @param readAll whether every batch is checked, as for a log that was found corrupt
+   * @throws CorruptLogException if it is not intact
    * @throws KafkaStorageException as {@link #openOrCreate}
    */
-  public PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config, int leaderEpoch)
-      throws IOException {
-    return logs.reopenIfIntact(id, config, leaderEpoch);
+  public PartitionLog reopen(
+      TopicIdPartition id, LogConfig config, int leaderEpoch, boolean readAll) throws IOException {
+    return logs.reopen(id, config, leaderEpoch, readAll);
   }
 
   /**
-   * Opens a corrupt or lost log with all records that can be read, as {@link LogSalvage} says.
+   * Closes a damaged log for a repair, whose slow steps need no lock of this directory.
    *
    * @param leaderEpoch of the partition
+   * @param suspect the offsets in which damage was found
    * @param leastEndOffset as {@link LogDirectories#knownEndOffset}
    * @throws KafkaStorageException as {@link #openOrCreate}
    */
-  public PartitionLog acceptLoss(
-      TopicIdPartition id, LogConfig config, int leaderEpoch, long leastEndOffset)
+  public LogRepair beginRepair(
+      TopicIdPartition id,
+      LogConfig config,
+      int leaderEpoch,
+      OffsetRange suspect,
+      long leastEndOffset)
       throws IOException {
-    return logs.acceptLoss(id, config, leaderEpoch, leastEndOffset);
+    return logs.beginRepair(id, config, leaderEpoch, suspect, leastEndOffset);
+  }
+
+  /**
+   * Rewrites a log after its survey, and opens it. Offsets that are still missing are skipped.
+   *
+   * @param isLossAccepted whether an operator has accepted that. Otherwise the status reports it
+   * @throws CorruptLogException if the log has further damage that the survey did not cover
+   * @throws KafkaStorageException as {@link #openOrCreate}
+   */
+  public PartitionLog finishRepair(
+      TopicIdPartition id, LogConfig config, LogRepair repair, boolean isLossAccepted)
+      throws IOException {
+    return logs.finishRepair(id, config, repair, isLossAccepted);
+  }
+
+  /**
+   * The readable batches of a log, whether it is open or not; empty if it has no folder here.
+   *
+   * @param leaderEpoch of the partition
+   */
+  public Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
+    return logs.batchesOf(id, leaderEpoch);
   }
 
   /** Notes that the metadata had a log here before this start, and no folder of it was found. */

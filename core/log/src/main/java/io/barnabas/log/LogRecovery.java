@@ -6,8 +6,12 @@ import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogLoader;
 import io.barnabas.log.recovery.CheckpointedOffsets;
-import io.barnabas.log.recovery.LogSalvage;
+import io.barnabas.log.recovery.FolderListing;
+import io.barnabas.log.recovery.KnownBatches;
+import io.barnabas.log.recovery.LogRepair;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -98,7 +103,7 @@ final class LogRecovery {
     CheckpointedOffsets evidence = evidenceOf(id);
     long last =
         evidence.endOffset() > evidence.startOffset() ? evidence.endOffset() - 1 : Long.MAX_VALUE;
-    return new CorruptLogException(folder, 0, evidence.startOffset(), last, "is gone");
+    return new CorruptLogException(folder, 0, evidence.startOffset(), last, "is gone").asMissing();
   }
 
   /** With the high watermark of any topic: it tells which offsets were used. */
@@ -129,7 +134,8 @@ final class LogRecovery {
     }
     if (!files.bounds().has(id)) {
       // A topic that is gone was taken away, so most likely it is this one's.
-      throw new CorruptLogException(mark, 0, 0, Long.MAX_VALUE, "is gone or names no topic");
+      throw new CorruptLogException(mark, 0, 0, Long.MAX_VALUE, "is gone or names no topic")
+          .asMissing();
     }
     LOG.warn("{} is rewritten from the checkpoint, which has the topic's id", mark);
     files.folders().mark(folder, id);
@@ -159,8 +165,18 @@ final class LogRecovery {
     files.folders().mark(folder, id);
   }
 
-  /** As {@link LogDirectory#acceptLoss}, but only prepares the files. */
-  void salvage(Path folder, TopicIdPartition id, int leaderEpoch, long leastEndOffset)
+  /**
+   * As {@link LogDirectory#beginRepair}. Ends what a crash left half done in the folder, or makes
+   * the folder if it is gone.
+   *
+   * @param known about the log's batches
+   */
+  LogRepair beginRepair(
+      Path folder,
+      TopicIdPartition id,
+      KnownBatches known,
+      OffsetRange suspect,
+      long leastEndOffset)
       throws IOException {
     if (files.disk().isDirectory(folder)) {
       directory.journal().settle(journalled(id, folder));
@@ -169,17 +185,41 @@ final class LogRecovery {
       make(folder, id);
     }
     checkOwner(folder, id);
-    CheckpointedOffsets evidence = evidenceOf(id);
-    long nowMs = directory.world().clock().wallTimeMillis();
-    long end =
-        new LogSalvage(
-                directory.disk(),
-                folder,
-                leaderEpoch,
-                nowMs,
-                reason -> directory.damaged().forPartition(id, reason))
-            .run(evidence, Math.max(leastEndOffset, evidence.endOffset()));
-    files.bounds().put(id, evidence.startOffset(), end);
+    return new LogRepair(
+        directory.disk(), folder, tidied(folder, id), known, suspect, leastEndOffset);
+  }
+
+  /** Lists a folder. A corrupt file of an interrupted compaction is set aside. */
+  private FolderListing tidied(Path folder, TopicIdPartition id) throws IOException {
+    while (true) {
+      try {
+        return FolderListing.tidied(directory.disk(), folder, nowMs());
+      } catch (CorruptLogException e) {
+        SetAsideFiles aside =
+            directory.damaged().forPartition(id, "A compacted segment was corrupt.");
+        aside.begin();
+        aside.move(e.file());
+        aside.finish();
+      }
+    }
+  }
+
+  private long nowMs() {
+    return directory.world().clock().wallTimeMillis();
+  }
+
+  /** As {@link LogDirectory#finishRepair}, but only prepares the files. */
+  void finishRepair(TopicIdPartition id, LogRepair repair, boolean isLossAccepted)
+      throws IOException {
+    OptionalLong copied = repair.firstCopiedOffset();
+    if (copied.isPresent()) {
+      // The other replica may have values that compaction had already removed here.
+      files.cleaned().truncate(id.topicPartition(), copied.getAsLong());
+    }
+    SetAsideFiles.Keeper notes = reason -> directory.damaged().forPartition(id, reason);
+    SetAsideFiles.Keeper losses =
+        isLossAccepted ? notes : reason -> directory.damaged().forLoss(id, reason);
+    files.bounds().put(id, evidenceOf(id).startOffset(), repair.rewrite(notes, losses, nowMs()));
   }
 
   /** Keeps a replay from writing the records of an earlier log of this name into the folder. */

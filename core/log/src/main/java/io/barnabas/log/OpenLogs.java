@@ -8,7 +8,13 @@ import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogParts;
+import io.barnabas.log.recovery.BatchSource;
+import io.barnabas.log.recovery.FolderBatches;
+import io.barnabas.log.recovery.KnownBatches;
+import io.barnabas.log.recovery.LogRepair;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.TooManyFilesException;
@@ -251,8 +257,8 @@ final class OpenLogs {
     return log;
   }
 
-  /** As {@link LogDirectory#reopenIfIntact}. */
-  PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config, int leaderEpoch)
+  /** As {@link LogDirectory#reopen}. */
+  PartitionLog reopen(TopicIdPartition id, LogConfig config, int leaderEpoch, boolean readAll)
       throws IOException {
     return opened(
         id,
@@ -263,26 +269,76 @@ final class OpenLogs {
           if (!files.folders().mayBeOf(folder, id.topicId())) {
             throw recovery.gone(folder, id);
           }
-          Opening strict = new Opening(Opening.Tail.REFUSE, leaderEpoch, true, true);
-          return lookedAfter(open(folder, id, config, strict, true));
+          Opening strict = new Opening(Opening.Tail.KEEP, leaderEpoch, Reliance.SHARED, true);
+          return lookedAfter(open(folder, id, config, strict, readAll));
         });
   }
 
-  /** As {@link LogDirectory#acceptLoss}. */
-  PartitionLog acceptLoss(
-      TopicIdPartition id, LogConfig config, int leaderEpoch, long leastEndOffset)
+  /** As {@link LogDirectory#beginRepair}. */
+  LogRepair beginRepair(
+      TopicIdPartition id,
+      LogConfig config,
+      int leaderEpoch,
+      OffsetRange suspect,
+      long leastEndOffset)
       throws IOException {
-    alone(() -> close(id));
+    return opened(
+        id,
+        lock.writeLock(),
+        () -> {
+          checkUsable();
+          KnownBatches known = knownBatches(id, leaderEpoch, config.compacted());
+          close(id);
+          return recovery.beginRepair(files.folders().of(id), id, known, suspect, leastEndOffset);
+        });
+  }
+
+  /** As {@link LogDirectory#finishRepair}. */
+  PartitionLog finishRepair(
+      TopicIdPartition id, LogConfig config, LogRepair repair, boolean isLossAccepted)
+      throws IOException {
     return opened(
         id,
         lock.readLock(),
         () -> {
           checkUsable();
-          Path folder = files.folders().of(id);
-          recovery.salvage(folder, id, leaderEpoch, leastEndOffset);
+          recovery.finishRepair(id, repair, isLossAccepted);
           directory.checkpoint();
-          return lookedAfter(open(folder, id, config, Opening.STANDALONE, false));
+          return lookedAfter(open(files.folders().of(id), id, config, Opening.STANDALONE, false));
         });
+  }
+
+  /** An open log knows the epochs of all its batches, and the files only of the older ones. */
+  private KnownBatches knownBatches(TopicIdPartition id, int leaderEpoch, boolean isCompacted)
+      throws IOException {
+    KnownBatches stored =
+        KnownBatches.read(
+            files.disk(),
+            files.folders().of(id),
+            recovery.evidenceOf(id),
+            leaderEpoch,
+            isCompacted);
+    PartitionLog log = logs.get(id);
+    if (log == null) {
+      return stored;
+    }
+    long endOffset = log.view().logEndOffset();
+    return stored.withEpochs(log.parts().epochs().byStart(), endOffset);
+  }
+
+  /** As {@link LogDirectory#batchesOf}. */
+  Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
+    checkUsable();
+    if (!has(id)) {
+      return Optional.empty();
+    }
+    PartitionLog log = logs.get(id);
+    return Optional.of(
+        new FolderBatches(
+            files.disk(),
+            files.folders().of(id),
+            knownBatches(id, leaderEpoch, log == null || log.config().compacted()),
+            log == null ? files.watermarks().of(id) : log.recoveredHighWatermark()));
   }
 
   /** The offset up to which this directory knows that a log has had records. */

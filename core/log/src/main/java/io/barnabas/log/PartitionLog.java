@@ -177,7 +177,8 @@ public final class PartitionLog {
 
   /** Marks the log as corrupt for lacking these offsets. The result is for the caller to throw. */
   public KafkaStorageException foundShort(long fromOffset, long belowOffset, String what) {
-    return parts.lifecycle().foundShort(fromOffset, belowOffset, what);
+    EpochEnd end = new EpochEnd(epochOf(fromOffset - 1).value(), fromOffset);
+    return parts.lifecycle().foundShort(end, belowOffset, what);
   }
 
   /** Whether it still takes appends: it is open and intact, and its directory has not failed. */

@@ -72,7 +72,7 @@ class FailedOpeningTest {
     fails(
         DiskOperation.READ,
         FailedOpeningTest::isData,
-        logs -> logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE));
+        logs -> logs.reopen(ID, config(), Integer.MAX_VALUE, true));
   }
 
   @Test

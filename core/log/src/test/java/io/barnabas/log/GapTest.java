@@ -18,8 +18,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.barnabas.log.directory.RestoredCopy;
 import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.RunEnd;
@@ -42,7 +44,7 @@ class GapTest {
   /** A batch of a value like "value-7". */
   private static final int BATCH_BYTES = 75;
 
-  private static final Opening COPIED = new Opening(Opening.Tail.REFUSE, 0, false, false);
+  private static final Opening COPIED = new Opening(Opening.Tail.KEEP, 0, Reliance.NONE, false);
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private long seed;
@@ -96,7 +98,8 @@ class GapTest {
                     CorruptLogException.class, () -> logs.openOrCreate(ID, config(), COPIED));
             assertThat(damage.firstOffset()).isEqualTo(first);
             assertThat(damage.lastOffset()).isEqualTo(last);
-            assertThat(damage.tornEnd()).contains(new EpochEnd(0, first));
+            assertThat(damage.condition()).isEqualTo(LogCondition.AMBIGUOUS_TAIL);
+            assertThat(damage.readableEnd()).contains(new EpochEnd(0, first));
             assertThat(damage.position()).isEqualTo(first * BATCH_BYTES);
             assertThat(damage).hasMessageContaining(FOLDER.toString());
             assertThat(logs.failure()).isEmpty();

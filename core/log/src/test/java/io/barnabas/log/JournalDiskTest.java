@@ -167,7 +167,7 @@ class JournalDiskTest {
   private void closeWithoutFsync(SimulatedWorld world, LogDirectory logs) throws IOException {
     fill(journalled(world, logs), 2);
     overwrite(world, FOLDER.resolve("partition.metadata"), "topic_id: " + new Uuid(-3, -4));
-    assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE))
+    assertThatThrownBy(() -> logs.reopen(ID, config(), Integer.MAX_VALUE, true))
         .isInstanceOf(CorruptLogException.class);
   }
 

@@ -77,7 +77,7 @@ class JournalReplayTest {
       flushed(log);
       disk.corrupt(Samples.log(0), disk.size(Samples.log(0)) - 2, 1);
 
-      assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), 0))
+      assertThatThrownBy(() -> logs.reopen(ID, config(), 0, true))
           .isInstanceOf(CorruptLogException.class);
       PartitionLog reopened =
           logs.openOrCreate(ID, config(), Opening.STANDALONE.with(Opening.Tail.REFETCH));
@@ -93,7 +93,7 @@ class JournalReplayTest {
   void aLogThatIsOpenedAgainLosesNothingThatOnlyTheJournalHad() {
     live((world, logs) -> {
       fill(journalled(world, logs, config()), 5);
-      logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE);
+      logs.reopen(ID, config(), Integer.MAX_VALUE, true);
     });
     live((world, logs) ->
         assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5)));

@@ -17,6 +17,7 @@ import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.LogSlice;
@@ -53,7 +54,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KafkaFoldersTest {
   private static final LogConfig KEEPS_ALL = config("retention.ms", "-1");
   private static final int EPOCH = 2;
-  private static final Opening RELIED_ON = new Opening(Opening.Tail.REFUSE, EPOCH + 1, true, true);
+  private static final Opening RELIED_ON =
+      new Opening(Opening.Tail.KEEP, EPOCH + 1, Reliance.SHARED, true);
   private static final AppendContext LEADER = new AppendContext(EPOCH + 1, Origin.CLIENT);
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);

@@ -15,8 +15,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.directory.DeferredFsyncTopics;
+import io.barnabas.log.recovery.LogRepair;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.RunEnd;
@@ -45,7 +49,7 @@ class LostRecordsTest {
   private static final LogConfig CONFIG = config("segment.bytes", "310", "retention.ms", "-1");
 
   /** For the only in-sync replica of a partition in leader epoch 1. */
-  private static final Opening LAST = new Opening(Opening.Tail.TRUNCATE, 1, true, true);
+  private static final Opening LAST = new Opening(Opening.Tail.TRUNCATE, 1, Reliance.SOLE, true);
 
   enum Stop {
     CLEAN,
@@ -231,9 +235,10 @@ class LostRecordsTest {
     run(
         Stop.CLEAN,
         (_, logs) ->
-            assertThatThrownBy(() -> logs.openOrCreate(ID, CONFIG, LAST.with(Opening.Tail.REFUSE)))
+            assertThatThrownBy(() -> logs.openOrCreate(ID, CONFIG, LAST.with(Opening.Tail.KEEP)))
                 .isInstanceOfSatisfying(
-                    CorruptLogException.class, e -> assertThat(e.tornEnd()).isPresent()));
+                    CorruptLogException.class,
+                    e -> assertThat(e.condition()).isEqualTo(LogCondition.AMBIGUOUS_TAIL)));
   }
 
   @Test
@@ -301,7 +306,7 @@ class LostRecordsTest {
           world.run(() -> {
             LogDirectory logs = openWithoutJournal(world);
             disk.crashAtOperation(disk.operations() + cut, CrashMode.RANDOM);
-            PartitionLog log = logs.acceptLoss(ID, CONFIG, 1, 0);
+            PartitionLog log = salvage(logs);
             assertThat(valuesOf(log)).isEqualTo(left);
             assertThat(log.view().logEndOffset()).isEqualTo(10);
             logs.close();
@@ -320,12 +325,11 @@ class LostRecordsTest {
     run(
         Stop.CLEAN,
         (_, logs) -> {
-          logs.acceptLoss(ID, CONFIG, 1, 0);
+          salvage(logs);
           assertThat(logs.damaged())
               .map(it -> it.reason())
               .containsExactlyInAnyOrder(
-                  "An unclean election gave up the unreadable offsets 1 to 1.",
-                  "An unclean election gave up the missing offsets 4 to 7.");
+                  "The offsets 1 to 1, 4 to 7 were skipped, because no available replica could read them.");
         });
     assertThat(bytesSetAside()).isEqualTo(BATCH_BYTES);
   }
@@ -334,7 +338,7 @@ class LostRecordsTest {
   void anAcceptedLossOfTheFolderGoesOnAtItsEnd() throws IOException {
     written(Stop.CRASH);
     removeFolder();
-    run(Stop.SUDDEN, (_, logs) -> logs.acceptLoss(ID, CONFIG, 1, 0));
+    run(Stop.SUDDEN, (_, logs) -> salvage(logs));
     run(
         Stop.CLEAN,
         (_, logs) -> {
@@ -429,5 +433,11 @@ class LostRecordsTest {
           assertThat(logs.damaged().getFirst().reason()).isEqualTo("Number 2.");
           disk.resize(1 << 30);
         });
+  }
+
+  private static PartitionLog salvage(LogDirectory logs) throws IOException {
+    LogRepair repair = logs.beginRepair(ID, CONFIG, 1, new OffsetRange(0, Long.MAX_VALUE), 0);
+    repair.survey(() -> {});
+    return logs.finishRepair(ID, CONFIG, repair, true);
   }
 }

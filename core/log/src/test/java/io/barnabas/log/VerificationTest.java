@@ -236,13 +236,13 @@ class VerificationTest {
       flip(machine, 4, IN_A_VALUE);
       try (LogDirectory logs = open(machine)) {
         assertThat(logs.openOrCreate(ID, CONFIG).isUsable()).isTrue();
-        assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
+        assertThatThrownBy(() -> logs.reopen(ID, CONFIG, Integer.MAX_VALUE, true))
             .isInstanceOf(CorruptLogException.class);
         flip(machine, 4, IN_A_VALUE);
-        PartitionLog log = logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE);
+        PartitionLog log = logs.reopen(ID, CONFIG, Integer.MAX_VALUE, true);
         assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));
         logs.setCorruptAside(ID, "It was corrupt.");
-        assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
+        assertThatThrownBy(() -> logs.reopen(ID, CONFIG, Integer.MAX_VALUE, true))
             .isInstanceOf(CorruptLogException.class)
             .hasMessageContaining("gone");
       }

@@ -116,7 +116,9 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     MIRROR,
     TIERING_DISABLED,
     /** A move takes a healed partition back to the replicas of its pin. */
-    PIN_RESTORED
+    PIN_RESTORED,
+    /** The controller has compared the logs after a crash, or after a follower proved a loss. */
+    LOGS_COMPARED
   }
 
   public Cause {
@@ -244,6 +246,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
               ? "moves for racks or pins would fill disks beyond 70 %"
               : "moves cannot relieve the full disk of " + broker;
       case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
+      case LOGS_COMPARED -> "the logs of the replicas were compared, and it had the newest records";
       case PIN_RESTORED -> "the brokers that an operator had chosen were back";
       case STALL_ENDED -> "nothing holds it up any more";
       default -> throw new IllegalStateException("No words for " + type);

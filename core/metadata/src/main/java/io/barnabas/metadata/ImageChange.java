@@ -228,7 +228,7 @@ final class ImageChange {
     PMap<Integer, PartitionImage> partitions = topic.partitions();
     for (MetadataRecord.LeaderAndIsr each : record.partitions()) {
       PartitionImage before = existingPartition(topic, each.partition());
-      PartitionImage after = before.led(each);
+      PartitionImage after = asStored(before.led(each));
       checkAndCount(topic, each.partition(), before, after);
       partitions = partitions.plus(each.partition(), after);
     }
@@ -259,8 +259,16 @@ final class ImageChange {
 
   private void put(TopicImage topic, int partition, PartitionImage state) {
     TopicImage changed =
-        new TopicImage(topic.name(), topic.id(), topic.partitions().plus(partition, state));
+        new TopicImage(
+            topic.name(), topic.id(), topic.partitions().plus(partition, asStored(state)));
     topics = topics.plus(topic.id(), changed);
+  }
+
+  /** Leaves out what the cluster's level cannot store. */
+  private PartitionImage asStored(PartitionImage state) {
+    return features.getOrDefault(Features.RELEASE, (short) 0) >= ReleaseLevels.REPLICA_HEALTH
+        ? state
+        : LegacyRecoveryCodec.asStored(state);
   }
 
   private void delete(MetadataRecord.TopicDeleted record) {

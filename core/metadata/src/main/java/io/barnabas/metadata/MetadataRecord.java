@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -298,7 +299,7 @@ public sealed interface MetadataRecord {
       List<Integer> elr,
       int leaderEpoch,
       int partitionEpoch,
-      boolean doubted) {
+      IsrTrust trust) {
     public LeaderAndIsr {
       isr = List.copyOf(isr);
       elr = List.copyOf(elr);

@@ -1,5 +1,10 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.recovery.IsrTrust;
+import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.metadata.recovery.ReplicaState;
+import io.barnabas.metadata.recovery.ReplicaVersion;
+import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
@@ -9,7 +14,7 @@ import org.apache.kafka.common.Uuid;
  * @param replicas the assigned replicas, the preferred leader first; those that are being added and
  *     those that are being removed are among them
  * @param directories the log directory of each replica, in their order; {@link #UNASSIGNED} where
- *     it is not known
+ *     it is not known, as for a replica that is not intact
  * @param isr the in-sync replicas; never empty once the partition had one
  * @param elr the eligible leader replicas (KIP-966): out of the ISR, yet known to hold all that was
  *     acknowledged; none is in the ISR
@@ -18,9 +23,8 @@ import org.apache.kafka.common.Uuid;
  * @param leader the leading broker, or {@link #NO_LEADER}
  * @param leaderEpoch grows with each change of the leader, and whenever the leader must begin anew
  * @param partitionEpoch grows with each change
- * @param doubted whether the replicas last in sync came back with other files, which may lack
- *     acknowledged records. They lead only by an unclean election. Never true while there is a
- *     leader
+ * @param replicaStates of the replicas whose health has ever changed, in the order of the replicas
+ * @param trust whether an election may rely on the ISR and the ELR
  */
 public record PartitionImage(
     List<Integer> replicas,
@@ -33,7 +37,8 @@ public record PartitionImage(
     int leader,
     int leaderEpoch,
     int partitionEpoch,
-    boolean doubted) {
+    List<ReplicaState> replicaStates,
+    IsrTrust trust) {
   /** In place of a leader while there is none. */
   public static final int NO_LEADER = -1;
 
@@ -41,11 +46,11 @@ public record PartitionImage(
   public static final Uuid UNASSIGNED = Uuid.ZERO_UUID;
 
   /**
-   * In place of a directory, Kafka's number for it: the replica's data was found corrupt. It is out
-   * of sync and leads nothing until its broker has it in good order again, as a rule by copying it
-   * anew.
+   * So many leader epochs are left out when a replica leads that may lack acknowledged records. A
+   * log with later epochs than the metadata knows may still come back, and must not pass for one
+   * that agrees with the new records.
    */
-  public static final Uuid LOST = Uuid.ONE_UUID;
+  public static final int SKIPPED_EPOCHS = 1_000;
 
   /** Copies the lists. Equal ones share one copy, as there may be a hundred thousand of them. */
   public PartitionImage {
@@ -56,6 +61,8 @@ public record PartitionImage(
     lastKnownElr = List.copyOf(lastKnownElr);
     addingReplicas = List.copyOf(addingReplicas);
     removingReplicas = List.copyOf(removingReplicas);
+    replicaStates = List.copyOf(replicaStates);
+    trust = trust.equals(IsrTrust.FULL) ? IsrTrust.FULL : trust;
   }
 
   /** A partition that is not being reassigned, in directories that are not known. */
@@ -72,7 +79,8 @@ public record PartitionImage(
         leader,
         leaderEpoch,
         partitionEpoch,
-        false);
+        List.of(),
+        IsrTrust.FULL);
   }
 
   /**
@@ -103,13 +111,36 @@ public record PartitionImage(
         state.leader(),
         state.leaderEpoch(),
         state.partitionEpoch(),
-        state.doubted());
+        replicaStates,
+        state.trust());
+  }
+
+  /** The same with other directories and facts about recovery. */
+  PartitionImage with(List<Uuid> newDirectories, List<ReplicaState> states, IsrTrust newTrust) {
+    return new PartitionImage(
+        replicas,
+        newDirectories,
+        isr,
+        elr,
+        lastKnownElr,
+        addingReplicas,
+        removingReplicas,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        states,
+        newTrust);
+  }
+
+  /** The replicas' directories as a partition keeps them: an empty list if none is known. */
+  public static List<Uuid> unlessAllUnknown(Collection<Uuid> directories) {
+    return directories.stream().allMatch(UNASSIGNED::equals) ? List.of() : List.copyOf(directories);
   }
 
   /** The change to a higher leader epoch, under the same leader. */
   public MetadataRecord.LeaderAndIsr inEpoch(int partition, int epoch) {
     return new MetadataRecord.LeaderAndIsr(
-        partition, leader, isr, elr, epoch, partitionEpoch + 1, doubted);
+        partition, leader, isr, elr, epoch, partitionEpoch + 1, trust);
   }
 
   /** Where a replica keeps its data, as far as it is known. */
@@ -118,16 +149,51 @@ public record PartitionImage(
     return place < 0 || place >= directories.size() ? UNASSIGNED : directories.get(place);
   }
 
-  /**
-   * Whether the leader has been elected uncleanly although it was corrupt before. That takes its
-   * directory out of the metadata, which no report of a broker does.
-   */
-  public boolean acceptsLossOf(PartitionImage before) {
-    return before.isLost(leader) && directoryOf(leader).equals(UNASSIGNED);
+  /** Whether a replica is in the ISR or the ELR, so that an election may rely on its records. */
+  public boolean isReliedOn(int broker) {
+    return isr.contains(broker) || elr.contains(broker);
   }
 
-  /** Whether a replica's data was found corrupt and is not in good order again. */
-  public boolean isLost(int broker) {
-    return directoryOf(broker).equals(LOST);
+  public ReplicaState stateOf(int broker) {
+    for (ReplicaState state : replicaStates) {
+      if (state.broker() == broker) {
+        return state;
+      }
+    }
+    return ReplicaState.initial(broker);
+  }
+
+  public ReplicaHealth healthOf(int broker) {
+    return stateOf(broker).health();
+  }
+
+  /** As {@link ReplicaHealth#needsRepair}. */
+  public boolean needsRepair(int broker) {
+    return healthOf(broker).needsRepair();
+  }
+
+  /** The version that a broker's report about its replica names. */
+  public ReplicaVersion versionOf(int broker) {
+    return new ReplicaVersion(stateOf(broker).generation(), leaderEpoch);
+  }
+
+  /** Whether the controller has left a replica's health alone since a version. */
+  public boolean isCurrent(int broker, ReplicaVersion version) {
+    return stateOf(broker).generation() == version.generation()
+        && !LegacyRecoveryCodec.mayBeMarkedAgain(this, broker, version);
+  }
+
+  /**
+   * Whether the leader must have all records that were acknowledged in a leader epoch: no unclean
+   * election and no restore has followed it.
+   */
+  public boolean isCleanSince(int epoch) {
+    return epoch >= trust.uncleanEpoch() && !LegacyRecoveryCodec.hasSkippedEpochs(this, epoch);
+  }
+
+  /** Whether the change from an earlier state has elected a replica that is known to be damaged. */
+  public boolean acceptsLossOf(PartitionImage before) {
+    return healthOf(leader) == ReplicaHealth.LOSS_ACCEPTED
+        && before.healthOf(leader) != ReplicaHealth.LOSS_ACCEPTED;
   }
 }

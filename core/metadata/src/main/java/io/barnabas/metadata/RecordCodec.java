@@ -5,7 +5,6 @@ import io.barnabas.metadata.MetadataRecord.ControllerImage;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.MetadataRecord.FormerDirectory;
-import io.barnabas.metadata.MetadataRecord.LeaderAndIsr;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ public final class RecordCodec {
   private static final int FORMAT = 2;
 
   private static final int TOPIC_CREATED = 1;
-  private static final int PARTITION_ADDED = 2;
+  static final int PARTITION_ADDED = 2;
   private static final int TOPIC_DELETED = 3;
   private static final int CONFIG_CHANGED = 4;
   static final int BROKER_REGISTERED = 5;
@@ -132,11 +131,15 @@ public final class RecordCodec {
         yield TOPIC_CREATED;
       }
       case MetadataRecord.PartitionAdded(Uuid topicId, int partition, PartitionImage state) -> {
-        writePartition(body, topicId, partition, state);
+        body.uuid(topicId);
+        body.int32(partition);
+        PartitionCodec.write(body, state, layouts.applyAsInt(PARTITION_ADDED) > 0);
         yield PARTITION_ADDED;
       }
       case MetadataRecord.PartitionChanged changed -> {
-        writePartition(body, changed.topicId(), changed.partition(), changed.state());
+        body.uuid(changed.topicId());
+        body.int32(changed.partition());
+        PartitionCodec.write(body, changed.state(), layouts.applyAsInt(PARTITION_CHANGED) > 1);
         if (layouts.applyAsInt(PARTITION_CHANGED) > 0) {
           changed.causes().write(body);
         }
@@ -144,7 +147,10 @@ public final class RecordCodec {
       }
       case MetadataRecord.LeadersChanged changed -> {
         body.uuid(changed.topicId());
-        body.list(changed.partitions(), RecordCodec::writeLeaderAndIsr);
+        boolean isExplicit = layouts.applyAsInt(LEADERS_CHANGED) > 1;
+        body.list(
+            changed.partitions(),
+            (out, each) -> PartitionCodec.writeLeaderAndIsr(out, each, isExplicit));
         if (layouts.applyAsInt(LEADERS_CHANGED) > 0) {
           changed.causes().write(body);
         }
@@ -296,17 +302,18 @@ public final class RecordCodec {
     return switch (kind) {
       case TOPIC_CREATED -> new MetadataRecord.TopicCreated(in.string(), in.uuid());
       case PARTITION_ADDED ->
-          new MetadataRecord.PartitionAdded(in.uuid(), in.int32(), readPartition(in));
+          new MetadataRecord.PartitionAdded(
+              in.uuid(), in.int32(), PartitionCodec.read(in, layout > 0));
       case PARTITION_CHANGED ->
           new MetadataRecord.PartitionChanged(
               in.uuid(),
               in.int32(),
-              readPartition(in),
+              PartitionCodec.read(in, layout > 1),
               layout > 0 ? Causes.read(in) : Causes.UNRECORDED);
       case LEADERS_CHANGED ->
           new MetadataRecord.LeadersChanged(
               in.uuid(),
-              in.list(RecordCodec::readLeaderAndIsr),
+              in.list(each -> PartitionCodec.readLeaderAndIsr(each, layout > 1)),
               layout > 0 ? Causes.read(in) : Causes.UNRECORDED);
       case TOPIC_DELETED -> new MetadataRecord.TopicDeleted(in.uuid());
       case CONFIG_CHANGED ->
@@ -364,67 +371,6 @@ public final class RecordCodec {
   }
 
   // --- the larger values within records
-
-  private static void writePartition(
-      RecordOutput out, Uuid topicId, int partition, PartitionImage state) {
-    out.uuid(topicId);
-    out.int32(partition);
-    writeBrokers(out, state.replicas());
-    out.list(state.directories(), RecordOutput::uuid);
-    writeBrokers(out, state.isr());
-    writeBrokers(out, state.elr());
-    writeBrokers(out, state.lastKnownElr());
-    writeBrokers(out, state.addingReplicas());
-    writeBrokers(out, state.removingReplicas());
-    out.count(state.leader() + 1);
-    out.int32(state.leaderEpoch());
-    out.int32(state.partitionEpoch());
-    out.bool(state.doubted());
-  }
-
-  private static PartitionImage readPartition(RecordInput in) {
-    return new PartitionImage(
-        readBrokers(in),
-        in.list(RecordInput::uuid),
-        readBrokers(in),
-        readBrokers(in),
-        readBrokers(in),
-        readBrokers(in),
-        readBrokers(in),
-        in.count() - 1,
-        in.int32(),
-        in.int32(),
-        in.bool());
-  }
-
-  private static void writeLeaderAndIsr(RecordOutput out, LeaderAndIsr state) {
-    out.count(state.partition());
-    out.count(state.leader() + 1);
-    writeBrokers(out, state.isr());
-    writeBrokers(out, state.elr());
-    out.count(state.leaderEpoch());
-    out.count(state.partitionEpoch());
-    out.bool(state.doubted());
-  }
-
-  private static LeaderAndIsr readLeaderAndIsr(RecordInput in) {
-    return new LeaderAndIsr(
-        in.count(),
-        in.count() - 1,
-        readBrokers(in),
-        readBrokers(in),
-        in.count(),
-        in.count(),
-        in.bool());
-  }
-
-  private static void writeBrokers(RecordOutput out, List<Integer> ids) {
-    out.list(ids, RecordOutput::count);
-  }
-
-  private static List<Integer> readBrokers(RecordInput in) {
-    return in.list(RecordInput::count);
-  }
 
   private static void writeBroker(RecordOutput out, BrokerImage broker, int layout) {
     out.int32(broker.id());

@@ -27,6 +27,10 @@ record RecordLayouts(List<Since> newer) {
               new Since(RecordCodec.BALANCER_CHANGED, 0, ReleaseLevels.BALANCER),
               new Since(RecordCodec.MIRROR_CHANGED, 0, ReleaseLevels.MIRRORS),
               new Since(RecordCodec.BALANCER_REMEMBERED, 0, ReleaseLevels.BALANCER_MEMORY),
+              // These layouts have the health of replicas and the trust in the ISR.
+              new Since(RecordCodec.PARTITION_ADDED, 1, ReleaseLevels.REPLICA_HEALTH),
+              new Since(RecordCodec.PARTITION_CHANGED, 2, ReleaseLevels.REPLICA_HEALTH),
+              new Since(RecordCodec.LEADERS_CHANGED, 2, ReleaseLevels.REPLICA_HEALTH),
               // These layouts end with the causes of the change.
               new Since(RecordCodec.PARTITION_CHANGED, 1, ReleaseLevels.HISTORY),
               new Since(RecordCodec.LEADERS_CHANGED, 1, ReleaseLevels.HISTORY),

@@ -34,6 +34,12 @@ public final class ReleaseLevels {
   /** The level from which on topics may have the schema IDs of their records checked. */
   public static final short SCHEMA_VALIDATION = 3;
 
+  /**
+   * The level from which on the metadata has the health and the generation of each replica, and
+   * crashed replicas are compared before one is elected.
+   */
+  public static final short REPLICA_HEALTH = 4;
+
   /** The level from which on a topic stores any compression level, and the like. */
   private static final short STORAGE_TUNING = 3;
 
@@ -87,6 +93,11 @@ public final class ReleaseLevels {
   /** Whether the cluster is at {@link #BALANCER_MEMORY}. */
   public static boolean hasBalancerMemory(ClusterImage image) {
     return Features.release(image) >= BALANCER_MEMORY;
+  }
+
+  /** Whether the cluster is at {@link #REPLICA_HEALTH}. */
+  public static boolean hasReplicaHealth(ClusterImage image) {
+    return Features.release(image) >= REPLICA_HEALTH;
   }
 
   /** Leaves out the settings of a topic that the cluster does not store yet. */

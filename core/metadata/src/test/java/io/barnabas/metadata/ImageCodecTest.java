@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,7 +212,10 @@ class ImageCodecTest {
                     -1,
                     before.leaderEpoch() + 1,
                     before.partitionEpoch() + 1,
-                    random.nextBoolean()),
+                    List.of(),
+                    random.nextBoolean()
+                        ? IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES)
+                        : IsrTrust.FULL),
                 Causes.UNRECORDED))
         .orElseGet(
             () -> new MetadataRecord.PartitionAdded(topic, partition, randomPartition(random)));

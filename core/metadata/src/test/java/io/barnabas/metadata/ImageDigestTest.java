@@ -2,6 +2,7 @@ package io.barnabas.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,8 @@ class ImageDigestTest {
           1,
           3,
           4,
-          false);
+          List.of(),
+          IsrTrust.FULL);
 
   /** Nodes of two releases compare digests of one format: a change of this number needs another. */
   @Test
@@ -142,27 +144,40 @@ class ImageDigestTest {
         new MetadataRecord.PartitionAdded(ID, 1, STATE),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 2, List.of(1), List.of(2), 3, 5, false)),
+            List.of(
+                new MetadataRecord.LeaderAndIsr(0, 2, List.of(1), List.of(2), 3, 5, IsrTrust.FULL)),
             Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(2), List.of(2), 3, 5, false)),
+            List.of(
+                new MetadataRecord.LeaderAndIsr(0, 1, List.of(2), List.of(2), 3, 5, IsrTrust.FULL)),
             Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(), 3, 5, false)),
+            List.of(
+                new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(), 3, 5, IsrTrust.FULL)),
             Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 4, 5, false)),
+            List.of(
+                new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 4, 5, IsrTrust.FULL)),
             Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 6, false)),
+            List.of(
+                new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 6, IsrTrust.FULL)),
             Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 5, true)),
+            List.of(
+                new MetadataRecord.LeaderAndIsr(
+                    0,
+                    1,
+                    List.of(1),
+                    List.of(2),
+                    3,
+                    5,
+                    IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES))),
             Causes.UNRECORDED),
         new MetadataRecord.ConfigChanged(topic, "a", Optional.of("2")),
         new MetadataRecord.ConfigChanged(topic, "a", Optional.empty()),

@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class Partitions {
         + part(" elr ", state.elr())
         + part(" adding ", state.addingReplicas())
         + part(" removing ", state.removingReplicas())
-        + (state.doubted() ? " doubted" : "")
+        + (state.trust().mayHaveOlderFiles() ? " doubted" : "")
         + " led by "
         + (state.leader() < 0 ? "-" : state.leader());
   }
@@ -76,7 +77,10 @@ public final class Partitions {
         leader.equals("-") ? PartitionImage.NO_LEADER : Integer.parseInt(leader),
         5,
         7,
-        List.of(words).contains("doubted"));
+        List.of(),
+        List.of(words).contains("doubted")
+            ? IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES)
+            : IsrTrust.FULL);
   }
 
   private static List<Integer> named(String name, String[] words) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ManagedMove.Pace;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -51,14 +52,28 @@ class RecordCodecTest {
                   0,
                   1,
                   2,
-                  true),
+                  List.of(),
+                  IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES)),
               Causes.UNRECORDED),
           new MetadataRecord.LeadersChanged(
               ID,
               List.of(
-                  new MetadataRecord.LeaderAndIsr(0, -1, List.of(300), List.of(0, 2), 0, 1, true),
                   new MetadataRecord.LeaderAndIsr(
-                      128, 7, List.of(7), List.of(), Integer.MAX_VALUE, Integer.MAX_VALUE, false)),
+                      0,
+                      -1,
+                      List.of(300),
+                      List.of(0, 2),
+                      0,
+                      1,
+                      IsrTrust.FULL.with(IsrTrust.Comparison.OLDER_FILES)),
+                  new MetadataRecord.LeaderAndIsr(
+                      128,
+                      7,
+                      List.of(7),
+                      List.of(),
+                      Integer.MAX_VALUE,
+                      Integer.MAX_VALUE,
+                      IsrTrust.FULL)),
               Causes.UNRECORDED),
           new MetadataRecord.TopicDeleted(ID),
           new MetadataRecord.ConfigChanged(

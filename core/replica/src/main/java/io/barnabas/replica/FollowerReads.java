@@ -4,14 +4,12 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
-import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.remote.RemotePrefix;
 import io.barnabas.replica.throttle.MoveThrottle;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownLeaderEpochException;
@@ -59,7 +57,9 @@ record FollowerReads(
   /**
    * A cleanly elected leader that lacks acknowledged records has lost them, although its own files
    * may not show that: all of them may be an older copy. It gives way as long as that loses
-   * nothing, and an eligible replica can take over. Otherwise the follower sets its records aside.
+   * nothing, and the controller then elects a replica that has the records. If it has committed
+   * other records at those offsets since, the follower sets its own aside, and the status reports
+   * the loss.
    */
   void checkAgainst(int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
     ClusterImage image = context.image().get();
@@ -67,10 +67,7 @@ record FollowerReads(
     boolean mayGiveWay =
         image
             .partition(log.id().topicId(), log.id().partition())
-            .filter(known -> known.isr().equals(List.of(context.nodeId())))
-            .filter(known -> !known.elr().isEmpty())
-            // An operator's unclean election and a restore skip epochs.
-            .filter(known -> known.leaderEpoch() - itsLastEpoch < PartitionChange.SKIPPED_EPOCHS)
+            .filter(known -> known.isCleanSince(itsLastEpoch))
             .isPresent();
     if (mayGiveWay
         && replication.highWatermark() <= divergesAt

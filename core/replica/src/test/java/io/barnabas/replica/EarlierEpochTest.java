@@ -13,6 +13,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.RunEnd;
@@ -53,8 +54,7 @@ class EarlierEpochTest {
             Optional.of(THIS_START),
             none.leaders(),
             none.proposals(),
-            none.directoryReporter(),
-            none.logEnds(),
+            RecoveryLinks.none(),
             none.lagTimeMaxMs(),
             none.fetchWaitMaxMs(),
             none.throttles());

@@ -8,11 +8,10 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchOrder;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
-import io.barnabas.replica.link.LogEnds;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.replica.throttle.ThrottleSettings;
@@ -86,8 +85,7 @@ class ExpectedLeaderTest {
             Optional.empty(),
             _ -> new NotedLine(),
             (_, _) -> new CompletableFuture<>(),
-            DirectoryReporter.none(),
-            LogEnds.none(),
+            RecoveryLinks.none(),
             30_000,
             500,
             ThrottleSettings.none());

@@ -9,8 +9,10 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import io.barnabas.replica.link.IsrProposals.IsrResponse;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.DiskOperation;
@@ -63,8 +65,7 @@ class IsrDoubtTest {
                   Optional.empty(),
                   none.leaders(),
                   this::propose,
-                  none.directoryReporter(),
-                  none.logEnds(),
+                  RecoveryLinks.none(),
                   none.lagTimeMaxMs(),
                   none.fetchWaitMaxMs(),
                   none.throttles());
@@ -113,7 +114,8 @@ class IsrDoubtTest {
             1,
             0,
             partitionEpoch,
-            false);
+            List.of(),
+            IsrTrust.FULL);
     records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition));
     return ClusterImage.empty("c").apply(records);
   }

@@ -10,6 +10,7 @@ import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.source.KafkaMetadata;
 import io.barnabas.world.World;
@@ -143,7 +144,10 @@ public final class Planner {
         PartitionImage.NO_LEADER,
         kafkas.leaderEpoch(),
         kafkas.partitionEpoch(),
-        complete.isEmpty() && kafkas.replicas().size() > 1);
+        List.of(),
+        complete.isEmpty() && kafkas.replicas().size() > 1
+            ? IsrTrust.FULL.with(IsrTrust.Comparison.ALL_REPLICAS)
+            : IsrTrust.FULL);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.takeover.source.KafkaMetadata.Broker;
 import io.barnabas.takeover.source.KafkaMetadata.Position;
 import io.barnabas.takeover.source.KafkaMetadata.Security;
@@ -208,7 +209,8 @@ final class KraftState {
         state.leader,
         state.leaderEpoch,
         state.partitionEpoch,
-        false);
+        List.of(),
+        IsrTrust.FULL);
   }
 
   private Security security(MetadataImage image) {

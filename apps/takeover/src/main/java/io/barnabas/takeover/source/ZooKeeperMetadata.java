@@ -1,6 +1,7 @@
 package io.barnabas.takeover.source;
 
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.source.KafkaMetadata.Broker;
 import io.barnabas.takeover.source.KafkaMetadata.Position;
@@ -172,7 +173,8 @@ public final class ZooKeeperMetadata {
               state.leader(),
               state.leader_epoch(),
               0,
-              false));
+              List.of(),
+              IsrTrust.FULL));
     }
     return new Topic(name, assigned.topic_id(), partitions);
   }

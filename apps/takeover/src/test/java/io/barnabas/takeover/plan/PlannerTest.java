@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.partition.RestoredMetadata;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.settings.SettingCatalog;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.takeover.findings.Findings;
@@ -85,7 +86,18 @@ class PlannerTest {
       throws SettingsException {
     var kafkas =
         new PartitionImage(
-            ALL, List.of(), isr, elr, lastKnownElr, List.of(), List.of(), 1, 7, 7, false);
+            ALL,
+            List.of(),
+            isr,
+            elr,
+            lastKnownElr,
+            List.of(),
+            List.of(),
+            1,
+            7,
+            7,
+            List.of(),
+            IsrTrust.FULL);
     return plan(kafkas, Map.of()).image().partition(Uuid.ONE_UUID, 0).orElseThrow();
   }
 

@@ -92,8 +92,7 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
         // It never counts as lost, so the move would wait for as long as the maintenance lasts.
         || (broker.fenced() && image.balancer().has(Mark.Kind.MAINTENANCE, id))
         || !broker.hasSpaceIn(directory)
-        || (!directory.equals(PartitionImage.LOST)
-            && Elections.isGone(directory, broker.directories()));
+        || Elections.isGone(directory, broker.directories());
   }
 
   /**

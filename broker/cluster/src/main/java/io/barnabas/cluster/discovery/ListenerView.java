@@ -128,7 +128,7 @@ final class ListenerView {
         known ? Errors.NONE : alive ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
     List<Integer> offline =
         state.replicas().stream()
-            .filter(id -> !brokers.containsKey(id) || state.isLost(id))
+            .filter(id -> !brokers.containsKey(id) || state.needsRepair(id))
             .toList();
     return new Shown(index, state, known ? state.leader() : NO_LEADER, error, offline);
   }

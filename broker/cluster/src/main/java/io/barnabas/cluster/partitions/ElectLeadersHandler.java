@@ -3,6 +3,7 @@ package io.barnabas.cluster.partitions;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.control.membership.LogComparison;
 import io.barnabas.control.membership.ReplicaEndOffsets;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.partition.ElectLeaders;
@@ -78,8 +79,8 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     ClusterImage image = images.get();
     return replicas
         .get()
-        .newestReachable(image, partitions)
-        .thenApply(newest -> Optional.of(new ElectLeaders.Comparison(image, newest)));
+        .reachable(image, partitions)
+        .thenApply(logs -> Optional.of(LogComparison.forUncleanElection(image, logs)));
   }
 
   private static Optional<ElectionType> type(byte value) {

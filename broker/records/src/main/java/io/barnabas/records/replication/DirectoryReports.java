@@ -2,14 +2,17 @@ package io.barnabas.records.replication;
 
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
+import io.barnabas.control.DirectoryAssignments;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.AssignReplicasToDirs;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
-import io.barnabas.metadata.partition.PartitionChange;
+import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.metadata.recovery.ReplicaVersion;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -18,7 +21,6 @@ import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
-import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.DirectoryData;
-import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.PartitionData;
-import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.TopicData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -71,8 +69,13 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   private record Replica(Uuid topicId, int partition) {}
 
-  /** With the leader epoch of the replica's last repair, or 0. */
-  private record Report(Uuid directory, int repairEpoch) {}
+  /**
+   * The newest report about a replica.
+   *
+   * @param directory where it is intact; empty if it is corrupt
+   * @param repairedIn the version of the replica that was repaired, if it was
+   */
+  private record Report(Optional<Uuid> directory, Optional<ReplicaVersion> repairedIn) {}
 
   // Only the thread uses these.
   private ClusterImage looked = ClusterImage.empty("");
@@ -98,7 +101,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   @Override
   public void corrupt(TopicIdPartition id) {
-    isIn(id, PartitionImage.LOST);
+    put(id, new Report(Optional.empty(), Optional.empty()));
   }
 
   @Override
@@ -109,7 +112,10 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
       // Most replicas are where the metadata says. Skipping them keeps this map small.
       if (told.containsKey(replica) || !directory.equals(known(newest, replica))) {
         told.compute(
-            replica, (_, last) -> new Report(directory, last == null ? 0 : last.repairEpoch()));
+            replica,
+            (_, last) ->
+                new Report(
+                    Optional.of(directory), last == null ? Optional.empty() : last.repairedIn()));
         signal.wake();
       }
     } finally {
@@ -118,10 +124,14 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   @Override
-  public void repaired(TopicIdPartition id, Uuid directory, int leaderEpoch) {
+  public void repaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
+    put(id, new Report(Optional.of(directory), Optional.of(version)));
+  }
+
+  private void put(TopicIdPartition id, Report report) {
     lock.lock();
     try {
-      told.put(new Replica(id.topicId(), id.partition()), new Report(directory, leaderEpoch));
+      told.put(new Replica(id.topicId(), id.partition()), report);
       signal.wake();
     } finally {
       lock.unlock();
@@ -244,9 +254,17 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
                 .isEmpty());
     List<Assignment> found = new ArrayList<>();
     actual.forEach((replica, report) -> {
-      Uuid directory = report.directory();
-      Assignment here = new Assignment(replica.topicId(), replica.partition(), directory);
-      if (!directory.equals(known(looked, replica)) && !refused.containsKey(here)) {
+      PartitionImage known = looked.partition(replica.topicId(), replica.partition()).orElseThrow();
+      Assignment here =
+          new Assignment(
+              replica.topicId(),
+              replica.partition(),
+              report.directory(),
+              Optional.of(known.versionOf(self.id())));
+      boolean isKnown =
+          known.healthOf(self.id()) == ReplicaHealth.INTACT
+              && report.directory().equals(Optional.of(known.directoryOf(self.id())));
+      if (!isKnown && !refused.containsKey(here)) {
         found.add(here);
       }
     });
@@ -254,14 +272,13 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   /**
-   * No report may undo an unclean election. That takes back the recorded loss of one replica, and
-   * marks the others as lost.
+   * Whether the controller has marked the replica since the report was made. Only a repair of that
+   * generation may change its health then.
    */
   private boolean isObsolete(Replica replica, Report report) {
     PartitionImage known = looked.partition(replica.topicId(), replica.partition()).orElseThrow();
-    return report.directory().equals(PartitionImage.LOST)
-        ? known.isLost(self.id())
-        : PartitionChange.isLostSince(known, self.id(), report.repairEpoch());
+    return known.healthOf(self.id()) != ReplicaHealth.INTACT
+        && report.repairedIn().filter(version -> known.isCurrent(self.id(), version)).isEmpty();
   }
 
   private boolean isHere(Replica replica) {
@@ -295,48 +312,21 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
 
   private CompletableFuture<Outcome> send(long epoch, List<Assignment> batch) {
     return activeController
-        .ask(request(epoch, batch), TIMEOUT_MS)
+        .ask(
+            DirectoryAssignments.request(new AssignReplicasToDirs(self.id(), epoch, batch)),
+            TIMEOUT_MS)
         .handle((response, failure) ->
             failure == null
-                ? outcomeOf((AssignReplicasToDirsResponseData) response)
+                ? outcomeOf(batch, (AssignReplicasToDirsResponseData) response)
                 : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
   }
 
-  private static Outcome outcomeOf(AssignReplicasToDirsResponseData response) {
+  private static Outcome outcomeOf(
+      List<Assignment> batch, AssignReplicasToDirsResponseData response) {
     if (response.errorCode() != 0) {
       return Outcome.failed(Errors.forCode(response.errorCode()).message());
     }
-    Map<Assignment, Errors> refused = new HashMap<>();
-    for (var inDirectory : response.directories()) {
-      for (var topic : inDirectory.topics()) {
-        for (var each : topic.partitions()) {
-          if (each.errorCode() != 0) {
-            refused.put(
-                new Assignment(topic.topicId(), each.partitionIndex(), inDirectory.id()),
-                Errors.forCode(each.errorCode()));
-          }
-        }
-      }
-    }
-    return new Outcome(Optional.empty(), refused);
-  }
-
-  private AssignReplicasToDirsRequestData request(long epoch, List<Assignment> batch) {
-    Map<Uuid, Map<Uuid, TopicData>> inDirectories = new LinkedHashMap<>();
-    for (Assignment each : batch) {
-      inDirectories
-          .computeIfAbsent(each.directory(), id -> new LinkedHashMap<>())
-          .computeIfAbsent(each.topicId(), id -> new TopicData().setTopicId(id))
-          .partitions()
-          .add(new PartitionData().setPartitionIndex(each.partition()));
-    }
-    List<DirectoryData> directories = new ArrayList<>();
-    inDirectories.forEach((id, topics) ->
-        directories.add(new DirectoryData().setId(id).setTopics(List.copyOf(topics.values()))));
-    return new AssignReplicasToDirsRequestData()
-        .setBrokerId(self.id())
-        .setBrokerEpoch(epoch)
-        .setDirectories(directories);
+    return new Outcome(Optional.empty(), DirectoryAssignments.refusals(batch, response));
   }
 
   @Override

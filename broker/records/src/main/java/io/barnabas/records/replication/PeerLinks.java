@@ -6,6 +6,7 @@ import io.barnabas.control.Controller;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
@@ -19,6 +20,9 @@ public final class PeerLinks implements AutoCloseable {
   /** For requests that clients cause. They must not wait behind a controller's responses. */
   private final Peers forClients;
 
+  /** For repairs, whose requests wait for another node's disk. */
+  private final Peers forRepairs;
+
   private final ReplicaLinks links;
   private final DirectoryReports reports;
 
@@ -31,6 +35,7 @@ public final class PeerLinks implements AutoCloseable {
     NodeSettings settings = live.atStart();
     peers = new Peers(world, "barnabas-isr", PeerLimits.forControl());
     forClients = new Peers(world, "barnabas-log-ends", PeerLimits.forControl());
+    forRepairs = new Peers(world, "barnabas-repairs", PeerLimits.forControl());
     ActiveController activeController =
         new ActiveController(
             controller,
@@ -53,8 +58,11 @@ public final class PeerLinks implements AutoCloseable {
                     settings.get(ReplicationSettings.FETCH_PARTITION_BYTES)),
                 image -> live.asOf(image).get(ReplicationSettings.FETCHERS)),
             new PeerProposals(self.id(), activeController),
-            reports,
-            new PeerLogEnds(self, controller::image, peers, forClients),
+            new RecoveryLinks(
+                reports,
+                new PeerLogEnds(self, controller::image, peers, forClients),
+                new PeerRepairs(self, controller::image, forRepairs),
+                settings.get(ReplicationSettings.SKIP_LOST_RECORDS)),
             settings.get(ReplicationSettings.MAX_LAG_MS),
             settings.get(ReplicationSettings.FETCH_WAIT_MS),
             ReplicationSettings.throttles(live));
@@ -69,5 +77,6 @@ public final class PeerLinks implements AutoCloseable {
     reports.close();
     peers.close();
     forClients.close();
+    forRepairs.close();
   }
 }

@@ -1,7 +1,9 @@
 package io.barnabas.records.replication;
 
 import io.barnabas.control.membership.NodeIdentity;
-import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.control.membership.ReplicaLogField;
+import io.barnabas.log.recovery.ReplicaLog;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.net.peers.Peers;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -60,10 +63,10 @@ final class PeerLogEnds implements LogEnds {
   }
 
   @Override
-  public CompletableFuture<Response> ask(int broker, TopicIdPartition id) {
+  public CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id) {
     ClusterImage image = images.get();
     if (image.broker(broker).isEmpty()) {
-      return CompletableFuture.completedFuture(new Gone());
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     return self.brokerAddress(image, broker)
         .map(to ->
@@ -180,16 +183,17 @@ final class PeerLogEnds implements LogEnds {
             List.of(new ListOffsetsTopic().setName(id.topic()).setPartitions(List.of(latest(id)))));
   }
 
-  private static CompletableFuture<Response> toResponse(ApiMessage reply) {
+  private static CompletableFuture<Optional<ReplicaLog>> toResponse(ApiMessage reply) {
     ListOffsetsPartitionResponse its =
         ((ListOffsetsResponseData) reply).topics().getFirst().partitions().getFirst();
-    Errors error = Errors.forCode(its.errorCode());
-    if (error == Errors.NONE) {
-      return CompletableFuture.completedFuture(new Whole());
-    }
-    return error == Errors.KAFKA_STORAGE_ERROR && its.offset() >= 0
-        ? CompletableFuture.completedFuture(new Torn(new EpochEnd(its.leaderEpoch(), its.offset())))
-        : failed("it responded with " + error);
+    Optional<ReplicaLog> log =
+        ReplicaLogField.read(its)
+            .filter(it ->
+                its.errorCode() == Errors.NONE.code()
+                    || it.condition() == LogCondition.AMBIGUOUS_TAIL);
+    return log.isPresent()
+        ? CompletableFuture.completedFuture(log)
+        : failed("it responded with " + Errors.forCode(its.errorCode()));
   }
 
   private static <T> CompletableFuture<T> failed(String why) {

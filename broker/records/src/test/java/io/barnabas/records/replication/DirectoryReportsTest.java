@@ -11,6 +11,7 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.quorum.QuorumMember;
@@ -155,7 +156,8 @@ class DirectoryReportsTest {
         PartitionImage.NO_LEADER,
         1,
         epoch,
-        false);
+        List.of(),
+        IsrTrust.FULL);
   }
 
   private static List<MetadataRecord> records(int lost) {

@@ -86,6 +86,7 @@ final class HandMadeController {
                 RegisterBroker.Files.CRASHED,
                 Map.of(),
                 Optional.of(Set.of()),
+                Set.of(),
                 false,
                 false))
         .epoch();
@@ -114,12 +115,11 @@ final class HandMadeController {
                             broker.epoch(), Cause.of(Cause.Type.CONNECTION_LOST, id))))));
   }
 
-  /**
-   * Notes the directory of a broker's replica; {@link PartitionImage#LOST} if it was found damaged.
-   */
-  void isIn(int id, Uuid directory) {
+  /** Notes the directory of a broker's replica; empty if it was found damaged. */
+  void report(int id, Optional<Uuid> directory) {
     long epoch = image.broker(id).map(MetadataRecord.BrokerImage::epoch).orElse(-1L);
-    Assignment assignment = new Assignment(PARTITION.topicId(), PARTITION.partition(), directory);
+    Assignment assignment =
+        new Assignment(PARTITION.topicId(), PARTITION.partition(), directory, Optional.empty());
     try {
       decide(new AssignReplicasToDirs(id, epoch, List.of(assignment)));
     } catch (ApiException e) {

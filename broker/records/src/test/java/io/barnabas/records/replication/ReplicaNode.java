@@ -16,7 +16,6 @@ import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.peers.PeerLimits;
@@ -28,6 +27,8 @@ import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.IsrProposals;
+import io.barnabas.replica.link.PeerBatches;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.replica.throttle.ThrottleSettings;
@@ -85,8 +86,11 @@ final class ReplicaNode {
               Optional.of(incarnation),
               fetch,
               this::propose,
-              directoryReporter(),
-              new PeerLogEnds(identity(), () -> image, peers, peers),
+              new RecoveryLinks(
+                  directoryReporter(),
+                  new PeerLogEnds(identity(), () -> image, peers, peers),
+                  PeerBatches.none(),
+                  false),
               1_000,
               500,
               ThrottleSettings.none());
@@ -130,12 +134,12 @@ final class ReplicaNode {
     return new DirectoryReporter() {
       @Override
       public void corrupt(TopicIdPartition partition) {
-        controller.isIn(id, PartitionImage.LOST);
+        controller.report(id, Optional.empty());
       }
 
       @Override
       public void isIn(TopicIdPartition partition, Uuid directory) {
-        controller.isIn(id, directory);
+        controller.report(id, Optional.of(directory));
       }
     };
   }

@@ -7,6 +7,7 @@ import io.barnabas.control.Controller;
 import io.barnabas.control.membership.BrokerLifecycle;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.ControllerRegistrar;
+import io.barnabas.control.membership.CrashElection;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.control.membership.RestoreElection;
@@ -68,6 +69,9 @@ public final class ClusterMembership implements AutoCloseable {
       lifecycle.add(
           "The search for the newest records",
           new RestoreElection(world, controller, members, members.replicas()));
+      lifecycle.add(
+          "The comparison of crashed replicas",
+          new CrashElection(world, controller, members.replicas(), settings.comparisonWaitMs()));
     }
     Peers brokers =
         lifecycle.add(

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -204,6 +206,15 @@ public final class BrokerSessions implements AutoCloseable {
     } finally {
       monitor.unlock();
     }
+  }
+
+  /** The brokers with a session that have sent no heartbeat since this controller became active. */
+  Set<Integer> unheard() {
+    return monitor.locked(() ->
+        sessions.entrySet().stream()
+            .filter(each -> !each.getValue().isHeard())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet()));
   }
 
   /** Ends the sessions of a broker's earlier registrations. */

@@ -166,6 +166,7 @@ public final class MembershipRequests {
         files,
         old(request, before, files),
         MembershipFields.unflushedTopics(request),
+        sessions.unheard(),
         before
             .filter(known -> sessions.isAlive(known.id(), known.epoch()))
             .filter(known ->

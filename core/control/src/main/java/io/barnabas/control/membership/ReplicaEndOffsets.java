@@ -1,20 +1,21 @@
 package io.barnabas.control.membership;
 
-import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.recovery.ReplicaLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.ElectNewest.Newest;
 import io.barnabas.net.peers.Peers;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -23,16 +24,12 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Asks brokers for the ends of their replicas' logs. Thread-safe; never waits. */
 public final class ReplicaEndOffsets {
   private static final short VERSION = 11;
   private static final int REACHABLE_MS = 2_000;
-
-  private static final Comparator<EpochEnd> BY_AGE =
-      Comparator.comparingInt(EpochEnd::epoch).thenComparingLong(EpochEnd::endOffset);
 
   private final NodeIdentity self;
   private final Peers peers;
@@ -51,22 +48,19 @@ public final class ReplicaEndOffsets {
      * Whether a broker has reported the age of its records. The first release responds with the
      * partition's present epoch instead, in which a log without a leader has no records.
      */
-    boolean isKnown(Map<Integer, EpochEnd> ends, int broker) {
-      EpochEnd end = ends.get(broker);
-      return end != null && end.epoch() != state.leaderEpoch();
+    boolean isKnown(Map<Integer, ReplicaLog> logs, int broker) {
+      ReplicaLog log = logs.get(broker);
+      return log != null && (!log.isIntact() || log.readableEnd().epoch() != state.leaderEpoch());
     }
 
     /**
-     * The replica whose last record has the newest epoch; of several, the longest. Empty if a
-     * broker of the first release is among them, because its log cannot be compared.
+     * Of the replicas that are not damaged, the one whose last record has the newest epoch; of
+     * several, the longest.
      */
-    Optional<Newest> newest(Map<Integer, EpochEnd> ends) {
-      if (!ends.keySet().stream().allMatch(broker -> isKnown(ends, broker))) {
-        return Optional.empty();
-      }
-      Optional<EpochEnd> last = ends.values().stream().max(BY_AGE);
-      return state.replicas().stream()
-          .filter(broker -> last.filter(end -> end.equals(ends.get(broker))).isPresent())
+    Optional<Newest> newest(Map<Integer, ReplicaLog> logs) {
+      List<Integer> usable =
+          state.replicas().stream().filter(broker -> isUsable(logs, broker)).toList();
+      return LogComparison.withNewestRecord(usable, logs).stream()
           .findFirst()
           .map(broker ->
               new Newest(
@@ -74,7 +68,13 @@ public final class ReplicaEndOffsets {
                   number,
                   state.partitionEpoch(),
                   broker,
-                  last.map(EpochEnd::epoch).orElse(-1)));
+                  Objects.requireNonNull(logs.get(broker)).readableEnd().epoch()));
+    }
+
+    /** Whether a broker has reported a log that can lead without a repair. */
+    boolean isUsable(Map<Integer, ReplicaLog> logs, int broker) {
+      ReplicaLog log = logs.get(broker);
+      return log != null && !log.isDamaged() && !state.needsRepair(broker) && isKnown(logs, broker);
     }
   }
 
@@ -82,7 +82,7 @@ public final class ReplicaEndOffsets {
    * The ends of all replicas' logs, by partition and broker. Lacks brokers that do not respond in
    * time.
    */
-  CompletableFuture<Map<TopicPartition, Map<Integer, EpochEnd>>> ask(
+  CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> ask(
       ClusterImage image, List<Partition> partitions, int timeoutMs) {
     Map<Integer, List<Partition>> ofBrokers = new HashMap<>();
     for (Partition partition : partitions) {
@@ -90,56 +90,84 @@ public final class ReplicaEndOffsets {
         ofBrokers.computeIfAbsent(broker, each -> new ArrayList<>()).add(partition);
       }
     }
-    Map<Integer, CompletableFuture<Optional<ListOffsetsResponseData>>> responses = new HashMap<>();
-    ofBrokers.forEach((broker, its) ->
-        self.brokerAddress(image, broker)
-            .ifPresent(to ->
-                responses.put(
-                    broker,
-                    peers
-                        .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(its), timeoutMs)
-                        .handle((response, failure) ->
-                            Optional.ofNullable((ListOffsetsResponseData) response)))));
+    Map<Integer, CompletableFuture<Map<TopicPartition, ReplicaLog>>> responses = new HashMap<>();
+    ofBrokers.forEach(
+        (broker, its) -> responses.put(broker, ask(image, broker, request(its, false), timeoutMs)));
     return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
         .thenApply(all -> {
-          Map<TopicPartition, Map<Integer, EpochEnd>> ends = new HashMap<>();
-          responses.forEach(
-              (broker, response) -> response.join().ifPresent(said -> add(broker, said, ends)));
-          return ends;
+          Map<TopicPartition, Map<Integer, ReplicaLog>> logs = new HashMap<>();
+          responses.forEach((broker, response) ->
+              response
+                  .join()
+                  .forEach((name, log) ->
+                      logs.computeIfAbsent(name, _ -> new HashMap<>()).put(broker, log)));
+          return logs;
         });
   }
 
   /**
-   * Finds the newest reachable replica of leaderless partitions. For an unclean election, which
-   * does not wait for missing brokers.
+   * The logs on one broker. It reports an intact log only once it knows that the partition has no
+   * leader, so that the log cannot grow any more. Empty if the broker does not respond in time.
+   */
+  CompletableFuture<Map<TopicPartition, ReplicaLog>> askInEpoch(
+      ClusterImage image, int broker, List<Partition> partitions, int timeoutMs) {
+    return ask(image, broker, request(partitions, true), timeoutMs);
+  }
+
+  private CompletableFuture<Map<TopicPartition, ReplicaLog>> ask(
+      ClusterImage image, int broker, ListOffsetsRequestData request, int timeoutMs) {
+    return self.brokerAddress(image, broker)
+        .map(to ->
+            peers
+                .send(to, ApiKeys.LIST_OFFSETS, VERSION, request, timeoutMs)
+                .handle((response, failure) ->
+                    failure == null
+                        ? logsIn((ListOffsetsResponseData) response)
+                        : Map.<TopicPartition, ReplicaLog>of()))
+        .orElseGet(() -> CompletableFuture.completedFuture(Map.of()));
+  }
+
+  /**
+   * The logs of the reachable replicas of partitions that may be waiting for an operator, by
+   * partition and broker. For an unclean election, which does not wait for missing brokers. A
+   * partition lacks if a broker of the first release has a replica, because its log cannot be
+   * compared.
    *
    * @param wanted empty for all partitions
    */
-  public CompletableFuture<Map<TopicPartition, Newest>> newestReachable(
+  public CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> reachable(
       ClusterImage image, Optional<List<TopicPartition>> wanted) {
     Optional<Set<TopicPartition>> some = wanted.map(Set::copyOf);
-    List<Partition> leaderless =
-        leaderless(image).stream()
+    // A leader waits for the comparison of its tail only while an eligible replica is away.
+    List<Partition> asked =
+        those(image, state -> state.leader() == PartitionImage.NO_LEADER || !state.elr().isEmpty())
+            .stream()
             .filter(each -> some.isEmpty() || some.get().contains(each.name()))
             .toList();
-    return ask(image, leaderless, REACHABLE_MS)
-        .thenApply(ends -> {
-          Map<TopicPartition, Newest> newest = new HashMap<>();
-          for (Partition each : leaderless) {
-            each.newest(ends.getOrDefault(each.name(), Map.of()))
-                .ifPresent(found -> newest.put(each.name(), found));
+    return ask(image, asked, REACHABLE_MS)
+        .thenApply(logs -> {
+          for (Partition each : asked) {
+            Map<Integer, ReplicaLog> its = logs.getOrDefault(each.name(), Map.of());
+            if (each.state().leader() == PartitionImage.NO_LEADER
+                && !its.keySet().stream().allMatch(broker -> each.isKnown(its, broker))) {
+              logs.remove(each.name());
+            }
           }
-          return newest;
+          return logs;
         });
   }
 
   static List<Partition> leaderless(ClusterImage image) {
+    return those(image, state -> state.leader() == PartitionImage.NO_LEADER);
+  }
+
+  private static List<Partition> those(ClusterImage image, Predicate<PartitionImage> condition) {
     List<Partition> found = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       topic
           .partitions()
           .forEach((number, state) -> {
-            if (state.leader() == PartitionImage.NO_LEADER) {
+            if (condition.test(state)) {
               found.add(new Partition(topic, number, state));
             }
           });
@@ -147,7 +175,7 @@ public final class ReplicaEndOffsets {
     return found;
   }
 
-  private static ListOffsetsRequestData request(List<Partition> partitions) {
+  private static ListOffsetsRequestData request(List<Partition> partitions, boolean namesEpoch) {
     Map<String, ListOffsetsTopic> topics = new LinkedHashMap<>();
     for (Partition partition : partitions) {
       topics
@@ -156,6 +184,7 @@ public final class ReplicaEndOffsets {
           .add(
               new ListOffsetsPartition()
                   .setPartitionIndex(partition.number())
+                  .setCurrentLeaderEpoch(namesEpoch ? partition.state().leaderEpoch() : -1)
                   .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
     }
     return new ListOffsetsRequestData()
@@ -163,24 +192,15 @@ public final class ReplicaEndOffsets {
         .setTopics(List.copyOf(topics.values()));
   }
 
-  private static void add(
-      int broker,
-      ListOffsetsResponseData response,
-      Map<TopicPartition, Map<Integer, EpochEnd>> ends) {
+  private static Map<TopicPartition, ReplicaLog> logsIn(ListOffsetsResponseData response) {
+    Map<TopicPartition, ReplicaLog> logs = new HashMap<>();
     for (ListOffsetsTopicResponse topic : response.topics()) {
       for (ListOffsetsPartitionResponse its : topic.partitions()) {
-        if (isKnown(its)) {
-          ends.computeIfAbsent(
-                  new TopicPartition(topic.name(), its.partitionIndex()), each -> new HashMap<>())
-              .put(broker, new EpochEnd(its.leaderEpoch(), its.offset()));
-        }
+        ReplicaLogField.read(its)
+            .ifPresent(
+                log -> logs.put(new TopicPartition(topic.name(), its.partitionIndex()), log));
       }
     }
-  }
-
-  /** A log with a possibly torn end is not served, but its broker reports the readable end. */
-  private static boolean isKnown(ListOffsetsPartitionResponse partition) {
-    Errors error = Errors.forCode(partition.errorCode());
-    return error == Errors.NONE || (error == Errors.KAFKA_STORAGE_ERROR && partition.offset() >= 0);
+    return logs;
   }
 }

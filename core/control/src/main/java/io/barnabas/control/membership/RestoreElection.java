@@ -2,7 +2,7 @@ package io.barnabas.control.membership;
 
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.ReplicaEndOffsets.Partition;
-import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.recovery.ReplicaLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.cluster.RebootstrappedBrokers;
 import io.barnabas.metadata.partition.ElectNewest;
@@ -168,16 +168,16 @@ public final class RestoreElection implements AutoCloseable {
 
   /** The newest replica of each partition whose replicas have all reported their ends. */
   private List<Newest> newest(ClusterImage image, List<Partition> partitions, Waiting waiting) {
-    Map<TopicPartition, Map<Integer, EpochEnd>> ends =
+    Map<TopicPartition, Map<Integer, ReplicaLog>> ends =
         signal
             .await(replicas.ask(image, partitions, TIMEOUT_MS), 2 * TIMEOUT_MS * MILLISECOND_NANOS)
             .orElse(Map.of());
     List<Newest> found = new ArrayList<>();
     for (Partition partition : partitions) {
-      Map<Integer, EpochEnd> its = ends.getOrDefault(partition.name(), Map.of());
+      Map<Integer, ReplicaLog> its = ends.getOrDefault(partition.name(), Map.of());
       List<Integer> missing =
           partition.state().replicas().stream()
-              .filter(broker -> !partition.isKnown(its, broker))
+              .filter(broker -> !partition.isUsable(its, broker))
               .filter(broker -> ElectNewest.mayHaveRecords(image, partition.state(), broker))
               .toList();
       if (missing.isEmpty()) {

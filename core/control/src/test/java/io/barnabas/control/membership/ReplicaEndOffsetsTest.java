@@ -3,6 +3,7 @@ package io.barnabas.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.control.membership.ReplicaEndOffsets.Partition;
+import io.barnabas.log.recovery.ReplicaLog;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -23,9 +24,7 @@ class ReplicaEndOffsetsTest {
 
   @Test
   void theEpochOfTheLastRecordCountsFirstThenTheLength() {
-    assertThat(
-            PARTITION.newest(
-                Map.of(1, new EpochEnd(6, 300), 2, new EpochEnd(7, 100), 3, new EpochEnd(7, 200))))
+    assertThat(PARTITION.newest(Map.of(1, log(6, 300), 2, log(7, 100), 3, log(7, 200))))
         .map(Newest::broker)
         .contains(3);
   }
@@ -33,9 +32,13 @@ class ReplicaEndOffsetsTest {
   /** Such a broker responds with the partition's epoch, however old or few its records are. */
   @Test
   void aBrokerOfTheFirstReleaseIsNotTakenForTheNewest() {
-    Map<Integer, EpochEnd> ends = Map.of(2, new EpochEnd(7, 1_000_000), 3, new EpochEnd(8, 0));
-    assertThat(PARTITION.newest(ends)).isEmpty();
+    Map<Integer, ReplicaLog> ends = Map.of(2, log(7, 1_000_000), 3, log(8, 0));
+    assertThat(PARTITION.newest(ends)).map(Newest::broker).contains(2);
     assertThat(PARTITION.isKnown(ends, 2)).isTrue();
     assertThat(PARTITION.isKnown(ends, 3)).isFalse();
+  }
+
+  private static ReplicaLog log(int epoch, long endOffset) {
+    return ReplicaLog.intact(new EpochEnd(epoch, endOffset), 0);
   }
 }

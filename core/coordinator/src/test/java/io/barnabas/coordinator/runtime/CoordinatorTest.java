@@ -11,6 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.coordinator.runtime.ExampleMachine.Command;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
+import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.metadata.recovery.ReplicaState;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -237,7 +240,7 @@ class CoordinatorTest {
     return image(
         new PartitionImage(
             List.of(SELF, 2),
-            List.of(PartitionImage.LOST, PartitionImage.UNASSIGNED),
+            List.of(),
             List.of(SELF),
             List.of(),
             List.of(),
@@ -246,7 +249,8 @@ class CoordinatorTest {
             SELF,
             0,
             1,
-            false));
+            List.of(new ReplicaState(SELF, ReplicaHealth.CORRUPT, 1)),
+            IsrTrust.FULL));
   }
 
   @Test

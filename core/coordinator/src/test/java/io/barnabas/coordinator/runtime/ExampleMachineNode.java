@@ -12,6 +12,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.link.IsrProposals;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import io.barnabas.replica.link.IsrProposals.IsrResponse;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.heap.HeapShare;
@@ -176,8 +177,7 @@ final class ExampleMachineNode implements AutoCloseable {
         (epoch, proposals) ->
             CompletableFuture.completedFuture(
                 proposals.stream().map(ExampleMachineNode::agreement).toList()),
-        nobody.directoryReporter(),
-        nobody.logEnds(),
+        RecoveryLinks.none(),
         nobody.lagTimeMaxMs(),
         nobody.fetchWaitMaxMs(),
         nobody.throttles());

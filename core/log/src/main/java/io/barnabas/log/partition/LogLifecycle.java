@@ -4,6 +4,8 @@ import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -120,10 +122,10 @@ public final class LogLifecycle {
   }
 
   /** As {@code PartitionLog.foundShort}. */
-  public KafkaStorageException foundShort(long fromOffset, long belowOffset, String what) {
+  public KafkaStorageException foundShort(EpochEnd end, long belowOffset, String what) {
     return fail(
-        new CorruptLogException(log.folder, 0, fromOffset, belowOffset - 1, what)
-            .withIntactBeginning());
+        new CorruptLogException(log.folder, 0, end.endOffset(), belowOffset - 1, what)
+            .behind(end, LogCondition.OUTDATED));
   }
 
   private Optional<CorruptLogException> corruptionIn(IOException cause) {

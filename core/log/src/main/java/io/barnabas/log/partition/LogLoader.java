@@ -231,7 +231,7 @@ public final class LogLoader {
         evidence.source() == CheckpointedOffsets.Source.EARLIER_CHECKPOINT
             && log.config().compacted()
             && base <= recoveryPoint
-            && known.opening().tail() != Opening.Tail.REFUSE;
+            && !known.opening().isReplaceable();
     return (isKafkas || wasServed) && goodBytes == segments.getLast().size();
   }
 

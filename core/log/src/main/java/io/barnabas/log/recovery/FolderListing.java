@@ -2,6 +2,7 @@ package io.barnabas.log.recovery;
 
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.segment.SegmentSwap;
+import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +52,18 @@ public record FolderListing(
       }
     }
     return found;
+  }
+
+  /** The data files of a folder by their base offsets. Changes nothing, so the log may be open. */
+  static NavigableMap<Long, Path> segmentsIn(Disk disk, Path folder) throws IOException {
+    NavigableMap<Long, Path> segments = new TreeMap<>();
+    for (Path name : disk.list(folder)) {
+      String text = name.toString();
+      if (text.endsWith(".log") && NAME.matcher(text).matches()) {
+        segments.put(Long.parseLong(text, 0, NAME_DIGITS, 10), folder.resolve(name));
+      }
+    }
+    return segments;
   }
 
   /** The highest offset that a file is named after. The log has had the offsets below it. */

@@ -5,6 +5,7 @@ import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -21,10 +22,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the checkpoints name later records, the log has lost them. Otherwise a crash may have torn
  * it there. But good batches behind a bad one are no torn end. Either they were fsynced and
  * acknowledged. Or the power failed before the fsync, and the disk had taken their pages first.
- * Nothing here tells which. So where other replicas have all acknowledged records, the log is not
- * opened before they were asked: if this replica led without these records, the others would lose
- * them, too. Without such replicas the tail is set aside. Otherwise a standalone node could not
- * start after a power loss.
+ * Nothing here tells which. This class only names the {@link LogCondition}, and the caller decides
+ * whether the tail may be truncated.
  */
 public final class LogTail {
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
@@ -71,7 +70,7 @@ public final class LogTail {
       throw corrupt(evidence.recoveryPoint());
     }
     if (end.endOffset() < evidence.highWatermark() && opening.tail() != Opening.Tail.REFETCH) {
-      throw withIntactBeginning(corrupt(evidence.highWatermark()));
+      throw asTail(corrupt(evidence.highWatermark()), LogCondition.LOST_TAIL);
     }
     if (last.isEmpty() || (!hasBytes() && later.isEmpty())) {
       return false;
@@ -82,11 +81,13 @@ public final class LogTail {
         || evidence.source() == CheckpointedOffsets.Source.CLEAN_STOP) {
       throw corrupt(Long.MAX_VALUE);
     }
-    boolean isDoubtful =
-        found == UnreadableBytes.VALID_BATCHES
-            || (found == UnreadableBytes.CHANGED_BATCH && opening.isReliedOn());
-    if (isDoubtful && opening.tail() == Opening.Tail.REFUSE) {
-      throw withIntactBeginning(corrupt(Long.MAX_VALUE)).orTornBehind(end);
+    boolean isAmbiguous =
+        opening.wasFsynced()
+            && (found == UnreadableBytes.VALID_BATCHES
+                || (found == UnreadableBytes.CHANGED_BATCH && opening.isReliedOn()));
+    if (opening.tail() == Opening.Tail.KEEP) {
+      throw corrupt(Long.MAX_VALUE)
+          .behind(end, isAmbiguous ? LogCondition.AMBIGUOUS_TAIL : LogCondition.TORN_TAIL);
     }
     if (found == UnreadableBytes.TORN) {
       drop(segment);
@@ -116,14 +117,14 @@ public final class LogTail {
   /**
    * If the bad batch matches its checksum, the offsets or the epoch before it may be what is bad.
    */
-  private CorruptLogException withIntactBeginning(CorruptLogException corruption)
+  private CorruptLogException asTail(CorruptLogException corruption, LogCondition tail)
       throws IOException {
     Optional<BatchCursor> bad = badBatch();
     boolean contradicts =
         bad.isPresent()
             && bad.get().crcHolds()
             && (bad.get().baseOffset() < end.endOffset() || bad.get().leaderEpoch() < end.epoch());
-    return contradicts ? corruption : corruption.withIntactBeginning();
+    return contradicts ? corruption : corruption.behind(end, tail);
   }
 
   private Optional<BatchCursor> badBatch() throws IOException {
@@ -144,7 +145,9 @@ public final class LogTail {
     long lostBelow = later.isEmpty() ? knownBelow : Math.min(knownBelow, later.getFirst());
     if (hasBytes()) {
       Segment segment = last.get();
-      int next = ValidBatchSearch.behind(segment, position, first + 1).orElse(segment.size());
+      int next =
+          ValidBatchSearch.behind(SegmentBytes.of(segment), position, first + 1)
+              .orElse(segment.size());
       BatchCursor valid = segment.cursor(next, segment.size());
       lostBelow = valid.advance() ? Math.min(lostBelow, valid.baseOffset()) : lostBelow;
     }

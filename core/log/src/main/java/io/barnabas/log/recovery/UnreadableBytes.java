@@ -44,7 +44,7 @@ public enum UnreadableBytes {
     BatchCursor batch = segment.cursor(position, segment.size());
     boolean isWhole = batch.advance();
     if ((isWhole && batch.crcHolds())
-        || ValidBatchSearch.behind(segment, position, endOffset + 1).isPresent()) {
+        || ValidBatchSearch.behind(SegmentBytes.of(segment), position, endOffset + 1).isPresent()) {
       return VALID_BATCHES;
     }
     if (isWhole) {

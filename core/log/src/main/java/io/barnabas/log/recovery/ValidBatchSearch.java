@@ -2,7 +2,6 @@ package io.barnabas.log.recovery;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
@@ -17,11 +16,11 @@ final class ValidBatchSearch {
    */
   private static final long MOST_CHECKED_BYTES = 256L << 20;
 
-  private final Segment segment;
+  private final SegmentBytes segment;
   private final long leastOffset;
   private long checkedBytes;
 
-  private ValidBatchSearch(Segment segment, long leastOffset) {
+  private ValidBatchSearch(SegmentBytes segment, long leastOffset) {
     this.leastOffset = leastOffset;
     this.segment = segment;
   }
@@ -32,9 +31,9 @@ final class ValidBatchSearch {
    *
    * @param leastOffset a batch that is found elsewhere must have at least this one
    */
-  static OptionalInt behind(Segment segment, int bad, long leastOffset) throws IOException {
+  static OptionalInt behind(SegmentBytes segment, int bad, long leastOffset) throws IOException {
     ValidBatchSearch search = new ValidBatchSearch(segment, leastOffset);
-    BatchCursor batch = segment.cursor(bad, segment.size());
+    BatchCursor batch = segment.cursor(bad);
     return batch.advance() && search.isValid(bad + batch.size())
         ? OptionalInt.of(bad + batch.size())
         : search.find(bad + 1);
@@ -45,7 +44,7 @@ final class ValidBatchSearch {
     int start = from;
     while (segment.size() - start >= BatchFormat.HEADER_BYTES) {
       chunk.clear().limit(Math.min(CHUNK_BYTES, segment.size() - start));
-      segment.file.read(chunk, start);
+      segment.file().read(chunk, start);
       chunk.flip();
       int places = chunk.limit() - BatchFormat.HEADER_BYTES + 1;
       for (int at = 0; at < places; at++) {
@@ -69,13 +68,13 @@ final class ValidBatchSearch {
     int size = BatchFormat.size(bytes, at);
     return base >= leastOffset
         && BatchFormat.lastOffset(bytes, at) >= base
-        && base - segment.baseOffset <= Integer.MAX_VALUE
+        && base - segment.baseOffset() <= Integer.MAX_VALUE
         && size >= BatchFormat.HEADER_BYTES
         && size <= left;
   }
 
   private boolean isValid(int position) throws IOException {
-    BatchCursor cursor = segment.cursor(position, segment.size());
+    BatchCursor cursor = segment.cursor(position);
     if (!cursor.advance() || cursor.size() > MOST_CHECKED_BYTES - checkedBytes) {
       return false;
     }

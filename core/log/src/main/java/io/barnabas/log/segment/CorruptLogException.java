@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Records that were on disk are missing or unreadable. No crash can explain that, so the log is out
- * of use. Its files stay as they were found.
+ * A log is out of use, because records that were on disk are missing or unreadable, or because its
+ * tail may not be truncated yet. Its files stay as they were found.
  */
 public final class CorruptLogException extends IOException {
   private final transient Path file;
   private final long position;
   private final long firstOffset;
   private final long lastOffset;
-  private final transient Optional<EpochEnd> tornEnd;
-  private final boolean hasIntactBeginning;
+  private final LogCondition condition;
+  private final transient Optional<EpochEnd> readableEnd;
 
   /**
    * Describes the corruption.
@@ -36,42 +36,38 @@ public final class CorruptLogException extends IOException {
     this.position = position;
     this.firstOffset = firstOffset;
     this.lastOffset = lastOffset;
-    tornEnd = Optional.empty();
-    hasIntactBeginning = false;
+    condition = LogCondition.CORRUPT;
+    readableEnd = Optional.empty();
   }
 
   private CorruptLogException(
-      CorruptLogException same, Optional<EpochEnd> tornEnd, boolean hasIntactBeginning) {
+      CorruptLogException same, LogCondition condition, Optional<EpochEnd> readableEnd) {
     super(same.getMessage());
     file = same.file;
     position = same.position;
     firstOffset = same.firstOffset;
     lastOffset = same.lastOffset;
-    this.tornEnd = tornEnd;
-    this.hasIntactBeginning = hasIntactBeginning;
+    this.condition = condition;
+    this.readableEnd = readableEnd;
   }
 
-  /** The same corruption, marked as {@link #hasIntactBeginning}. */
-  public CorruptLogException withIntactBeginning() {
-    return new CorruptLogException(this, tornEnd, true);
+  /** The same finding for a log that is intact up to an end. */
+  public CorruptLogException behind(EpochEnd end, LogCondition tail) {
+    return new CorruptLogException(this, tail, Optional.of(end));
   }
 
-  /** Whether a follower may keep the records before the corruption, and fetch only the rest. */
-  public boolean hasIntactBeginning() {
-    return hasIntactBeginning;
+  /** The same finding for a log of which nothing can be used. */
+  public CorruptLogException asMissing() {
+    return new CorruptLogException(this, LogCondition.MISSING, Optional.empty());
   }
 
-  /** The same corruption, marked as one that a power loss before the fsync can explain, too. */
-  public CorruptLogException orTornBehind(EpochEnd end) {
-    return new CorruptLogException(this, Optional.of(end), hasIntactBeginning);
+  public LogCondition condition() {
+    return condition;
   }
 
-  /**
-   * The end and the epoch of the readable part, if a power loss may have torn the log there. Then
-   * the records behind it were never acknowledged, and may be missing.
-   */
-  public Optional<EpochEnd> tornEnd() {
-    return tornEnd;
+  /** The end and the epoch of the intact part, if only the log's tail is affected. */
+  public Optional<EpochEnd> readableEnd() {
+    return readableEnd;
   }
 
   public Path file() {

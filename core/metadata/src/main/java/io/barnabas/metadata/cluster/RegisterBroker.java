@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *     the registration with which they were used last; -1 if there is none
  * @param unflushed the topics that may have lost acknowledged records in a crash; empty if any
  *     topic may have
+ * @param unheard the brokers that have sent no heartbeat since this controller became active
  * @param earlierIsAlive whether the broker of this id is known to be still there
  * @param alone whether it is the only one, so that it takes part at once
  */
@@ -56,6 +57,7 @@ public record RegisterBroker(
     Files files,
     Map<Uuid, Long> old,
     Optional<Set<Uuid>> unflushed,
+    Set<Integer> unheard,
     boolean earlierIsAlive,
     boolean alone)
     implements Command<RegisterBroker.Registered> {
@@ -78,6 +80,7 @@ public record RegisterBroker(
     features = List.copyOf(features);
     old = Map.copyOf(old);
     unflushed = unflushed.map(Set::copyOf);
+    unheard = Set.copyOf(unheard);
   }
 
   /** The only broker of a cluster of one, which takes part at once. */
@@ -97,6 +100,7 @@ public record RegisterBroker(
         Files.AS_LEFT,
         Map.of(),
         Optional.empty(),
+        Set.of(),
         false,
         true);
   }
@@ -112,6 +116,7 @@ public record RegisterBroker(
         files,
         old,
         unflushed,
+        unheard,
         earlierIsAlive,
         alone);
   }
@@ -172,12 +177,14 @@ public record RegisterBroker(
       records.addAll(
           alone
               ? elections.leadingAnew(id)
-              : elections.withDoubtsAbout(
-                  start,
-                  directories,
-                  directory -> isOld(directory) && !restored.contains(directory),
-                  files != Files.AS_LEFT,
-                  unflushed));
+              : elections.afterRestart(
+                  new Elections.Restart(
+                      start,
+                      directories,
+                      directory -> isOld(directory) && !restored.contains(directory),
+                      files != Files.AS_LEFT,
+                      unflushed,
+                      unheard)));
       records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));
@@ -207,14 +214,18 @@ public record RegisterBroker(
       return List.of();
     }
     Set<Uuid> named = new HashSet<>();
+    boolean isAnyCorrupt = false;
     for (TopicImage topic : image.topics().values()) {
-      topic.partitions().values().forEach(partition -> named.add(partition.directoryOf(id)));
+      for (PartitionImage partition : topic.partitions().values()) {
+        named.add(partition.directoryOf(id));
+        isAnyCorrupt |= partition.needsRepair(id);
+      }
     }
-    // A corrupt replica counts as missing, too.
     boolean isAnyMissing =
-        named.stream()
-            .anyMatch(
-                each -> !each.equals(PartitionImage.UNASSIGNED) && !directories.contains(each));
+        isAnyCorrupt
+            || named.stream()
+                .anyMatch(
+                    each -> !each.equals(PartitionImage.UNASSIGNED) && !directories.contains(each));
     List<FormerDirectory> all = new ArrayList<>();
     epochs.forEach((each, epoch) -> {
       if (isAnyMissing || !directories.contains(each)) {

@@ -94,6 +94,6 @@ public final class SkippedEpochsAndIds {
         state.elr(),
         leaderEpochAfter(usedEpoch),
         state.partitionEpoch() + LEADER_EPOCHS,
-        state.doubted());
+        state.trust());
   }
 }

@@ -100,14 +100,16 @@ final class PartitionEvents {
 
   private static boolean isUnclean(PartitionImage before, PartitionImage after, Causes causes) {
     int leader = after.leader();
-    if (leader == PartitionImage.NO_LEADER || leader == before.leader()) {
+    if (after.acceptsLossOf(before)) {
+      return true;
+    } else if (leader == PartitionImage.NO_LEADER || leader == before.leader()) {
       return false;
-    } else if (before.isr().contains(leader) || before.elr().contains(leader)) {
-      return before.doubted() || after.acceptsLossOf(before);
+    } else if (before.isReliedOn(leader)) {
+      return before.trust().mayHaveOlderFiles();
     }
     // A follower may take over in the change that adds it to the ISR. Only the cause tells that.
     return switch (causes.about(leader).type()) {
-      case FOLLOWER_CAUGHT_UP -> false;
+      case FOLLOWER_CAUGHT_UP, LOGS_COMPARED -> false;
       case UNRECORDED -> before.leader() == PartitionImage.NO_LEADER;
       default -> true;
     };

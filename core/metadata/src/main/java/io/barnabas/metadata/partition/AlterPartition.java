@@ -144,7 +144,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
           partition.isr().contains(member.broker())
               ? elections.isThere(member.broker(), directory)
               : elections.isOnline(member.broker(), directory);
-      if (!known || !eligible) {
+      if (!known || !eligible || partition.needsRepair(member.broker())) {
         return Errors.INELIGIBLE_REPLICA;
       }
     }

@@ -6,9 +6,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.recovery.ReplicaVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,8 +20,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A broker says in which of its log directories replicas are, or that their data was found corrupt
- * ({@link PartitionImage#LOST}), or that it is in good order again. Each partition is for itself.
+ * A broker reports in which of its log directories replicas are intact, or that they are corrupt.
+ * Each partition is decided separately. A report about an earlier generation of a replica is
+ * refused, because it would undo a later decision, such as an unclean election.
  */
 public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignment> assignments)
     implements Command<List<AssignReplicasToDirs.Result>> {
@@ -62,15 +63,13 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   private Optional<MetadataRecord> carryOut(
       ClusterImage image, Elections elections, Assignment each) {
     TopicImage topic = image.topicById(each.topicId()).orElseThrow();
-    boolean isCorrupt = each.directory().equals(PartitionImage.LOST);
     Causes trigger =
-        Causes.of(isCorrupt ? Cause.Type.REPLICA_CORRUPT : Cause.Type.REPLICA_RETURNED, brokerId);
+        Causes.of(
+            each.isCorrupt() ? Cause.Type.REPLICA_CORRUPT : Cause.Type.REPLICA_RETURNED, brokerId);
     PartitionChange change = new PartitionChange(elections, topic, each.partition(), trigger);
-    if (isCorrupt) {
-      change.losing(brokerId);
-    } else {
-      change.inDirectory(brokerId, each.directory());
-    }
+    each.directory()
+        .ifPresentOrElse(
+            directory -> change.inDirectory(brokerId, directory), () -> change.corrupt(brokerId));
     return change.record();
   }
 
@@ -86,12 +85,14 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     if (!partition.replicas().contains(brokerId)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
+    if (each.version().filter(version -> !partition.isCurrent(brokerId, version)).isPresent()) {
+      return Errors.INVALID_UPDATE_VERSION;
+    }
     // The cluster relies on this replica, and its files are corrupt or gone with their directory.
     // Older files must not take their place.
-    boolean isReliedOn = partition.isr().contains(brokerId) || partition.elr().contains(brokerId);
-    return isReliedOn
-            && (isGone(image, each) || partition.isLost(brokerId))
-            && mayBeOlder(image, each)
+    return partition.isReliedOn(brokerId)
+            && (isGone(image, partition) || partition.needsRepair(brokerId))
+            && each.directory().filter(directory -> mayBeOlder(image, directory)).isPresent()
         ? Errors.KAFKA_STORAGE_ERROR
         : Errors.NONE;
   }
@@ -101,24 +102,29 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
    * broker makes no new files for a replica that the cluster relies on, so the reported files are
    * files that it found.
    */
-  private boolean isGone(ClusterImage image, Assignment each) {
-    BrokerImage broker = image.broker(brokerId).orElseThrow();
-    Uuid before =
-        image.partition(each.topicId(), each.partition()).orElseThrow().directoryOf(brokerId);
-    return !each.directory().equals(PartitionImage.LOST)
-        && !before.equals(PartitionImage.LOST)
-        && !before.equals(PartitionImage.UNASSIGNED)
-        && !broker.directories().isEmpty()
-        && !broker.directories().contains(before);
+  private boolean isGone(ClusterImage image, PartitionImage partition) {
+    return Elections.isGone(
+        partition.directoryOf(brokerId), image.broker(brokerId).orElseThrow().directories());
   }
 
   /** Whether the files in the directory may be older than the broker's last files. */
-  private boolean mayBeOlder(ClusterImage image, Assignment each) {
+  private boolean mayBeOlder(ClusterImage image, Uuid directory) {
     return image.broker(brokerId).orElseThrow().former().stream()
-        .anyMatch(former -> former.id().equals(each.directory()));
+        .anyMatch(former -> former.id().equals(directory));
   }
 
-  public record Assignment(Uuid topicId, int partition, Uuid directory) {}
+  /**
+   * The report about one replica.
+   *
+   * @param directory where the replica is intact; empty if it is corrupt
+   * @param version the state of the replica that the broker knew; empty from an earlier release
+   */
+  public record Assignment(
+      Uuid topicId, int partition, Optional<Uuid> directory, Optional<ReplicaVersion> version) {
+    public boolean isCorrupt() {
+      return directory.isEmpty();
+    }
+  }
 
   public record Result(Assignment assignment, Errors error) {}
 }

@@ -4,6 +4,7 @@ import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.ReplicaHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,11 +72,10 @@ record ChangeCauses(
   /** What the image has against a replica. */
   private Optional<Cause.Type> obstacle(int replica) {
     BrokerImage broker = elections.broker(replica).orElse(null);
-    // The election of a corrupt replica marks the others as lost, although they are not corrupt.
     Uuid directory = (after.acceptsLossOf(before) ? before : after).directoryOf(replica);
     if (broker == null) {
       return Optional.of(Cause.Type.UNREGISTERED);
-    } else if (directory.equals(PartitionImage.LOST)) {
+    } else if (after.healthOf(replica) == ReplicaHealth.CORRUPT || before.needsRepair(replica)) {
       return Optional.of(Cause.Type.REPLICA_CORRUPT);
     } else if (Elections.isGone(directory, broker.directories())) {
       return Optional.of(Cause.Type.DISK_FAILED);

@@ -8,7 +8,7 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.partition.ElectNewest.Newest;
+import io.barnabas.metadata.recovery.ReplicaHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,12 +36,13 @@ public record ElectLeaders(
   }
 
   /**
-   * What the replicas have said of their logs.
+   * What the replicas have reported of their logs.
    *
    * @param image the metadata before they were asked
-   * @param newest the replicas that lose the fewest records, as far as these are known
+   * @param newest the replicas that lose the fewest records, for the partitions that no replica
+   *     serves. That includes a partition whose leader waits for a comparison of its log
    */
-  public record Comparison(ClusterImage image, Map<TopicPartition, Newest> newest) {
+  public record Comparison(ClusterImage image, Map<TopicPartition, Choice> newest) {
     public Comparison {
       newest = Map.copyOf(newest);
     }
@@ -54,6 +55,14 @@ public record ElectLeaders(
           .isEmpty();
     }
   }
+
+  /**
+   * The replica that an unclean election takes.
+   *
+   * @param leaderEpoch of its last readable record
+   * @param isDamaged whether its log lacks records, so that it must be salvaged before it serves
+   */
+  public record Choice(int broker, int leaderEpoch, boolean isDamaged) {}
 
   /**
    * One result for each partition. A request for all partitions gets results only for partitions
@@ -103,7 +112,8 @@ public record ElectLeaders(
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
           Optional.of("No such partition as " + partition));
     }
-    if (isAsWanted(before)) {
+    Optional<Choice> choice = comparison.map(it -> it.newest().get(partition));
+    if (isAsWanted(before) && choice.isEmpty()) {
       return result(partition, Errors.ELECTION_NOT_NEEDED);
     }
     if (comparison.isPresent()
@@ -114,48 +124,56 @@ public record ElectLeaders(
           Optional.of(
               partition + " had a leader while its replicas were compared. Retry the request"));
     }
+    Supplier<PartitionChange> change =
+        () -> new PartitionChange(elections, topic.get(), partition.partition(), trigger());
     Optional<MetadataRecord> record =
-        change(elections, topic.get(), partition.partition())
-            .electedRecord()
-            .or(() -> electCorrupt(elections, topic.get(), partition.partition(), before));
+        type == ElectionType.PREFERRED
+            ? change.get().electing(PartitionChange.Election.PREFERRED).electedRecord()
+            : electUncleanly(elections, before, choice, change);
     record.ifPresent(records::add);
     return result(partition, record.isPresent() ? Errors.NONE : notAvailable());
   }
 
-  private PartitionChange change(Elections elections, TopicImage topic, int number) {
-    Causes trigger =
-        Causes.of(
-            type == ElectionType.PREFERRED
-                ? Cause.Type.PREFERRED_REQUESTED
-                : Cause.Type.UNCLEAN_REQUESTED);
-    PartitionChange change = new PartitionChange(elections, topic, number, trigger);
-    if (type == ElectionType.PREFERRED) {
-      return change.electing(PartitionChange.Election.PREFERRED);
-    }
-    comparison
-        .map(compared -> compared.newest().get(new TopicPartition(topic.name(), number)))
-        .ifPresent(known -> change.continuingFrom(known.broker(), known.leaderEpoch()));
-    return change.electing(PartitionChange.Election.UNCLEAN);
+  private Causes trigger() {
+    return Causes.of(
+        type == ElectionType.PREFERRED
+            ? Cause.Type.PREFERRED_REQUESTED
+            : Cause.Type.UNCLEAN_REQUESTED);
   }
 
   /**
-   * The last resort of an unclean election: a corrupt replica, the last in sync if possible, and
-   * else one that is not just being added. Its broker sees that it leads without a directory, and
-   * goes on with the records that it can read.
+   * Takes the replica that the comparison chose. If no replica has reported a log, it takes any
+   * intact one, and as the last resort one that is corrupt or has lost its directory.
    */
-  private Optional<MetadataRecord> electCorrupt(
-      Elections elections, TopicImage topic, int number, PartitionImage before) {
-    return Stream.concat(before.isr().stream(), before.replicas().stream())
-        .filter(broker -> type == ElectionType.UNCLEAN)
-        .filter(broker -> before.isLost(broker) && elections.isActive(broker))
-        .sorted(
-            Comparator.comparing(broker ->
-                before.addingReplicas().contains(broker) && !before.isr().contains(broker)))
-        .findFirst()
-        .flatMap(broker ->
-            new PartitionChange(elections, topic, number, Causes.of(Cause.Type.UNCLEAN_REQUESTED))
-                .acceptingLossOf(broker)
-                .electedRecord());
+  private static Optional<MetadataRecord> electUncleanly(
+      Elections elections,
+      PartitionImage before,
+      Optional<Choice> choice,
+      Supplier<PartitionChange> change) {
+    if (choice.isPresent()) {
+      Choice newest = choice.get();
+      return newest.isDamaged() || before.healthOf(newest.broker()) != ReplicaHealth.INTACT
+          ? change.get().acceptingLossOf(newest.broker(), newest.leaderEpoch()).electedRecord()
+          : change.get().continuingFrom(newest.broker(), newest.leaderEpoch()).electedRecord();
+    }
+    return change
+        .get()
+        .electing(PartitionChange.Election.UNCLEAN)
+        .electedRecord()
+        .or(() ->
+            lastResort(elections, before)
+                .flatMap(broker ->
+                    change.get().acceptingLossOf(broker, before.leaderEpoch()).electedRecord()));
+  }
+
+  /** Prefers a corrupt replica to a lost directory, and then the replicas that had most records. */
+  private static Optional<Integer> lastResort(Elections elections, PartitionImage before) {
+    return before.replicas().stream()
+        .filter(elections::isActive)
+        .min(
+            Comparator.comparing((Integer broker) -> !before.needsRepair(broker))
+                .thenComparing(broker -> !before.isr().contains(broker))
+                .thenComparing(before.addingReplicas()::contains));
   }
 
   private boolean isAsWanted(PartitionImage partition) {

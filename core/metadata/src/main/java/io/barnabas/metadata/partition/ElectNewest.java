@@ -84,7 +84,7 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
     }
     return Stream.concat(partition.isr().stream(), partition.elr().stream())
         .filter(broker ->
-            partition.doubted()
+            partition.trust().mayHaveOlderFiles()
                 ? image.brokers().containsKey(broker) && !restored.contains(broker)
                 : mayHaveRecords(image, partition, broker) || mayComeBack(image, partition, broker))
         .toList();
@@ -97,7 +97,7 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   private static boolean mayComeBack(ClusterImage image, PartitionImage partition, int broker) {
     BrokerImage found = image.brokers().get(broker);
     return found != null
-        && (partition.isLost(broker)
+        && (partition.needsRepair(broker)
             || found.former().stream()
                 .anyMatch(former -> former.id().equals(partition.directoryOf(broker))));
   }
@@ -105,6 +105,8 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   /** Whether a broker may have records of a partition: it is a member, and has the directory. */
   public static boolean mayHaveRecords(ClusterImage image, PartitionImage partition, int broker) {
     BrokerImage found = image.brokers().get(broker);
-    return found != null && !Elections.isGone(partition.directoryOf(broker), found.directories());
+    return found != null
+        && !partition.needsRepair(broker)
+        && !Elections.isGone(partition.directoryOf(broker), found.directories());
   }
 }

@@ -7,7 +7,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.settings.TopicSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -114,11 +116,13 @@ public final class Elections {
 
   private boolean isNeeded(BrokerImage broker, PartitionImage partition) {
     return partition.isr().contains(broker.id())
-        && !partition.doubted()
+        && !partition.trust().mayHaveOlderFiles()
+        && !partition.needsRepair(broker.id())
         && !isGone(partition.directoryOf(broker.id()), broker.directories())
         && partition.isr().stream()
             .filter(other -> other != broker.id())
-            .noneMatch(other -> isOnline(other, partition.directoryOf(other)));
+            .noneMatch(other ->
+                !partition.needsRepair(other) && isOnline(other, partition.directoryOf(other)));
   }
 
   /**
@@ -136,57 +140,83 @@ public final class Elections {
   }
 
   /**
-   * Like {@link #without}, for a broker that lost unflushed data or directories. It is no eligible
-   * leader of partitions that may have lost records. It leads the replicas of a lost directory
-   * again only when that directory is back. It reports the new places of its replicas bit by bit,
-   * as there may be a hundred thousand. A replica with old files leads only by an unclean election,
-   * even if no other replica is in the ISR. After a crash such a last replica does lead: it can
-   * lack only records that its topic acknowledges before they are fsynced.
+   * How a broker has started, compared with its last run.
    *
-   * @param start how the broker has started
+   * @param cause names the broker
    * @param directories the directories that it still has; empty if that is not known
    * @param isOld whether the files in a directory are older than the broker's last run
-   * @param crashed whether the files may lack data that was only in memory
-   * @param unflushed the topics that may have acknowledged such data; empty if any topic may have
+   * @param crashed whether the last run ended without a clean shutdown
+   * @param unflushed the topics that may have acknowledged records before they were fsynced; empty
+   *     if any topic may have
+   * @param unheard the brokers that have sent no heartbeat since this controller became active
    */
-  public List<MetadataRecord> withDoubtsAbout(
-      Cause start,
+  public record Restart(
+      Cause cause,
       List<Uuid> directories,
       Predicate<Uuid> isOld,
       boolean crashed,
-      Optional<Set<Uuid>> unflushed) {
-    int broker = start.node();
-    Causes trigger = Causes.of(start);
+      Optional<Set<Uuid>> unflushed,
+      Set<Integer> unheard) {}
+
+  /**
+   * Like {@link #without}, for a broker that has started again and may have lost records or
+   * directories.
+   *
+   * <ul>
+   *   <li>A replica whose directory is gone, or whose topic does not fsync each record, is not
+   *       eligible. If it is the last in the ISR, it leads once its directory is back.
+   *   <li>A replica with older files leads only by an unclean election, even as the last in the
+   *       ISR.
+   *   <li>A replica that has crashed leads only after a comparison with the others. If no other
+   *       member of the ISR has sent a heartbeat either, they have probably all crashed. The ISR
+   *       then stays as it is and loses its leader, so that all members take part in the
+   *       comparison.
+   * </ul>
+   */
+  public List<MetadataRecord> afterRestart(Restart restart) {
+    int broker = restart.cause().node();
+    Causes trigger = Causes.of(restart.cause());
+    boolean isCompared = restart.crashed() && ReleaseLevels.hasReplicaHealth(image);
     List<MetadataRecord> records = new ArrayList<>();
     forEach((topic, number, partition) -> {
-      if (!partition.isr().contains(broker)
-          && !partition.elr().contains(broker)
-          && partition.leader() != broker) {
+      if (!partition.isReliedOn(broker)) {
         return;
       }
       PartitionChange change = new PartitionChange(this, topic, number, trigger);
-      boolean torn = crashed && unflushed.map(topics -> topics.contains(topic.id())).orElse(true);
-      boolean gone = isGone(partition.directoryOf(broker), directories);
-      if (torn || gone) {
+      boolean mayLackRecords =
+          restart.crashed()
+              && restart.unflushed().map(topics -> topics.contains(topic.id())).orElse(true);
+      boolean gone = isGone(partition.directoryOf(broker), restart.directories());
+      if (mayLackRecords || gone) {
         change.doubting(broker);
       }
-      // A replica that is gone cannot lead anyway, and its files are judged when they come
-      // back. A corrupt replica may come back in the same directory.
-      boolean here = !gone || partition.isLost(broker);
-      if (here && isOld.test(partition.directoryOf(broker))) {
+      // A replica that is gone cannot lead anyway, and its files are judged when they come back.
+      if (!gone && restart.isOld().test(partition.directoryOf(broker))) {
         change.distrusting(broker);
+      }
+      if (isCompared && partition.replicas().size() > 1) {
+        change.crashed(broker);
+        if (haveAllCrashed(partition, broker, restart.unheard())) {
+          partition.isr().forEach(change::crashed);
+        }
       }
       change.record().ifPresent(records::add);
     });
     return inShort(records);
   }
 
-  /** Whether a replica's directory is none of its broker's, or its data was found corrupt. */
+  private static boolean haveAllCrashed(
+      PartitionImage partition, int crashed, Set<Integer> unheard) {
+    return partition.isr().contains(crashed)
+        && partition.leader() != PartitionImage.NO_LEADER
+        && partition.isr().stream().allMatch(each -> each == crashed || unheard.contains(each));
+  }
+
+  /** Whether a replica's directory is known, and is none of its broker's. */
   public static boolean isGone(Uuid directory, List<Uuid> directories) {
-    return directory.equals(PartitionImage.LOST)
-        || (!directory.equals(PartitionImage.UNASSIGNED)
-            && !directories.isEmpty()
-            && !directories.contains(directory));
+    return !directory.equals(PartitionImage.UNASSIGNED)
+        && !directories.isEmpty()
+        && !directories.contains(directory);
   }
 
   /**
@@ -279,7 +309,7 @@ public final class Elections {
                     after.elr(),
                     after.leaderEpoch(),
                     after.partitionEpoch(),
-                    after.doubted()));
+                    after.trust()));
       } else {
         all.add(record);
       }
@@ -294,6 +324,7 @@ public final class Elections {
     PartitionImage after = record.state();
     return after.replicas().equals(before.replicas())
         && after.directories().equals(before.directories())
+        && after.replicaStates().equals(before.replicaStates())
         && after.lastKnownElr().equals(before.lastKnownElr())
         && after.addingReplicas().equals(before.addingReplicas())
         && after.removingReplicas().equals(before.removingReplicas());
@@ -306,7 +337,11 @@ public final class Elections {
                 .anyMatch(partition -> partition.leader() == broker));
   }
 
-  /** A new partition, empty and so in sync on all brokers that are active; empty if none is. */
+  /**
+   * A new partition; empty if none of the brokers is active. It is empty, and so in sync on all
+   * active brokers. A replica in a full directory begins outside the ISR unless all are full,
+   * because its broker cannot create the log, and producers would wait until it is removed.
+   */
   public Optional<PartitionImage> newPartition(List<Integer> brokers) {
     List<Integer> active = brokers.stream().filter(this::isActive).toList();
     if (active.isEmpty()) {
@@ -314,27 +349,23 @@ public final class Elections {
     }
     Map<Integer, Uuid> directories = new LinkedHashMap<>();
     brokers.forEach(broker -> directories.put(broker, newDirectory(broker)));
+    IntFunction<Uuid> directoryOf =
+        broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED);
+    List<Integer> isr = ifAny(active, broker -> hasRoom(broker, directoryOf.apply(broker)));
     return Optional.of(
         new PartitionImage(
             brokers,
-            known(directories.values()),
-            active,
+            PartitionImage.unlessAllUnknown(directories.values()),
+            isr,
             List.of(),
             List.of(),
             List.of(),
             List.of(),
-            fittest(active, broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED))
-                .getFirst(),
+            fittest(isr, directoryOf).getFirst(),
             0,
             0,
-            false));
-  }
-
-  /** One directory for each broker; an empty list if no directory is known. */
-  private static List<Uuid> known(Collection<Uuid> directories) {
-    return directories.stream().allMatch(PartitionImage.UNASSIGNED::equals)
-        ? List.of()
-        : List.copyOf(directories);
+            List.of(),
+            IsrTrust.FULL));
   }
 
   Uuid newDirectory(int broker) {

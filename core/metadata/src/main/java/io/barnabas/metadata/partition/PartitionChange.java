@@ -4,6 +4,9 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.recovery.IsrTrust;
+import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.metadata.recovery.ReplicaState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,8 +42,11 @@ import org.apache.kafka.common.Uuid;
  *   <li>The partition epoch grows with each change, and with each proposal of a leader; the leader
  *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
  *       corrupt, so that no leader relies on that replica's earlier position.
- *   <li>A replica whose data was found corrupt is neither in the ISR nor eligible if another one
- *       is, and leads nothing. Only an operator's unclean election takes that mark away.
+ *   <li>A replica that has crashed does not lead until {@link ElectCompared} has compared it with
+ *       the others. While such a replica is online, the topic's setting starts no unclean election.
+ *   <li>A replica that needs a repair is neither in the ISR nor eligible if another one is, and
+ *       does not lead. Its broker's report or an operator's unclean election changes its health.
+ *       Each change of the health begins a new generation.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
  *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
  *       all that stay must be. A replica in doubt does not count, as all are after a restore.
@@ -61,13 +67,6 @@ public final class PartitionChange {
     UNCLEAN
   }
 
-  /**
-   * So many leader epochs are left out after a restore. The cluster has given some of them away
-   * since the newest copy was made. A log with such epochs may still come back, and must not pass
-   * for one that agrees with the new records.
-   */
-  public static final int SKIPPED_EPOCHS = 1_000;
-
   private final Elections elections;
   private final TopicImage topic;
   private final int number;
@@ -75,7 +74,9 @@ public final class PartitionChange {
   private final Causes trigger;
   private final Set<Integer> doubtful = new HashSet<>();
   private final Set<Integer> distrusted = new HashSet<>();
+  private final Set<Integer> crashed = new HashSet<>();
   private final Map<Integer, Uuid> moved = new HashMap<>();
+  private final Map<Integer, ReplicaHealth> marked = new HashMap<>();
   private List<Integer> replicas;
   private List<Integer> adding;
   private List<Integer> removing;
@@ -84,6 +85,7 @@ public final class PartitionChange {
   private boolean leadingAnew;
   private boolean barrier;
   private boolean completed;
+  private boolean mayLoseRecords;
   private int lastLeaderEpoch;
 
   /**
@@ -108,14 +110,16 @@ public final class PartitionChange {
     removing = before.removingReplicas();
     isr = before.isr();
     lastLeaderEpoch = before.leaderEpoch();
-    if (before.doubted()) {
+    crashed.addAll(before.trust().crashed());
+    if (before.trust().mayHaveOlderFiles()) {
       isr.forEach(this::distrusting);
     }
   }
 
-  /** These are in sync, as the leader says. */
+  /** These are in sync, as the leader says or a comparison of the logs has shown. */
   public PartitionChange inSync(List<Integer> brokers) {
     isr = List.copyOf(brokers);
+    brokers.forEach(crashed::remove);
     return this;
   }
 
@@ -137,16 +141,35 @@ public final class PartitionChange {
     return this;
   }
 
-  /** A replica is in another directory. */
+  /** A replica is intact in this directory. */
   PartitionChange inDirectory(int broker, Uuid directory) {
+    if (before.healthOf(broker) != ReplicaHealth.INTACT) {
+      marked.put(broker, ReplicaHealth.INTACT);
+    }
     moved.put(broker, directory);
     return this;
   }
 
-  /** A replica's data was found corrupt. */
-  PartitionChange losing(int broker) {
-    leadingAnew |= !before.isLost(broker);
-    return inDirectory(broker, PartitionImage.LOST);
+  /** A replica's broker has found it corrupt. That changes nothing if the replica is marked. */
+  PartitionChange corrupt(int broker) {
+    return before.healthOf(broker) == ReplicaHealth.INTACT
+        ? marking(broker, ReplicaHealth.CORRUPT).leadingAnew()
+        : this;
+  }
+
+  /**
+   * The broker may repair or copy the replica in any directory, and reports that one afterwards.
+   */
+  private PartitionChange marking(int broker, ReplicaHealth health) {
+    marked.put(broker, health);
+    moved.put(broker, PartitionImage.UNASSIGNED);
+    return this;
+  }
+
+  /** This replica may have crashed, so it leads only after a comparison. */
+  PartitionChange crashed(int broker) {
+    crashed.add(broker);
+    return this;
   }
 
   /** There is a new leader epoch even if the leader stays. */
@@ -191,28 +214,22 @@ public final class PartitionChange {
     before.elr().forEach(this::doubting);
     doubtful.remove(broker);
     distrusted.remove(broker);
-    isr = List.of(broker);
+    inSync(List.of(broker));
+    mayLoseRecords = true;
     int last = Math.max(before.leaderEpoch(), epoch);
-    lastLeaderEpoch = (int) Math.min((long) last + SKIPPED_EPOCHS, Integer.MAX_VALUE - 1);
-    return this;
+    lastLeaderEpoch =
+        (int) Math.min((long) last + PartitionImage.SKIPPED_EPOCHS, Integer.MAX_VALUE - 1);
+    return leadingAnew();
   }
 
   /**
-   * This corrupt replica leads with what it can read, and all others are copied again. Leader
-   * epochs reveal only a divergent end, so a follower would keep its records in the leader's gaps.
+   * This damaged replica leads with what it can read, and all others are copied again.
+   *
+   * @param epoch as for {@link #continuingFrom}
    */
-  PartitionChange acceptingLossOf(int broker) {
-    replicas.forEach(this::losing);
-    return inDirectory(broker, PartitionImage.UNASSIGNED)
-        .continuingFrom(broker, before.leaderEpoch());
-  }
-
-  /**
-   * Whether a replica may be lost by {@link #acceptingLossOf} another one, after a leader epoch.
-   * What its broker has found or repaired until then no longer counts.
-   */
-  public static boolean isLostSince(PartitionImage partition, int broker, int leaderEpoch) {
-    return partition.isLost(broker) && partition.leaderEpoch() - leaderEpoch > SKIPPED_EPOCHS;
+  PartitionChange acceptingLossOf(int broker, int epoch) {
+    replicas.forEach(each -> marking(each, ReplicaHealth.SUPERSEDED));
+    return marking(broker, ReplicaHealth.LOSS_ACCEPTED).continuingFrom(broker, epoch);
   }
 
   /** The change as a metadata record; empty if all stays as it is. */
@@ -221,10 +238,10 @@ public final class PartitionChange {
     return next.equals(before) ? Optional.empty() : Optional.of(record(next));
   }
 
-  /** Like {@link #record}, but only if the partition gets a new leader. */
+  /** Like {@link #record}, but only if a leader begins a new epoch. */
   Optional<MetadataRecord> electedRecord() {
     PartitionImage next = next();
-    return next.leader() == before.leader() || next.leader() == PartitionImage.NO_LEADER
+    return next.leaderEpoch() == before.leaderEpoch() || next.leader() == PartitionImage.NO_LEADER
         ? Optional.empty()
         : Optional.of(record(next));
   }
@@ -238,6 +255,12 @@ public final class PartitionChange {
   PartitionImage next() {
     completeReassignment();
     Result result = elect(known());
+    for (int broker : replicas) {
+      // The operator accepted the loss of a replica that an unclean election has replaced since.
+      if (healthOf(broker) == ReplicaHealth.LOSS_ACCEPTED && !result.isr().contains(broker)) {
+        marking(broker, ReplicaHealth.CORRUPT);
+      }
+    }
     boolean newEpoch =
         result.leader() != before.leader()
             || !replicas.containsAll(before.replicas())
@@ -278,7 +301,9 @@ public final class PartitionChange {
     if (other.isEmpty() && mayBeUnclean()) {
       other =
           firstReplica(broker -> before.isr().contains(broker) && isOnline(broker))
+              .or(() -> firstReplica(broker -> eligible.contains(broker) && isOnline(broker)))
               .or(() -> firstReplica(this::isOnline));
+      mayLoseRecords |= other.isPresent();
     }
     return other
         .map(leader -> new Result(leader, List.of(leader), eligible(List.of(leader))))
@@ -308,19 +333,27 @@ public final class PartitionChange {
   }
 
   private boolean isDoubtful(int broker) {
-    return doubtful.contains(broker) || directoryOf(broker).equals(PartitionImage.LOST);
+    return doubtful.contains(broker) || healthOf(broker).needsRepair();
+  }
+
+  private boolean isTrusted(int broker) {
+    return !isDoubtful(broker) && !(crashed.contains(broker) && replicas.size() > 1);
   }
 
   private boolean canLead(int broker) {
-    return !isDoubtful(broker) && isOnline(broker);
+    return isTrusted(broker) && isOnline(broker);
   }
 
   private boolean canLeadStill(int broker) {
-    return !isDoubtful(broker) && elections.isThere(broker, directoryOf(broker));
+    return isTrusted(broker) && elections.isThere(broker, directoryOf(broker));
   }
 
   private boolean isOnline(int broker) {
-    return elections.isOnline(broker, directoryOf(broker));
+    return !healthOf(broker).needsRepair() && elections.isOnline(broker, directoryOf(broker));
+  }
+
+  private ReplicaHealth healthOf(int broker) {
+    return marked.getOrDefault(broker, before.healthOf(broker));
   }
 
   private Uuid directoryOf(int broker) {
@@ -329,7 +362,13 @@ public final class PartitionChange {
 
   private boolean mayBeUnclean() {
     return election == Election.UNCLEAN
-        || (elections.rules(topic).unclean() && !RestoredMetadata.isWaiting(before));
+        || (elections.rules(topic).unclean()
+            && !RestoredMetadata.isWaiting(before)
+            && !awaitsComparison());
+  }
+
+  private boolean awaitsComparison() {
+    return crashed.stream().anyMatch(broker -> !isDoubtful(broker) && isOnline(broker));
   }
 
   /** The replicas that have all acknowledged records, beside these in-sync replicas. */
@@ -340,10 +379,7 @@ public final class PartitionChange {
     }
     return those(
         replicas,
-        broker ->
-            (before.elr().contains(broker) || before.isr().contains(broker))
-                && !inSync.contains(broker)
-                && !isDoubtful(broker));
+        broker -> before.isReliedOn(broker) && !inSync.contains(broker) && !isDoubtful(broker));
   }
 
   private void completeReassignment() {
@@ -378,7 +414,45 @@ public final class PartitionChange {
         result.leader(),
         leaderEpoch,
         partitionEpoch,
-        result.leader() == PartitionImage.NO_LEADER && distrusted.containsAll(result.isr()));
+        replicaStates(),
+        trust(result, leaderEpoch));
+  }
+
+  private List<ReplicaState> replicaStates() {
+    if (marked.isEmpty() && before.replicaStates().isEmpty()) {
+      return List.of();
+    }
+    return replicas.stream()
+        .map(broker ->
+            marked.containsKey(broker)
+                ? new ReplicaState(broker, healthOf(broker), before.partitionEpoch() + 1)
+                : before.stateOf(broker))
+        .filter(state -> !state.equals(ReplicaState.initial(state.broker())))
+        .toList();
+  }
+
+  private IsrTrust trust(Result result, int leaderEpoch) {
+    boolean hasLeader = result.leader() != PartitionImage.NO_LEADER;
+    IsrTrust.Comparison comparison = IsrTrust.Comparison.NONE;
+    if (!hasLeader && distrusted.containsAll(result.isr())) {
+      comparison =
+          RestoredMetadata.isWaiting(before) && replicas.size() > 1
+              ? IsrTrust.Comparison.ALL_REPLICAS
+              : IsrTrust.Comparison.OLDER_FILES;
+    }
+    List<Integer> notCaughtUp =
+        crashed.isEmpty()
+            ? List.of()
+            : those(
+                replicas,
+                broker ->
+                    crashed.contains(broker)
+                        && (result.elr().contains(broker)
+                            || (!hasLeader && result.isr().contains(broker))));
+    return new IsrTrust(
+        comparison,
+        notCaughtUp,
+        mayLoseRecords && hasLeader ? leaderEpoch : before.trust().uncleanEpoch());
   }
 
   private List<Uuid> directories() {
@@ -393,9 +467,7 @@ public final class PartitionChange {
               : elections.newDirectory(broker);
       directories.add(moved.getOrDefault(broker, known));
     }
-    return directories.stream().allMatch(PartitionImage.UNASSIGNED::equals)
-        ? List.of()
-        : directories;
+    return PartitionImage.unlessAllUnknown(directories);
   }
 
   private Optional<Integer> firstReplica(IntPredicate condition) {

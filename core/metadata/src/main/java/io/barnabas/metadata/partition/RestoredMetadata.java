@@ -6,6 +6,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,16 +49,11 @@ public final class RestoredMetadata {
         List.of(),
         state.leaderEpoch(),
         state.partitionEpoch() + 1,
-        true);
+        new IsrTrust(IsrTrust.Comparison.ALL_REPLICAS, List.of(), state.trust().uncleanEpoch()));
   }
 
-  /**
-   * Whether a partition waits for that: all of its replicas are in doubt. Otherwise only the last
-   * ones in sync come into doubt.
-   */
+  /** Whether a partition waits for that comparison. */
   public static boolean isWaiting(PartitionImage partition) {
-    return partition.doubted()
-        && partition.replicas().size() > 1
-        && partition.isr().equals(partition.replicas());
+    return partition.trust().comparison() == IsrTrust.Comparison.ALL_REPLICAS;
   }
 }

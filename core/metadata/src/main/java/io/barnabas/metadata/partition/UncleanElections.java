@@ -1,5 +1,6 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -23,6 +24,9 @@ public final class UncleanElections {
     for (MetadataRecord record : records) {
       unclean +=
           switch (record) {
+            case MetadataRecord.LeadersChanged changed
+                when changed.causes().general().type() == Cause.Type.LOGS_COMPARED ->
+                0;
             case MetadataRecord.PartitionChanged(var topic, var number, var next, _) ->
                 before.partition(topic, number).filter(next::acceptsLossOf).isPresent()
                     ? 1
@@ -47,8 +51,7 @@ public final class UncleanElections {
           Optional<PartitionImage> known = before.partition(topic, each.partition());
           return known.isPresent()
               && known.get().leader() != each.leader()
-              && !known.get().isr().contains(each.leader())
-              && !known.get().elr().contains(each.leader());
+              && !known.get().isReliedOn(each.leader());
         })
         .count();
   }

@@ -15,6 +15,7 @@ import io.barnabas.metadata.RecordCodec;
 import io.barnabas.metadata.cluster.AllocateProducerIds.Block;
 import io.barnabas.metadata.cluster.RegisterBroker.Registered;
 import io.barnabas.metadata.partition.AssignReplicasToDirs;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +163,7 @@ class BrokerCommandsTest {
             files,
             Map.of(),
             Optional.ofNullable(known.get(unflushed)),
+            Set.of(),
             false,
             false);
     assertThat(Partitions.show(image.apply(command.decide(image, 0).records()))).isEqualTo(after);
@@ -183,7 +185,9 @@ class BrokerCommandsTest {
             new AssignReplicasToDirs(
                     1,
                     used,
-                    List.of(new AssignReplicasToDirs.Assignment(Partitions.TOPIC, 0, disk)))
+                    List.of(
+                        new AssignReplicasToDirs.Assignment(
+                            Partitions.TOPIC, 0, Optional.of(disk), Optional.empty())))
                 .decide(image, 0)
                 .records());
     assertThat(Partitions.of(image).leader()).isEqualTo(1);
@@ -216,6 +220,7 @@ class BrokerCommandsTest {
                 files,
                 Map.of(directory, used),
                 Optional.of(Set.of()),
+                Set.of(),
                 false,
                 false)
             .decide(image, 0);
@@ -286,7 +291,8 @@ class BrokerCommandsTest {
                     1,
                     1_000,
                     1_000,
-                    false)));
+                    List.of(),
+                    IsrTrust.FULL)));
       }
     }
     ClusterImage image = ofBrokers(3).apply(records);
@@ -339,6 +345,7 @@ class BrokerCommandsTest {
         RegisterBroker.Files.AS_LEFT,
         Map.of(),
         Optional.empty(),
+        Set.of(),
         earlierIsAlive,
         false);
   }

@@ -8,6 +8,7 @@ import io.barnabas.metadata.Partitions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ class ClusterDefaultsTest {
             RegisterBroker.Files.AS_LEFT,
             Map.of(),
             Optional.empty(),
+            Set.of(),
             false,
             false);
     return image.apply(command.decide(image, 0).records());

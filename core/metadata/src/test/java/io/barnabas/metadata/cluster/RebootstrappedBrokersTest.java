@@ -12,6 +12,7 @@ import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.cluster.RegisterBroker.Files;
 import io.barnabas.metadata.partition.ElectNewest;
 import io.barnabas.metadata.partition.RestoredMetadata;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,7 +55,8 @@ class RebootstrappedBrokersTest {
                 known.leader(),
                 known.leaderEpoch(),
                 known.partitionEpoch() + 1,
-                false),
+                List.of(),
+                IsrTrust.FULL),
             Causes.UNRECORDED));
     ClusterImage there = image.apply(directories);
     return there.apply(RebootstrappedBrokers.records(there, Set.of(2, 3)));
@@ -77,6 +79,7 @@ class RebootstrappedBrokersTest {
             files,
             Map.of(),
             Optional.of(Set.of()),
+            Set.of(),
             false,
             false);
     Decision<RegisterBroker.Registered> registered = registration.decide(image, 0);

@@ -16,6 +16,7 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.UnreadableMetadataException;
 import io.barnabas.metadata.cluster.FenceBrokers;
 import io.barnabas.metadata.history.ClusterEvent.Kind;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +62,7 @@ class ClusterHistoryTest {
         topic.partitions().keySet().stream()
             .map(n ->
                 new MetadataRecord.LeaderAndIsr(
-                    n, isr.getFirst(), isr, List.of(), epoch, epoch, false))
+                    n, isr.getFirst(), isr, List.of(), epoch, epoch, IsrTrust.FULL))
             .toList();
     apply(List.of(new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(cause))));
   }

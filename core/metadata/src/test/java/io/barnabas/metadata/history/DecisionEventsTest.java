@@ -8,7 +8,6 @@ import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.RecordCodec;
 import io.barnabas.metadata.ReleaseLevels;
@@ -207,7 +206,7 @@ class DecisionEventsTest {
   @Test
   void aCorruptReplicaLeavesTheIsr() {
     AssignReplicasToDirs.Assignment lost =
-        new AssignReplicasToDirs.Assignment(TOPIC, 0, PartitionImage.LOST);
+        new AssignReplicasToDirs.Assignment(TOPIC, 0, Optional.empty(), Optional.empty());
     assertThat(
             lines(
                 image("aaaa", "12 isr 12 led by 1"), new AssignReplicasToDirs(2, 1, List.of(lost))))

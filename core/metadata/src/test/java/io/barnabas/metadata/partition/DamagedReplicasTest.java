@@ -26,11 +26,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A broker says that a replica's data was found damaged, and later that it is good again. */
 class DamagedReplicasTest {
-  private static final Uuid HERE = new Uuid(8, 1);
+  private static final Optional<Uuid> HERE = Optional.of(new Uuid(8, 1));
+  private static final Optional<Uuid> CORRUPT = Optional.empty();
 
-  private static ClusterImage say(ClusterImage image, int broker, Uuid directory) {
+  private static ClusterImage say(ClusterImage image, int broker, Optional<Uuid> directory) {
     var decision =
-        new AssignReplicasToDirs(broker, 1, List.of(new Assignment(Partitions.TOPIC, 0, directory)))
+        new AssignReplicasToDirs(
+                broker,
+                1,
+                List.of(new Assignment(Partitions.TOPIC, 0, directory, Optional.empty())))
             .decide(image, 0);
     assertThat(decision.response().getFirst().error()).isEqualTo(Errors.NONE);
     return image.apply(decision.records());
@@ -60,19 +64,19 @@ class DamagedReplicasTest {
   void itIsOutOfSyncAndAnotherLeads(
       String brokers, String before, int minimum, int damaged, String after) {
     ClusterImage image = cluster(brokers, before, minimum);
-    ClusterImage next = say(image, damaged, PartitionImage.LOST);
+    ClusterImage next = say(image, damaged, CORRUPT);
     assertThat(Partitions.show(next)).isEqualTo(after);
-    assertThat(Partitions.of(next).isLost(damaged)).isTrue();
+    assertThat(Partitions.of(next).needsRepair(damaged)).isTrue();
     if (Partitions.of(next).leader() != PartitionImage.NO_LEADER) {
       // So that no leader goes by how far the damaged one was.
       assertThat(Partitions.of(next).leaderEpoch())
           .isEqualTo(Partitions.of(image).leaderEpoch() + 1);
     }
-    assertThat(Partitions.of(say(next, damaged, PartitionImage.LOST)))
+    assertThat(Partitions.of(say(next, damaged, CORRUPT)))
         .as("again")
         .isEqualTo(Partitions.of(next));
     ClusterImage restarted = register(next, damaged);
-    assertThat(Partitions.of(restarted).isLost(damaged)).isTrue();
+    assertThat(Partitions.of(restarted).needsRepair(damaged)).isTrue();
     assertThat(Partitions.of(restarted).isr()).isEqualTo(Partitions.of(next).isr());
     assertThat(Partitions.of(restarted).elr()).isEqualTo(Partitions.of(next).elr());
   }
@@ -84,11 +88,12 @@ class DamagedReplicasTest {
                 new Uuid(9, 9),
                 Optional.empty(),
                 List.of(),
-                List.of(HERE),
+                HERE.stream().toList(),
                 List.of(),
                 RegisterBroker.Files.AS_LEFT,
                 Map.of(),
                 Optional.of(Set.of()),
+                Set.of(),
                 false,
                 false)
             .decide(image, 0)
@@ -97,7 +102,7 @@ class DamagedReplicasTest {
 
   @Test
   void itIsNotTakenIntoSyncBeforeItIsGood() {
-    ClusterImage lost = say(cluster("aaaa", "123 isr 123 led by 1", 2), 2, PartitionImage.LOST);
+    ClusterImage lost = say(cluster("aaaa", "123 isr 123 led by 1", 2), 2, CORRUPT);
     assertThat(expand(lost)).isEqualTo(Errors.INELIGIBLE_REPLICA);
     assertThat(expand(say(lost, 2, HERE))).isEqualTo(Errors.NONE);
   }
@@ -118,13 +123,13 @@ class DamagedReplicasTest {
 
   @Test
   void theLastOneLeadsAgainWhenItIsGood() {
-    ClusterImage lost = say(cluster("aaaa", "123 isr 1 led by 1", 1), 1, PartitionImage.LOST);
+    ClusterImage lost = say(cluster("aaaa", "123 isr 1 led by 1", 1), 1, CORRUPT);
     assertThat(Partitions.show(say(lost, 1, HERE))).isEqualTo("123 isr 1 led by 1");
   }
 
   @Test
   void anUncleanElectionTakesAnotherOneAndTheDamagedOneIsNotEligible() {
-    ClusterImage lost = say(cluster("aaaa", "12 isr 1 led by 1", 2), 1, PartitionImage.LOST);
+    ClusterImage lost = say(cluster("aaaa", "12 isr 1 led by 1", 2), 1, CORRUPT);
     ClusterImage elected =
         lost.apply(
             new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty())
@@ -143,7 +148,7 @@ class DamagedReplicasTest {
   @Test
   void aReplicaThatIsBeingAddedIsTheLastOfTheDamagedOnesToLead() {
     ClusterImage lost = cluster("faaa", "321 isr 1 adding 3 led by -", 1);
-    lost = say(say(lost, 2, PartitionImage.LOST), 3, PartitionImage.LOST);
+    lost = say(say(lost, 2, CORRUPT), 3, CORRUPT);
 
     var unclean =
         new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty()).decide(lost, 0);
@@ -151,12 +156,12 @@ class DamagedReplicasTest {
     PartitionImage elected =
         lost.apply(unclean.records()).partition(Partitions.TOPIC, 0).orElseThrow();
     assertThat(elected.leader()).isEqualTo(2);
-    assertThat(elected.replicas()).filteredOn(elected::isLost).containsExactly(3, 1);
+    assertThat(elected.replicas()).filteredOn(elected::needsRepair).containsExactly(3, 1);
   }
 
   @Test
   void whereThereIsNoOtherOnlyAnUncleanElectionHelps() {
-    ClusterImage lost = say(cluster("aaaa", "1 isr 1 led by 1", 1), 1, PartitionImage.LOST);
+    ClusterImage lost = say(cluster("aaaa", "1 isr 1 led by 1", 1), 1, CORRUPT);
     var preferred =
         new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty())
             .decide(lost, 0);

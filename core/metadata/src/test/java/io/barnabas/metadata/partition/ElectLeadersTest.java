@@ -89,8 +89,7 @@ class ElectLeadersTest {
             PartitionImage.NO_LEADER,
             then.leaderEpoch() + leaderEpochs,
             then.partitionEpoch() + 2);
-    ElectNewest.Newest newest =
-        new ElectNewest.Newest(Partitions.TOPIC, 0, then.partitionEpoch(), 3, 0);
+    ElectLeaders.Choice newest = new ElectLeaders.Choice(3, 0, false);
     ElectLeaders.Comparison comparison =
         new ElectLeaders.Comparison(compared, Map.of(WORDS, newest));
     return new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.of(comparison))
@@ -180,10 +179,13 @@ class ElectLeadersTest {
                     1,
                     1,
                     List.of(
-                        new Assignment(Partitions.TOPIC, 0, directory),
-                        new Assignment(Partitions.TOPIC, 1, directory),
-                        new Assignment(new Uuid(9, 9), 0, directory),
-                        new Assignment(Partitions.TOPIC, 0, directory)))
+                        new Assignment(
+                            Partitions.TOPIC, 0, Optional.of(directory), Optional.empty()),
+                        new Assignment(
+                            Partitions.TOPIC, 1, Optional.of(directory), Optional.empty()),
+                        new Assignment(new Uuid(9, 9), 0, Optional.of(directory), Optional.empty()),
+                        new Assignment(
+                            Partitions.TOPIC, 0, Optional.of(directory), Optional.empty())))
                 .decide(image, 0)
                 .response())
         .extracting(AssignReplicasToDirs.Result::error)
@@ -196,7 +198,11 @@ class ElectLeadersTest {
 
   private static ClusterImage assign(ClusterImage image, Uuid directory, Errors error) {
     var decision =
-        new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, directory)))
+        new AssignReplicasToDirs(
+                1,
+                1,
+                List.of(
+                    new Assignment(Partitions.TOPIC, 0, Optional.of(directory), Optional.empty())))
             .decide(image, 0);
     assertThat(decision.response().getFirst().error()).isEqualTo(error);
     return image.apply(decision.records());

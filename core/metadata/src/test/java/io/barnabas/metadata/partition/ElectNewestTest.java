@@ -53,7 +53,7 @@ class ElectNewestTest {
     ClusterImage restored = Partitions.cluster("aaaa", "123 isr 3 doubted led by -", Map.of());
     assertThat(Partitions.of(elect(restored, 1, 7)).leaderEpoch())
         .as("the log's last epoch is 9, the metadata knows 5")
-        .isEqualTo(9 + PartitionChange.SKIPPED_EPOCHS + 1);
+        .isEqualTo(9 + PartitionImage.SKIPPED_EPOCHS + 1);
   }
 
   @ParameterizedTest
@@ -92,7 +92,7 @@ class ElectNewestTest {
         new BrokerHeartbeat(
             1, 1, Long.MAX_VALUE, false, false, List.of(FIRST), Optional.empty(), List.of());
     assertIsAwaited(there.apply(failure.decide(there, 0).records()));
-    assertIsAwaited(assign(there, PartitionImage.LOST));
+    assertIsAwaited(report(there, Optional.empty()));
   }
 
   private static ClusterImage withDirectories(ClusterImage image, Uuid... directories) {
@@ -101,7 +101,11 @@ class ElectNewestTest {
   }
 
   private static ClusterImage assign(ClusterImage image, Uuid directory) {
-    Assignment assignment = new Assignment(Partitions.TOPIC, 0, directory);
+    return report(image, Optional.of(directory));
+  }
+
+  private static ClusterImage report(ClusterImage image, Optional<Uuid> directory) {
+    Assignment assignment = new Assignment(Partitions.TOPIC, 0, directory, Optional.empty());
     return image.apply(
         new AssignReplicasToDirs(1, 1, List.of(assignment)).decide(image, 0).records());
   }
@@ -150,6 +154,7 @@ class ElectNewestTest {
         RegisterBroker.Files.CRASHED,
         Map.of(),
         Optional.of(Set.of()),
+        Set.of(),
         false,
         false);
   }

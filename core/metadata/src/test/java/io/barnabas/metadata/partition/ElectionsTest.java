@@ -15,9 +15,11 @@ import io.barnabas.metadata.cluster.FenceBrokers;
 import io.barnabas.metadata.cluster.FenceBrokers.Incarnation;
 import io.barnabas.metadata.cluster.UnregisterBroker;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -264,7 +266,8 @@ class ElectionsTest {
             -1,
             6,
             8,
-            false);
+            List.of(),
+            IsrTrust.FULL);
     ClusterImage before =
         image.apply(
             List.of(
@@ -296,7 +299,8 @@ class ElectionsTest {
             inSync == 2 ? 2 : PartitionImage.NO_LEADER,
             6,
             8,
-            false);
+            List.of(),
+            IsrTrust.FULL);
     ClusterImage before =
         image.apply(
             List.of(
@@ -306,22 +310,27 @@ class ElectionsTest {
     ClusterImage registered =
         replaced.apply(
             new Elections(replaced)
-                .withDoubtsAbout(
-                    Cause.of(Cause.Type.OLD_FILES, 1),
-                    List.of(second),
-                    directory -> true,
-                    true,
-                    Optional.empty()));
+                .afterRestart(
+                    new Elections.Restart(
+                        Cause.of(Cause.Type.OLD_FILES, 1),
+                        List.of(second),
+                        directory -> true,
+                        true,
+                        Optional.empty(),
+                        Set.of())));
     assertThat(Partitions.of(registered).directoryOf(1)).isEqualTo(first);
     var said =
-        new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, second)))
+        new AssignReplicasToDirs(
+                1,
+                1,
+                List.of(new Assignment(Partitions.TOPIC, 0, Optional.of(second), Optional.empty())))
             .decide(registered, 0);
     assertThat(said.response().getFirst().error()).isEqualTo(Errors.NONE);
     ClusterImage after = registered.apply(said.records());
     assertThat(Partitions.of(after).directoryOf(1)).isEqualTo(second);
     assertThat(Partitions.of(after).isr()).containsExactly(inSync);
     assertThat(Partitions.of(after).leader()).isEqualTo(placed.leader());
-    assertThat(Partitions.of(after).doubted()).isFalse();
+    assertThat(Partitions.of(after).trust().mayHaveOlderFiles()).isFalse();
   }
 
   /** Broker 1 comes back after a crash, and serves again before the others do. */
@@ -345,12 +354,14 @@ class ElectionsTest {
   private static ClusterImage crashed(ClusterImage image, int broker) {
     return image.apply(
         new Elections(image)
-            .withDoubtsAbout(
-                Cause.of(Cause.Type.CRASH, broker),
-                List.of(),
-                directory -> false,
-                true,
-                Optional.empty()));
+            .afterRestart(
+                new Elections.Restart(
+                    Cause.of(Cause.Type.CRASH, broker),
+                    List.of(),
+                    directory -> false,
+                    true,
+                    Optional.empty(),
+                    Set.of())));
   }
 
   private static ClusterImage withDirectory(ClusterImage image, Uuid directory) {

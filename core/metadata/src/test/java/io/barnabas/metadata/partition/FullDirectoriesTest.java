@@ -56,7 +56,9 @@ class FullDirectoriesTest {
         new AssignReplicasToDirs(
             broker,
             1,
-            List.of(new AssignReplicasToDirs.Assignment(Partitions.TOPIC, 0, directory)));
+            List.of(
+                new AssignReplicasToDirs.Assignment(
+                    Partitions.TOPIC, 0, Optional.of(directory), Optional.empty())));
     return image.apply(command.decide(image, 0).records());
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ImageCodec;
-import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.cluster.BrokerHeartbeat;
 import io.barnabas.metadata.cluster.RegisterBroker;
@@ -43,6 +42,7 @@ class GoneDirectoriesTest {
                 RegisterBroker.Files.AS_LEFT,
                 old,
                 Optional.of(Set.of()),
+                Set.of(),
                 false,
                 false)
             .decide(image, 0);
@@ -62,9 +62,15 @@ class GoneDirectoriesTest {
   }
 
   private Errors isIn(Uuid directory) {
+    return report(Optional.of(directory));
+  }
+
+  private Errors report(Optional<Uuid> directory) {
     Decision<List<AssignReplicasToDirs.Result>> said =
         new AssignReplicasToDirs(
-                1, epoch(), List.of(new Assignment(Partitions.TOPIC, 0, directory)))
+                1,
+                epoch(),
+                List.of(new Assignment(Partitions.TOPIC, 0, directory, Optional.empty())))
             .decide(image, 0);
     image = image.apply(said.records());
     assertThat(ImageCodec.decode(ImageCodec.encode(image))).isEqualTo(image);
@@ -149,7 +155,7 @@ class GoneDirectoriesTest {
     isIn(FIRST);
     comes(Map.of(), SECOND);
     isIn(SECOND);
-    assertThat(isIn(PartitionImage.LOST)).isEqualTo(Errors.NONE);
+    assertThat(report(Optional.empty())).isEqualTo(Errors.NONE);
     for (int i = 0; i < 2; i++) {
       comes(Map.of(), FIRST, SECOND);
       assertThat(isIn(FIRST)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);

@@ -6,6 +6,7 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,8 @@ class UncleanElectionsTest {
             1,
             5,
             5,
-            false);
+            List.of(),
+            IsrTrust.FULL);
     ClusterImage image =
         ClusterImage.empty("cluster")
             .apply(
@@ -44,7 +46,7 @@ class UncleanElectionsTest {
             TOPIC,
             List.of(
                 new MetadataRecord.LeaderAndIsr(
-                    0, leader, List.of(leader), List.of(), 6, 6, false)),
+                    0, leader, List.of(leader), List.of(), 6, 6, IsrTrust.FULL)),
             Causes.UNRECORDED);
     assertThat(UncleanElections.among(List.of(whole), image)).isEqualTo(unclean);
     assertThat(UncleanElections.among(List.of(leaderOnly), image)).isEqualTo(unclean);

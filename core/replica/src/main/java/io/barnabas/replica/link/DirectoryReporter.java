@@ -1,5 +1,6 @@
 package io.barnabas.replica.link;
 
+import io.barnabas.metadata.recovery.ReplicaVersion;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -15,8 +16,11 @@ public interface DirectoryReporter {
   /** Reports that a replica is intact in this directory. It may still be empty. */
   void isIn(TopicIdPartition id, Uuid directory);
 
-  /** The same for a replica that was lost in this leader epoch. */
-  default void repaired(TopicIdPartition id, Uuid directory, int leaderEpoch) {
+  /**
+   * The same for a replica that the metadata has as damaged. The report is dropped if the
+   * controller has changed the replica's health since the version.
+   */
+  default void repaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
     isIn(id, directory);
   }
 

@@ -1,17 +1,22 @@
 package io.barnabas.replica.link;
 
-import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.recovery.ReplicaLog;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** Asks other brokers how much of a partition they can read. Thread-safe; must not block. */
 public interface LogEnds {
-  /** Fails while the broker cannot be reached or has not opened the partition. */
-  CompletableFuture<Response> ask(int broker, TopicIdPartition id);
+  /**
+   * The log of a broker that serves the partition, or whose log has an ambiguous tail. Empty if the
+   * cluster has no such broker any more, so that there is no reason to wait for it. Fails in all
+   * other cases.
+   */
+  CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id);
 
   /**
    * The epoch of a broker's newest registration; -1 if there is none. Responses from before it are
@@ -47,7 +52,7 @@ public interface LogEnds {
   static LogEnds none() {
     return new LogEnds() {
       @Override
-      public CompletableFuture<Response> ask(int broker, TopicIdPartition id) {
+      public CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id) {
         return CompletableFuture.failedFuture(
             new IOException("this node has no connections to others"));
       }
@@ -58,17 +63,4 @@ public interface LogEnds {
       }
     };
   }
-
-  sealed interface Response {}
-
-  /** The broker serves the partition, so it has all records that it ever had. */
-  record Whole() implements Response {}
-
-  /**
-   * The broker can read up to this end. The records behind it may have been torn by a power loss.
-   */
-  record Torn(EpochEnd end) implements Response {}
-
-  /** The cluster has no such broker any more, so there is no reason to wait for it. */
-  record Gone() implements Response {}
 }

@@ -12,8 +12,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param incarnation the registration of this start of the node. Until the image has it, the node
  *     neither leads nor follows. Empty if any registration will do
- * @param directoryReporter receives the directories of replicas, and reports of corruption
- * @param logEnds asks other brokers for the ends of their logs
+ * @param recovery for replicas whose logs are damaged
  * @param lagTimeMaxMs a follower that has not caught up for this long is out of sync
  *     (replica.lag.time.max.ms)
  * @param fetchWaitMaxMs the time for which a leader may delay its response
@@ -24,8 +23,7 @@ public record ReplicaLinks(
     Optional<Uuid> incarnation,
     LeaderConnector leaders,
     IsrProposals proposals,
-    DirectoryReporter directoryReporter,
-    LogEnds logEnds,
+    RecoveryLinks recovery,
     long lagTimeMaxMs,
     int fetchWaitMaxMs,
     ThrottleSettings throttles) {
@@ -38,8 +36,7 @@ public record ReplicaLinks(
         Optional.empty(),
         leader -> new NoLine(),
         (epoch, proposals) -> CompletableFuture.failedFuture(alone()),
-        DirectoryReporter.none(),
-        LogEnds.none(),
+        RecoveryLinks.none(),
         LAG_TIME_MAX_MS,
         FETCH_WAIT_MAX_MS,
         ThrottleSettings.none());

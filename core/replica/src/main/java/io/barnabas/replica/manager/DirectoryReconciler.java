@@ -9,11 +9,13 @@ import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.TopicConfig;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
+import io.barnabas.replica.recovery.ReplicaRecovery;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
@@ -205,10 +207,8 @@ final class DirectoryReconciler {
       if (node.locations().isIn(id, directory)) {
         own(id).ifPresent(roles::takeOut);
         if (isHere(wanted, id)) {
-          setOffline(
-              id,
-              node.corruptReplicas()
-                  .found(id, cause, wanted.partition(id.topicId(), id.partition())));
+          PartitionImage known = wanted.partition(id.topicId(), id.partition()).orElseThrow();
+          setOffline(id, node.recovery().found(directory, id, cause, known));
           diff.lookAgainAt(id.topicId());
         } else {
           // Its files stay if a newer image brings it back before they are deleted.
@@ -376,10 +376,12 @@ final class DirectoryReconciler {
       return true;
     }
     setFailed(id);
-    node.corruptReplicas().repeatReport(id);
-    if (known.isLost(node.self().nodeId())
-        && !ReplicaLocations.isReliedOn(known, node.self().nodeId())) {
+    node.recovery().reportIfDamaged(id);
+    int nodeId = node.self().nodeId();
+    if (known.healthOf(nodeId) == ReplicaHealth.LOSS_ACCEPTED
+        || (known.needsRepair(nodeId) && !known.isReliedOn(nodeId))) {
       // It begins anew without its files, which another directory can do.
+      node.recovery().left(id);
       node.locations().left(id);
       lookAgainEverywhere.accept(id.topicId());
     }
@@ -391,12 +393,11 @@ final class DirectoryReconciler {
    */
   private boolean takeSettings(TopicIdPartition id, PartitionImage known, TopicConfig config) {
     Optional<Replica> replica = roles.replica(id);
-    if (replica.isEmpty() || node.corruptReplicas().mustReopen(id, known)) {
+    if (replica.isEmpty() || node.recovery().mustReopen(id, known)) {
       return false;
     }
-    if (replica.get().log().directory() == directory
-        && node.corruptReplicas().reportPlace(id, known, directory)) {
-      node.locations().found(id, directory, known.directoryOf(node.self().nodeId()));
+    if (replica.get().log().directory() == directory) {
+      node.locations().reportIfElsewhere(id, known, directory);
     }
     try {
       replica.get().takeSettings(config);
@@ -411,16 +412,17 @@ final class DirectoryReconciler {
       TopicIdPartition id, PartitionImage known, TopicConfig config) {
     try {
       own(id).ifPresent(roles::takeOut);
-      CorruptReplicas.Opened result =
-          node.corruptReplicas().open(directory, id, known, config.log());
-      if (result.log().isEmpty()) {
-        setOffline(id, result.reason());
-        if (result.again()) {
-          diff.lookAgainAt(id.topicId());
+      PartitionLog log;
+      switch (node.recovery().open(directory, id, known, config.log())) {
+        case ReplicaRecovery.Opened(PartitionLog opened) -> log = opened;
+        case ReplicaRecovery.Offline(String reason, boolean isRetried) -> {
+          setOffline(id, reason);
+          if (isRetried) {
+            diff.lookAgainAt(id.topicId());
+          }
+          return Optional.empty();
         }
-        return Optional.empty();
       }
-      PartitionLog log = result.log().get();
       Role role = Role.of(known, node.self().nodeId(), diff.isMember());
       Replica opened = new Replica(log, node.context(), role, config, roles.epochInDoubt(id));
       CompletableFuture<Void> served = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.barnabas.replica.manager;
 
 import io.barnabas.replica.ReplicaContext;
+import io.barnabas.replica.recovery.ReplicaRecovery;
 import io.barnabas.world.tasks.TaskBoard;
 import org.apache.kafka.common.TopicIdPartition;
 
@@ -16,12 +17,12 @@ record ReconcilerContext(
     OpenReplicas roles,
     ReplicaLocations locations,
     StrayReplicas strays,
-    CorruptReplicas corruptReplicas,
+    ReplicaRecovery recovery,
     MissingReplicas gone,
     ReplicaMover moves) {
   void left(TopicIdPartition id) {
     roles.left(id);
-    corruptReplicas.left(id);
+    recovery.left(id);
     gone.remove(id);
     locations.left(id);
   }

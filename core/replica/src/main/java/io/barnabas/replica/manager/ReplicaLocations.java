@@ -8,7 +8,10 @@ import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.replica.link.DirectoryReporter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
@@ -22,12 +25,14 @@ import org.apache.kafka.common.Uuid;
 final class ReplicaLocations {
   private final int nodeId;
   private final LogDirectories directories;
+  private final DirectoryReporter reporter;
   private final Map<TopicIdPartition, LogDirectory> locations = new ConcurrentHashMap<>();
 
   /** Partitions of the first image whose files may be in a directory that cannot be used. */
   private final Set<TopicIdPartition> missing = ConcurrentHashMap.newKeySet();
 
-  ReplicaLocations(int nodeId, LogDirectories directories) {
+  ReplicaLocations(int nodeId, LogDirectories directories, DirectoryReporter reporter) {
+    this.reporter = reporter;
     this.nodeId = nodeId;
     this.directories = directories;
   }
@@ -44,6 +49,24 @@ final class ReplicaLocations {
     } else {
       moved(id, directory);
     }
+  }
+
+  /**
+   * Reports the directory of an open replica if the metadata has another one. A replica that was
+   * moved away and back has kept its files, but the controller has placed it anew.
+   */
+  void reportIfElsewhere(TopicIdPartition id, PartitionImage known, LogDirectory directory) {
+    Uuid said = known.directoryOf(nodeId);
+    Uuid actual = directories.idOf(directory);
+    if (!said.equals(actual) && !said.equals(PartitionImage.UNASSIGNED)) {
+      reporter.isIn(id, actual);
+      found(id, directory, said);
+    }
+  }
+
+  /** The directory of a replica, if it has one. */
+  Optional<LogDirectory> find(TopicIdPartition id) {
+    return Optional.ofNullable(locations.get(id));
   }
 
   /** Notes a replica that is in another directory than the cluster metadata says. */
@@ -114,19 +137,16 @@ final class ReplicaLocations {
   }
 
   /**
-   * Whether the replica may begin without files: the partition is new, or no other node relies on
-   * this replica. If its directory is gone, the metadata must already have been changed because of
-   * that. Otherwise the next restart would mistake the empty log for the lost one.
+   * Whether the replica may begin without files: the partition is new, no other node relies on this
+   * replica, or an operator has accepted its loss. If its directory is gone, the metadata must
+   * already have been changed because of that. Otherwise the next restart would mistake the empty
+   * log for the lost one.
    */
   private boolean mayBeNew(PartitionImage known, boolean isMember) {
-    boolean isReliedOn = isReliedOn(known, nodeId);
+    boolean isReliedOn =
+        known.isReliedOn(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
     return directories.isGone(known.directoryOf(nodeId))
         ? isMember && !isReliedOn
         : known.partitionEpoch() == 0 || !isReliedOn;
-  }
-
-  /** Whether other nodes may rely on the records of this node's replica. */
-  static boolean isReliedOn(PartitionImage known, int nodeId) {
-    return known.isr().contains(nodeId) || known.elr().contains(nodeId);
   }
 }

@@ -5,13 +5,15 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogMove;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.directory.DataDirectory;
-import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.recovery.ReplicaLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaContext;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.recovery.BatchSupplier;
+import io.barnabas.replica.recovery.ReplicaRecovery;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.Collection;
@@ -41,6 +43,7 @@ final class ReplicaReconciler {
   private final LogDirectories directories;
   private final ReconcilerContext node;
   private final DirectoryReporter directoryReporter;
+  private final BatchSupplier batches;
   private final Map<DataDirectory, DirectoryReconciler> byDirectory = new LinkedHashMap<>();
 
   /** Has no open replica yet. */
@@ -53,8 +56,10 @@ final class ReplicaReconciler {
       ReplicaLinks links,
       OpenReplicas roles) {
     this.directories = directories;
-    directoryReporter = links.directoryReporter();
-    ReplicaLocations locations = new ReplicaLocations(self.nodeId(), directories);
+    directoryReporter = links.recovery().reporter();
+    batches = new BatchSupplier(world, this::locate);
+    ReplicaLocations locations =
+        new ReplicaLocations(self.nodeId(), directories, directoryReporter);
     node =
         new ReconcilerContext(
             context,
@@ -63,7 +68,13 @@ final class ReplicaReconciler {
             roles,
             locations,
             new StrayReplicas(self.nodeId(), directories, locations),
-            new CorruptReplicas(self.nodeId(), directories, directoryReporter, links.logEnds()),
+            new ReplicaRecovery(
+                world,
+                self.nodeId(),
+                directories,
+                links.recovery(),
+                context.image(),
+                this::lookAgainAt),
             new MissingReplicas(),
             new ReplicaMover(world, roles, context.throttles().moving(), this::takeOver));
     for (LogDirectory each : directories.all()) {
@@ -100,9 +111,28 @@ final class ReplicaReconciler {
         .findFirst();
   }
 
-  /** The readable end of a log that may be torn or corrupt. */
-  Optional<EpochEnd> tornEnd(TopicIdPartition id) {
-    return node.corruptReplicas().tornEnd(id);
+  /** As {@link ReplicaRecovery#summary}. */
+  Optional<ReplicaLog> unservedLog(TopicIdPartition id) {
+    return node.recovery().summary(id);
+  }
+
+  BatchSupplier batches() {
+    return batches;
+  }
+
+  private Optional<BatchSupplier.Located> locate(TopicIdPartition id) {
+    return node.context()
+        .image()
+        .get()
+        .partition(id.topicId(), id.partition())
+        .flatMap(known ->
+            node.locations()
+                .find(id)
+                .map(directory ->
+                    new BatchSupplier.Located(
+                        directory,
+                        known.leaderEpoch(),
+                        node.roles().replica(id).map(Replica::log))));
   }
 
   /** The offline partitions, with the reasons. */
@@ -190,5 +220,7 @@ final class ReplicaReconciler {
   void stop() {
     byDirectory.values().forEach(DirectoryReconciler::stop);
     node.moves().stop();
+    node.recovery().stop();
+    batches.stop();
   }
 }

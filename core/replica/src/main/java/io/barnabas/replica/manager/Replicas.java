@@ -4,7 +4,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogMove;
 import io.barnabas.log.directory.DataDirectory;
-import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.recovery.ReplicaLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.replica.HungDiskGuard;
@@ -18,6 +18,7 @@ import io.barnabas.replica.fetcher.FetcherStats;
 import io.barnabas.replica.fetcher.Fetchers;
 import io.barnabas.replica.link.LogEnds;
 import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.recovery.BatchSupplier;
 import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.throttle.ReplicationQuotas;
 import io.barnabas.world.World;
@@ -87,7 +88,7 @@ public final class Replicas implements AutoCloseable {
       ReplicaLinks links) {
     this.nodeId = nodeId;
     traffic = new TrafficCounters(world.counters());
-    others = links.logEnds();
+    others = links.recovery().logEnds();
     directories.all().forEach(each -> matching.put(each, CompletableFuture.completedFuture(null)));
     isrProposer =
         new IsrProposer(
@@ -328,11 +329,16 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * The readable end of a log that is not served yet, because the records behind that end may or
-   * may not have been acknowledged.
+   * What a replica has that is not served, because its log is damaged or its tail is ambiguous.
+   * Empty for all other replicas, and if nothing of the log is left.
    */
-  public Optional<EpochEnd> tornEnd(TopicPartition partition) {
-    return id(partition).flatMap(reconciler::tornEnd);
+  public Optional<ReplicaLog> unservedLog(TopicPartition partition) {
+    return id(partition).flatMap(reconciler::unservedLog);
+  }
+
+  /** Reads from the files of this node's replicas for the repair of others. */
+  public BatchSupplier batches() {
+    return reconciler.batches();
   }
 
   /** The offline partitions, with the reasons. */

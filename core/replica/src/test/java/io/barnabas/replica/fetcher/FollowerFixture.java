@@ -10,12 +10,11 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.ReadLimit;
-import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchOrder;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.replica.link.LeaderConnector.Wanted;
-import io.barnabas.replica.link.LogEnds;
+import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.replica.throttle.ThrottleSettings;
@@ -96,8 +95,7 @@ abstract class FollowerFixture {
                   Optional.empty(),
                   leaders,
                   (epoch, proposals) -> new CompletableFuture<>(),
-                  DirectoryReporter.none(),
-                  LogEnds.none(),
+                  RecoveryLinks.none(),
                   30_000,
                   500,
                   ThrottleSettings.none());

@@ -9,6 +9,7 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.replica.TopicConfig;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
@@ -49,7 +50,8 @@ class FoundReplicaTest {
             1,
             0,
             0,
-            false);
+            List.of(),
+            IsrTrust.FULL);
     return ClusterImage.empty("c")
         .apply(
             List.of(
@@ -115,7 +117,7 @@ class FoundReplicaTest {
 
   /** The metadata's values for a replica that was found damaged or whose directory is gone. */
   static List<Uuid> unknownPlaces() {
-    return List.of(PartitionImage.LOST, new Uuid(2, 3));
+    return List.of(PartitionImage.UNASSIGNED, new Uuid(2, 3));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.Samples;
@@ -98,7 +99,8 @@ class HungDirectoryTest {
               1,
               0,
               0,
-              false);
+              List.of(),
+              IsrTrust.FULL);
       image = image.apply(List.of(new MetadataRecord.PartitionAdded(id, i, partition)));
     }
     return image;

@@ -38,6 +38,13 @@ public enum TaggedField {
       10_005,
       "the files were restored from a backup, and no newer ones exist"),
   ISR_CAUSES("AlterPartitionRequest", 10_000, "why followers leave a partition's ISR"),
+  REPLICA_VERSION(
+      "AssignReplicasToDirsRequest",
+      10_000,
+      "the generation of the replica that a report is about"),
+  HIGH_WATERMARK(
+      "ListOffsetsResponse", 10_000, "a replica's high watermark, beside its log end offset"),
+  UNSERVED_LOG("ListOffsetsResponse", 10_001, "what can be read of a log that is not served"),
   COMPACTED_END("FetchRequest, FetchResponse", 10_000, "how far replicas have compacted"),
   RANGE_NOT_BEFORE(
       "WriteShareGroupStateRequest, ReadShareGroupStateResponse",

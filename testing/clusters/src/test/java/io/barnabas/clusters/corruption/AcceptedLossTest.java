@@ -198,7 +198,7 @@ class AcceptedLossTest {
           it.corruptMiddleRecord(1);
           it.start(1);
           assertThatThrownBy(it::offsets).hasMessageContaining("STORAGE");
-          cluster.await("the corruption is found", LIMIT_MS, () -> it.partition().isLost(1));
+          cluster.await("the corruption is found", LIMIT_MS, () -> it.partition().needsRepair(1));
           cluster.silence(1);
           assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
           cluster.kill(1);

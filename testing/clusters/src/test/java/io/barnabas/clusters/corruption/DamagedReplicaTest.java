@@ -167,7 +167,7 @@ class DamagedReplicaTest {
     }
 
     void awaitDamage(int id) {
-      cluster.await("its damage is known", LIMIT_MS, () -> partition().isLost(id));
+      cluster.await("its damage is known", LIMIT_MS, () -> partition().needsRepair(id));
     }
 
     /**
@@ -185,7 +185,7 @@ class DamagedReplicaTest {
     private void checkCopies() throws IOException {
       awaitIsr(brokers.toArray(Integer[]::new));
       for (int id : brokers) {
-        assertThat(partition().isLost(id)).isFalse();
+        assertThat(partition().needsRepair(id)).isFalse();
         assertThat(disk(id).content(LOG)).isEqualTo(disk(brokers.getFirst()).content(LOG));
       }
     }
@@ -283,7 +283,7 @@ class DamagedReplicaTest {
       it.flip(victim);
       it.start(victim);
       it.cluster.await("it leads", LIMIT_MS, () -> it.partition().leader() == victim);
-      assertThat(it.partition().isLost(victim)).isFalse();
+      assertThat(it.partition().needsRepair(victim)).isFalse();
       acknowledged.subList(3, acknowledged.size()).clear();
       it.produce();
       it.checkWhatIsRead();

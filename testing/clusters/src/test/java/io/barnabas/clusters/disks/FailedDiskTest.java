@@ -97,7 +97,7 @@ class FailedDiskTest {
 
           assertThat(image.topicByName("t").orElseThrow().partitions().values())
               .hasSize(2 * NODES)
-              .noneMatch(PartitionImage::doubted)
+              .noneMatch(partition -> partition.trust().mayHaveOlderFiles())
               .noneMatch(partition -> partition.leader() == PartitionImage.NO_LEADER);
         });
   }

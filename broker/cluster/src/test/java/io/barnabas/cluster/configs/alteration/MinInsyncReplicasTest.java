@@ -7,6 +7,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.ClusterDefaults;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.settings.BrokerSettings;
 import io.barnabas.metadata.settings.GroupBounds;
 import java.util.List;
@@ -44,7 +45,8 @@ class MinInsyncReplicasTest {
             3,
             5,
             7,
-            false);
+            List.of(),
+            IsrTrust.FULL);
     ClusterImage brokers = Images.ofBrokers(3);
     ClusterImage before =
         brokers

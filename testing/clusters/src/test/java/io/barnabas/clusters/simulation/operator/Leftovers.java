@@ -67,7 +67,7 @@ public final class Leftovers {
         .forEach((number, state) -> {
           Optional<PartitionImage> next = after.partition(topic.id(), number);
           for (int id : state.replicas()) {
-            if (next.filter(it -> it.replicas().contains(id) && !it.isLost(id)).isEmpty()) {
+            if (next.filter(it -> it.replicas().contains(id) && !it.needsRepair(id)).isEmpty()) {
               taken.add("%s:%s-%s".formatted(id, topic.name(), number));
             }
           }

@@ -73,7 +73,8 @@ public final class WeakTopic implements SimulatedFeature {
     if (event instanceof ClusterEvent.OfPartition change
         && change.transition().unclean()
         && change.partition().topicPartition().equals(PARTITION)) {
-      wasElectedBesideCorruption |= has(state -> state.replicas().stream().anyMatch(state::isLost));
+      wasElectedBesideCorruption |=
+          has(state -> state.replicas().stream().anyMatch(state::needsRepair));
       run.expectLosses(PARTITION.topic());
     }
   }
@@ -119,7 +120,7 @@ public final class WeakTopic implements SimulatedFeature {
       run.awaitBriefly(
           4 * PATIENCE_MS,
           () ->
-              has(state -> state.replicas().stream().allMatch(state::isLost))
+              has(state -> state.replicas().stream().allMatch(state::needsRepair))
                   && run.operator().elect(ElectionType.UNCLEAN, PARTITION.topic()));
     }
   }

@@ -1,0 +1,119 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.recovery.SetAsideFiles.Range;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Offers the readable batches in a partition's folder to other replicas. It reads the files
+ * directly, so that a log that is corrupt itself can still supply what another one lacks. The
+ * receiver checks what it gets, because the files of an open log may change meanwhile.
+ *
+ * @param highWatermark of this replica
+ */
+public record FolderBatches(Disk disk, Path folder, KnownBatches known, long highWatermark)
+    implements BatchSource {
+  /** Limits the time of one search. */
+  private static final int MAX_STRETCH_BYTES = 64 << 20;
+
+  @Override
+  public Optional<ReadableBatches> find(OffsetRange offsets) throws IOException {
+    NavigableMap<Long, Path> files = FolderListing.segmentsIn(disk, folder);
+    // The scan begins with the segment of the batch before, whose epoch the receiver compares.
+    long first = Objects.requireNonNullElse(files.floorKey(offsets.fromOffset() - 1), 0L);
+    SegmentScanner scanner = new SegmentScanner(disk, known);
+    for (Map.Entry<Long, Path> file : files.tailMap(first, true).entrySet()) {
+      Search search = new Search(file.getKey(), offsets);
+      long next = Objects.requireNonNullElse(files.higherKey(file.getKey()), Long.MAX_VALUE);
+      if (!scanner.scan(file.getValue(), file.getKey(), next, search) || search.found.isPresent()) {
+        return search.found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public ByteBuffer read(long segmentBaseOffset, int position, int sizeBytes) throws IOException {
+    try (DiskFile file =
+        disk.openForRead(folder.resolve(Segment.name(segmentBaseOffset, ".log")))) {
+      ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
+      file.read(bytes, position);
+      return bytes.flip();
+    }
+  }
+
+  /** Collects the first stretch of one segment that lies within the offsets. */
+  private final class Search implements SegmentScanner.Visitor {
+    private final long segmentBaseOffset;
+    private final OffsetRange offsets;
+    private Optional<ReadableBatches> found = Optional.empty();
+
+    Search(long segmentBaseOffset, OffsetRange offsets) {
+      this.segmentBaseOffset = segmentBaseOffset;
+      this.offsets = offsets;
+    }
+
+    @Override
+    public boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore) {
+      if (batch.lastOffset() < offsets.fromOffset()) {
+        return true;
+      }
+      boolean isWithin = batch.lastOffset() < offsets.toOffset();
+      if (found.isPresent()) {
+        return isWithin && extend(found.get(), batch);
+      }
+      long from = Math.min(batch.baseOffset(), Math.max(fromOffset, offsets.fromOffset()));
+      if (isWithin || (batch.baseOffset() >= offsets.toOffset() && from < offsets.toOffset())) {
+        found =
+            Optional.of(
+                new ReadableBatches(
+                    segmentBaseOffset,
+                    batch.position(),
+                    isWithin ? batch.size() : 0,
+                    from,
+                    isWithin ? batch.lastOffset() + 1 : offsets.toOffset(),
+                    batch.leaderEpoch(),
+                    batch.lastOffset(),
+                    epochBefore,
+                    batch.lastOffset() < highWatermark));
+      }
+      return isWithin;
+    }
+
+    private boolean extend(ReadableBatches run, BatchCursor batch) {
+      if (batch.leaderEpoch() != run.leaderEpoch()
+          || (run.isCommitted() && batch.lastOffset() >= highWatermark)
+          || batch.size() > MAX_STRETCH_BYTES - run.sizeBytes()) {
+        return false;
+      }
+      found =
+          Optional.of(
+              new ReadableBatches(
+                  segmentBaseOffset,
+                  run.position(),
+                  run.sizeBytes() + batch.size(),
+                  run.fromOffset(),
+                  batch.lastOffset() + 1,
+                  run.leaderEpoch(),
+                  batch.lastOffset(),
+                  run.epochBefore(),
+                  run.isCommitted()));
+      return true;
+    }
+
+    @Override
+    public boolean unreadable(Range bytes) {
+      return found.isEmpty();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.log.segment.LeaderEpoch;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What is known of a log's batches besides their own bytes. A batch's checksum covers neither its
+ * offsets nor its leader epoch, so a scan compares those with this.
+ *
+ * @param evidence of the checkpoints
+ * @param epochs the leader epochs by the offsets at which they begin
+ * @param epochsBelow the offset below which these epochs are certain
+ * @param newestEpoch no batch can have a later one
+ * @param isDense whether the log is neither compacted nor mirrored, so that it skips no offsets
+ */
+public record KnownBatches(
+    CheckpointedOffsets evidence,
+    NavigableMap<Long, Integer> epochs,
+    long epochsBelow,
+    int newestEpoch,
+    boolean isDense) {
+  private static final Logger LOG = LoggerFactory.getLogger(KnownBatches.class);
+
+  /** Reads the leader epochs of a log that is not open. */
+  public static KnownBatches read(
+      Disk disk, Path folder, CheckpointedOffsets evidence, int leaderEpoch, boolean isCompacted)
+      throws IOException {
+    Optional<EpochCache> stored = Optional.empty();
+    try {
+      stored = EpochCache.load(disk, folder.resolve(EpochCache.FILE));
+    } catch (MalformedFileException e) {
+      LOG.warn("The leader epochs are read from the batches: {}", e.getMessage());
+    }
+    EpochCache epochs = stored.orElseGet(EpochCache::new);
+    boolean isOwn = stored.isPresent() && !epochs.isKafkas();
+    return new KnownBatches(
+        evidence,
+        epochs.byStart(),
+        isOwn ? evidence.recoveryPoint() : 0,
+        Math.max(leaderEpoch, epochs.latest()),
+        !epochs.isKafkas() && !isCompacted && LeaderEpoch.eraOf(leaderEpoch) == 0);
+  }
+
+  /** The same with other epochs, such as those of the open log. */
+  public KnownBatches withEpochs(NavigableMap<Long, Integer> other, long certainBelow) {
+    return new KnownBatches(evidence, other, certainBelow, newestEpoch, isDense);
+  }
+
+  /** The epoch that is noted for an offset; -1 if there is none. */
+  int epochAt(long offset) {
+    Map.Entry<Long, Integer> noted = epochs.floorEntry(offset);
+    return noted == null ? -1 : noted.getValue();
+  }
+
+  /** Whether a batch is known to have ended right before an offset. */
+  boolean isBatchEnd(long offset) {
+    return offset == epochsBelow
+        || offset == evidence.recoveryPoint()
+        || offset == evidence.highWatermark();
+  }
+}

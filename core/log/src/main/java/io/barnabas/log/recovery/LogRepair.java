@@ -1,0 +1,276 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LogCondition;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFile.DiskFullException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Repairs a damaged log in place. Every readable batch stays where it is, and only the holes are
+ * filled from other replicas. So two replicas that are damaged in different places repair each
+ * other.
+ *
+ * <ol>
+ *   <li>{@link #survey} finds the holes.
+ *   <li>{@link #fetchFrom} copies what another replica has of them into temporary files.
+ *   <li>{@link #rewrite} puts those batches into the log, and skips the offsets that are still
+ *       missing.
+ * </ol>
+ *
+ * <p>The segments do not change before the last step, so a repair can be dropped at any time. The
+ * log must be closed. For one thread at a time.
+ */
+public final class LogRepair {
+  private static final int READ_BYTES = 1 << 20;
+
+  private final WatchedDisk disk;
+  private final Path folder;
+  private final FolderListing listing;
+
+  private final OffsetRange suspect;
+  private final long knownEndOffset;
+
+  /** The batches that were copied from other replicas, by their first offsets. */
+  private final NavigableMap<Long, BatchRun> patches = new TreeMap<>();
+
+  /** What is still missing, by the first offsets. */
+  private final NavigableMap<Long, Hole> holes = new TreeMap<>();
+
+  private KnownBatches known;
+  private Optional<LogSurvey> survey = Optional.empty();
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param suspect the offsets in which damage was found
+   * @param leastEndOffset up to which the log is known to have had records
+   */
+  public LogRepair(
+      WatchedDisk disk,
+      Path folder,
+      FolderListing listing,
+      KnownBatches known,
+      OffsetRange suspect,
+      long leastEndOffset) {
+    this.disk = disk;
+    this.folder = folder;
+    this.listing = listing;
+    this.known = known;
+    this.suspect = suspect;
+    knownEndOffset =
+        Math.max(Math.max(leastEndOffset, known.evidence().endOffset()), listing.highestOffset());
+  }
+
+  /**
+   * Scans the log, unless that has been done.
+   *
+   * @param checkNotStopping is called often, and throws to end the scan
+   */
+  public void survey(Runnable checkNotStopping) throws IOException {
+    if (survey.isEmpty()) {
+      LogSurvey made =
+          LogSurvey.of(disk, listing, known, suspect, knownEndOffset, checkNotStopping);
+      known = made.known();
+      made.holes().forEach(this::addHole);
+      survey = Optional.of(made);
+    }
+  }
+
+  private void addHole(Hole hole) {
+    if (hole.toOffset() > known.evidence().startOffset()) {
+      holes.put(hole.fromOffset(), hole);
+    }
+  }
+
+  /** What the log's own files have. Before the survey, the checkpoints stand in for the scan. */
+  public ReplicaLog summary(LogCondition condition) {
+    EpochEnd end =
+        survey
+            .map(LogSurvey::readableEnd)
+            .orElse(new EpochEnd(known.epochAt(knownEndOffset - 1), knownEndOffset));
+    long unreadable =
+        survey.stream()
+            .flatMap(it -> it.holes().stream())
+            .filter(hole -> hole.epochAfter().isPresent())
+            .mapToLong(hole -> wanted(hole).count())
+            .sum();
+    return new ReplicaLog(condition, end, 0, Math.max(knownEndOffset, end.endOffset()), unreadable);
+  }
+
+  /** The offsets that the log has had, and for which no batch was found so far. */
+  public List<OffsetRange> missing() {
+    return holes.values().stream().map(this::wanted).filter(range -> range.count() > 0).toList();
+  }
+
+  /** The part of a hole that is above the log start offset, and that is known to have existed. */
+  private OffsetRange wanted(Hole hole) {
+    long to = hole.epochAfter().isPresent() ? hole.toOffset() : knownEndOffset;
+    return new OffsetRange(
+        Math.min(to, Math.max(hole.fromOffset(), known.evidence().startOffset())), to);
+  }
+
+  /**
+   * Whether the survey has found nothing wrong, so that it does not explain the reported damage.
+   */
+  public boolean hasFoundNothing() {
+    LogSurvey made = survey.orElseThrow();
+    return made.holes().isEmpty()
+        && made.scanned().values().stream().allMatch(it -> it.unreadable().isEmpty());
+  }
+
+  /**
+   * Copies the batches that another replica has in the holes, as far as they are provably the ones
+   * that this log has lost.
+   *
+   * @param extendsEnd whether a log that has lost its end also takes the batches behind its known
+   *     end. They may have been acknowledged after the last checkpoint
+   * @return whether the replica has further batches in the holes, which may or may not be the lost
+   *     ones
+   */
+  public boolean fetchFrom(BatchSource source, boolean extendsEnd) throws IOException {
+    boolean hasOthers = false;
+    for (Hole hole : List.copyOf(holes.values())) {
+      long end = extendsEnd ? hole.toOffset() : wanted(hole).toOffset();
+      long from = hole.fromOffset();
+      while (from < end) {
+        // The proof differs below and above the certain epochs, so no stretch may span both.
+        long to = from < known.epochsBelow() ? Math.min(end, known.epochsBelow()) : end;
+        Optional<ReadableBatches> found = source.find(new OffsetRange(from, to));
+        if (found.isPresent() && !take(source, found.get())) {
+          if (from >= knownEndOffset && hole.epochAfter().isEmpty()) {
+            break;
+          }
+          hasOthers = true;
+        }
+        from = Math.max(from + 1, found.map(ReadableBatches::endOffset).orElse(to));
+      }
+    }
+    return hasOthers;
+  }
+
+  private boolean take(BatchSource source, ReadableBatches batches) throws IOException {
+    Map.Entry<Long, Hole> entry = holes.lowerEntry(batches.endOffset());
+    if (entry == null
+        || !fits(entry.getValue(), batches)
+        || !isSameHistory(entry.getValue(), batches)) {
+      return false;
+    }
+    if (batches.sizeBytes() > 0) {
+      patches.put(batches.fromOffset(), download(source, batches));
+    }
+    holes.remove(entry.getKey());
+    entry.getValue().without(batches).forEach(this::addHole);
+    return true;
+  }
+
+  private boolean fits(Hole hole, ReadableBatches batches) {
+    LogSurvey made = survey.orElseThrow();
+    Long base = made.baseOffsets().floor(hole.fromOffset());
+    // The log start offset may be within a batch, and then the lost first segment began earlier.
+    boolean beginsWithin =
+        batches.fromOffset() >= hole.fromOffset()
+            || (base == null && hole.fromOffset() == made.firstOffset());
+    ScannedSegment segment = base == null ? null : made.scanned().get(base);
+    boolean isTooLarge =
+        segment != null
+            && batches.endOffset() < segment.endOffset()
+            && segment.readableBytes()
+                    + batches.sizeBytes()
+                    + patches.subMap(segment.baseOffset(), segment.endOffset()).values().stream()
+                        .mapToLong(BatchRun::sizeBytes)
+                        .sum()
+                > Integer.MAX_VALUE;
+    return beginsWithin && batches.endOffset() <= hole.toOffset() && !isTooLarge;
+  }
+
+  /**
+   * Whether another replica's batches are the ones that were in a hole. A replica that has not
+   * followed the last leader can have other records at the same offsets. One leader writes each
+   * epoch, so two logs with a record of the same epoch agree on everything before it. Behind this
+   * log's last certain epoch, only committed records that continue it are known to be the same.
+   */
+  private boolean isSameHistory(Hole hole, ReadableBatches batches) {
+    int epoch = batches.leaderEpoch();
+    int noted = known.epochAt(batches.witnessOffset());
+    if (hole.epochAfter().equals(OptionalInt.of(epoch))) {
+      return true;
+    } else if (batches.witnessOffset() < known.epochsBelow()) {
+      return noted == epoch;
+    }
+    boolean continues =
+        batches.fromOffset() <= hole.fromOffset()
+            && (hole.epochBefore().isEmpty() || hole.epochBefore().equals(batches.epochBefore()));
+    boolean isBehindKnownEnd = hole.epochAfter().isEmpty() && hole.fromOffset() >= knownEndOffset;
+    return continues
+        && epoch >= noted
+        && epoch <= hole.epochAfter().orElse(known.newestEpoch())
+        && (batches.isCommitted() || isBehindKnownEnd);
+  }
+
+  /** Copies batches into a file that the next load of the log removes, and checks them. */
+  private BatchRun download(BatchSource source, ReadableBatches batches) throws IOException {
+    Path file = folder.resolve(Segment.name(batches.fromOffset(), ".patch.tmp"));
+    // A copy that fills the disk would make the appends of other logs fail.
+    if (2L * batches.sizeBytes() > disk.usableBytes(folder)) {
+      throw new DiskFullException("No space left on device");
+    }
+    disk.delete(file);
+    try (DiskFile patch = disk.openForAppend(file)) {
+      for (long done = 0; done < batches.sizeBytes(); done += READ_BYTES) {
+        patch.append(
+            source.read(
+                batches.segmentBaseOffset(),
+                Math.toIntExact(batches.position() + done),
+                (int) Math.min(READ_BYTES, batches.sizeBytes() - done)));
+      }
+      patch.fsync();
+    }
+    ScannedSegment copy =
+        ScannedSegment.read(
+            new SegmentScanner(disk, known),
+            file,
+            batches.fromOffset(),
+            batches.endOffset(),
+            () -> {});
+    if (copy.runs().size() != 1
+        || copy.readableBytes() != batches.sizeBytes()
+        || copy.endOffset() != batches.endOffset()
+        || copy.runs().getFirst().leaderEpoch() != batches.leaderEpoch()) {
+      throw new IOException(
+          "The batches from offset %s on changed while they were copied"
+              .formatted(batches.fromOffset()));
+    }
+    return copy.runs().getFirst();
+  }
+
+  /** The lowest offset that was copied from another replica. */
+  public OptionalLong firstCopiedOffset() {
+    return patches.isEmpty() ? OptionalLong.empty() : OptionalLong.of(patches.firstKey());
+  }
+
+  /**
+   * Makes the log loadable, as {@link LogRewrite} describes.
+   *
+   * @param notes gets the unreadable bytes if no records are lost
+   * @param losses gets them otherwise, and is told the lost offsets
+   * @return the log end offset
+   * @throws NotWrittenException if the disk is too full
+   */
+  public long rewrite(SetAsideFiles.Keeper notes, SetAsideFiles.Keeper losses, long nowMs)
+      throws IOException {
+    LogRewrite rewrite = new LogRewrite(disk, folder, survey.orElseThrow(), patches, nowMs);
+    rewrite.setAside(missing(), notes, losses);
+    return rewrite.run(listing, knownEndOffset);
+  }
+}

@@ -1,0 +1,47 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LogCondition;
+import java.util.Comparator;
+
+/**
+ * What a replica has of a partition's log, for a comparison with the other replicas.
+ *
+ * @param readableEnd behind the last readable batch, with that batch's leader epoch
+ * @param highWatermark as far as the replica knows it; 0 if its log is not open
+ * @param knownEndOffset up to which the replica is known to have had records, or should have
+ * @param unreadableOffsets how many offsets below the readable end it is known to lack
+ */
+public record ReplicaLog(
+    LogCondition condition,
+    EpochEnd readableEnd,
+    long highWatermark,
+    long knownEndOffset,
+    long unreadableOffsets) {
+  /** Orders logs by the leader epoch of their last record, and then by their length. */
+  public static final Comparator<ReplicaLog> BY_NEWEST_RECORD =
+      Comparator.comparingInt((ReplicaLog log) -> log.readableEnd.epoch())
+          .thenComparingLong(ReplicaLog::endOffset);
+
+  public static ReplicaLog intact(EpochEnd end, long highWatermark) {
+    return new ReplicaLog(LogCondition.INTACT, end, highWatermark, end.endOffset(), 0);
+  }
+
+  /** A log whose tail may or may not have been acknowledged. */
+  public static ReplicaLog ambiguous(EpochEnd readableEnd) {
+    return new ReplicaLog(LogCondition.AMBIGUOUS_TAIL, readableEnd, 0, readableEnd.endOffset(), 0);
+  }
+
+  public boolean isIntact() {
+    return condition == LogCondition.INTACT;
+  }
+
+  /** Whether the log is known to lack records that it has had, or should have. */
+  public boolean isDamaged() {
+    return !isIntact() && condition != LogCondition.AMBIGUOUS_TAIL;
+  }
+
+  public long endOffset() {
+    return readableEnd.endOffset();
+  }
+}

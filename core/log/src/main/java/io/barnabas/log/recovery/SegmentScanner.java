@@ -1,0 +1,158 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.recovery.SetAsideFiles.Range;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+
+/**
+ * Finds every readable batch of consecutive segments, also behind unreadable bytes. It only reads,
+ * so the log may be open. For one thread.
+ */
+final class SegmentScanner {
+  private static final int READ_BYTES = 256 * 1024;
+
+  /** Receives the content of a segment in the order of the file. */
+  interface Visitor {
+    /**
+     * Receives a readable batch, and returns whether the scan goes on.
+     *
+     * @param fromOffset the offset from which on the log certainly has no other batch before this
+     *     one. It is below the batch's base offset where compaction has left a gap
+     * @param epochBefore of the batch that ends at that offset; empty if that one was not read
+     */
+    boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore);
+
+    /** Receives bytes that are no batch of this log, and returns whether the scan goes on. */
+    boolean unreadable(Range bytes);
+  }
+
+  private final Disk disk;
+  private final KnownBatches known;
+
+  // Of the last readable batch.
+  private long endOffset = -1;
+  private int epoch = -1;
+
+  private int epochMismatches;
+  private boolean hasUnnotedEpoch;
+
+  SegmentScanner(Disk disk, KnownBatches known) {
+    this.disk = disk;
+    this.known = known;
+  }
+
+  /**
+   * Scans the next segment, and returns false if the visitor has ended the scan.
+   *
+   * @param nextBaseOffset of the following segment; {@link Long#MAX_VALUE} if there is none
+   */
+  boolean scan(Path file, long baseOffset, long nextBaseOffset, Visitor visitor)
+      throws IOException {
+    try (DiskFile opened = disk.openForRead(file)) {
+      var segment = new SegmentBytes(opened, baseOffset, Math.toIntExact(opened.size()));
+      int position = 0;
+      while (position < segment.size()) {
+        OptionalInt bad = visitReadable(segment, position, nextBaseOffset, visitor);
+        if (bad.isEmpty()) {
+          return false;
+        } else if (bad.getAsInt() == segment.size()) {
+          return true;
+        }
+        position =
+            ValidBatchSearch.behind(
+                    segment, bad.getAsInt(), Math.max(endOffset, Math.max(1, baseOffset)))
+                .orElse(segment.size());
+        if (!visitor.unreadable(new Range(bad.getAsInt(), position))) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  /**
+   * Returns where the readable batches from a position on end; empty if the visitor has stopped.
+   */
+  private OptionalInt visitReadable(
+      SegmentBytes segment, int from, long nextBaseOffset, Visitor visitor) throws IOException {
+    BatchCursor batch = new BatchCursor(segment.file(), from, segment.size(), READ_BYTES);
+    int position = from;
+    while (batch.advance()) {
+      boolean followsUnreadable = position == from && from > 0;
+      long expected = Math.max(endOffset, segment.baseOffset());
+      if (!batch.isPlausible(expected)
+          || batch.lastOffset() >= nextBaseOffset
+          || batch.lastOffset() - segment.baseOffset() > Integer.MAX_VALUE
+          || !hasItsEpoch(segment, batch)
+          || !hasItsOffsets(segment, batch, expected, nextBaseOffset, followsUnreadable)
+          || !batch.crcHolds()) {
+        break;
+      }
+      long fromOffset = followsUnreadable ? batch.baseOffset() : expected;
+      OptionalInt epochBefore =
+          fromOffset == endOffset ? OptionalInt.of(epoch) : OptionalInt.empty();
+      position += batch.size();
+      endOffset = batch.lastOffset() + 1;
+      epoch = batch.leaderEpoch();
+      if (!visitor.readable(batch, fromOffset, epochBefore)) {
+        return OptionalInt.empty();
+      }
+    }
+    return OptionalInt.of(position);
+  }
+
+  /**
+   * Whether the noted leader epochs are more likely to be wrong than the batches, as when their
+   * file is an older copy. One flipped bit explains only one batch with another epoch.
+   */
+  boolean contradictsEpochs() {
+    return epochMismatches > 1 || hasUnnotedEpoch;
+  }
+
+  /** A flipped bit that raises an epoch must not cost all the batches behind it. */
+  private boolean hasItsEpoch(SegmentBytes segment, BatchCursor batch) throws IOException {
+    int own = batch.leaderEpoch();
+    if (own < epoch) {
+      return false;
+    } else if (batch.lastOffset() < known.epochsBelow()) {
+      boolean isNoted = EpochCache.isNoted(known.epochs(), batch);
+      if (!isNoted && batch.crcHolds()) {
+        epochMismatches++;
+        hasUnnotedEpoch |= own > known.epochAt(Long.MAX_VALUE) && own <= known.newestEpoch();
+      }
+      return isNoted;
+    } else if (own == epoch) {
+      return true;
+    }
+    BatchCursor next = segment.cursor(batch.position() + batch.size());
+    boolean isContradicted =
+        next.advance()
+            && next.isPlausible(0)
+            && next.leaderEpoch() >= epoch
+            && next.leaderEpoch() < own;
+    return own <= known.newestEpoch() && !isContradicted;
+  }
+
+  /** A batch that skips offsets needs a confirmation by what follows it. */
+  private boolean hasItsOffsets(
+      SegmentBytes segment,
+      BatchCursor batch,
+      long expected,
+      long nextBaseOffset,
+      boolean followsUnreadable)
+      throws IOException {
+    long end = batch.lastOffset() + 1;
+    if (batch.baseOffset() == expected || end == nextBaseOffset || known.isBatchEnd(end)) {
+      return true;
+    }
+    BatchCursor next = segment.cursor(batch.position() + batch.size());
+    return next.advance() && next.isPlausible(expected)
+        ? next.baseOffset() >= end
+        : followsUnreadable || !known.isDense();
+  }
+}

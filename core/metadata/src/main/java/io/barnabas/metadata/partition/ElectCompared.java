@@ -1,0 +1,81 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Elects the leaders that the controller has chosen by comparing logs: after a crash of the
+ * replicas that could lead, or after a follower has proved that the last leader lost records.
+ * Returns how many partitions have a leader by this.
+ */
+public record ElectCompared(List<Choice> choices) implements Command<Integer> {
+  public ElectCompared {
+    choices = List.copyOf(choices);
+  }
+
+  /**
+   * The replicas with the newest records. They become the ISR, and one of them leads.
+   *
+   * @param partitionEpoch of the state in which the logs were compared
+   * @param newest with the epochs of their brokers. A broker that has restarted since it reported
+   *     its log may have lost records
+   */
+  public record Choice(
+      Uuid topicId, int partition, int partitionEpoch, List<AlterPartition.Member> newest) {
+    public Choice {
+      newest = List.copyOf(newest);
+    }
+  }
+
+  @Override
+  public boolean isMembers() {
+    return true;
+  }
+
+  @Override
+  public Decision<Integer> decide(ClusterImage image, long nowMs) {
+    Elections elections = new Elections(image);
+    // Nodes of earlier releases cannot read the newer cause.
+    Causes causes =
+        Causes.of(
+            ReleaseLevels.hasReplicaHealth(image) ? Cause.Type.LOGS_COMPARED : Cause.Type.RESTORE);
+    List<MetadataRecord> records = new ArrayList<>();
+    for (Choice choice : choices) {
+      if (isCurrent(image, elections, choice)) {
+        new PartitionChange(
+                elections,
+                image.topicById(choice.topicId()).orElseThrow(),
+                choice.partition(),
+                causes)
+            .inSync(choice.newest().stream().map(AlterPartition.Member::broker).toList())
+            .electedRecord()
+            .ifPresent(records::add);
+      }
+    }
+    return new Decision<>(elections.inShort(records), records.size());
+  }
+
+  private static boolean isCurrent(ClusterImage image, Elections elections, Choice choice) {
+    return image
+        .partition(choice.topicId(), choice.partition())
+        .filter(state -> state.partitionEpoch() == choice.partitionEpoch())
+        .filter(
+            state -> choice.newest().stream().allMatch(member -> canLead(elections, state, member)))
+        .isPresent();
+  }
+
+  private static boolean canLead(
+      Elections elections, PartitionImage state, AlterPartition.Member member) {
+    return elections.broker(member.broker()).filter(it -> it.epoch() == member.epoch()).isPresent()
+        && elections.isThere(member.broker(), state.directoryOf(member.broker()));
+  }
+}

@@ -1,0 +1,361 @@
+package io.barnabas.replica.recovery;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.recovery.LogRepair;
+import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.Reliance;
+import io.barnabas.log.recovery.ReplicaLog;
+import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.LogCondition;
+import io.barnabas.log.settings.LogConfig;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.metadata.recovery.ReplicaVersion;
+import io.barnabas.replica.link.DirectoryReporter;
+import io.barnabas.replica.link.RecoveryLinks;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the logs of this node's replicas. It gathers the inputs of {@link RecoveryTable}, and
+ * carries out the action that the table names. Thread-safe, except for two calls about one replica
+ * at a time.
+ */
+public final class ReplicaRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
+
+  /** The result of {@link #open}. */
+  public sealed interface Outcome {}
+
+  /** The log may be served. */
+  public record Opened(PartitionLog log) implements Outcome {}
+
+  /**
+   * The log must stay closed.
+   *
+   * @param reason follows "is offline:" in a sentence for the operator
+   * @param isRetried whether to try again soon, even without a change of the metadata
+   */
+  public record Offline(String reason, boolean isRetried) implements Outcome {}
+
+  private final int nodeId;
+  private final LogDirectories directories;
+  private final BatchSearch.Context node;
+  private final DirectoryReporter reporter;
+  private final Map<TopicIdPartition, UnservedReplica> unserved = new ConcurrentHashMap<>();
+
+  /** The version in which each replica was repaired. The metadata may not have the report yet. */
+  private final Map<TopicIdPartition, ReplicaVersion> repaired = new ConcurrentHashMap<>();
+
+  /**
+   * Starts no thread yet.
+   *
+   * @param wake makes the caller {@link #open} a topic's offline replicas again; must not block
+   */
+  public ReplicaRecovery(
+      World world,
+      int nodeId,
+      LogDirectories directories,
+      RecoveryLinks links,
+      Supplier<ClusterImage> images,
+      Consumer<Uuid> wake) {
+    this.nodeId = nodeId;
+    this.directories = directories;
+    reporter = links.reporter();
+    node =
+        new BatchSearch.Context(
+            world, nodeId, links, images, new DiskWorkers(world, "barnabas-repairs"), wake);
+  }
+
+  /** Opens a log if that is allowed, and creates it if the replica is new. */
+  public Outcome open(
+      LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
+      throws IOException {
+    UnservedReplica replica = unserved.get(id);
+    if (replica == null) {
+      replica = note(directory, id, inspect(directory, id, known, config), known);
+    }
+    while (true) {
+      try {
+        return carryOut(decide(replica, known, config), replica, known, config);
+      } catch (CorruptLogException further) {
+        // The action has met damage that the inspection did not reach. No action opens such a log
+        // again before a new comparison, so this ends.
+        replica = note(directory, id, new Inspection.Damaged(further), known);
+      }
+    }
+  }
+
+  private Inspection inspect(
+      LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
+      throws IOException {
+    try {
+      return new Inspection.Intact(
+          mustReopen(id, known)
+              ? directory.reopen(
+                  id, config, known.leaderEpoch(), known.healthOf(nodeId) == ReplicaHealth.CORRUPT)
+              : directory.openOrCreate(id, config, opening(known, Opening.Tail.KEEP)));
+    } catch (CorruptLogException finding) {
+      return new Inspection.Damaged(finding);
+    }
+  }
+
+  private UnservedReplica note(
+      LogDirectory directory, TopicIdPartition id, Inspection inspection, PartitionImage known) {
+    long knownEndOffset = 0;
+    if (inspection instanceof Inspection.Damaged || mustReopen(id, known)) {
+      knownEndOffset = directories.knownEndOffset(id);
+    }
+    if (inspection instanceof Inspection.Damaged(CorruptLogException finding)
+        && finding.condition() == LogCondition.OUTDATED) {
+      knownEndOffset = finding.lastOffset() + 1;
+    }
+    UnservedReplica before = unserved.get(id);
+    boolean isOwnDamage =
+        !mustReopen(id, known)
+            || known.isr().contains(nodeId)
+            || (before != null && before.health(known) == ReplicaHealth.CORRUPT);
+    UnservedReplica replica =
+        new UnservedReplica(
+            node,
+            directory,
+            id,
+            inspection,
+            Optional.of(known.versionOf(nodeId)).filter(_ -> isOwnDamage),
+            Math.max(knownEndOffset, before == null ? 0 : before.knownEndOffset()));
+    if (before != null) {
+      before.cancel();
+    }
+    if (inspection.condition() != LogCondition.INTACT
+        && inspection.condition() != LogCondition.TORN_TAIL) {
+      repaired.remove(id);
+    }
+    unserved.put(id, replica);
+    return replica;
+  }
+
+  private RecoveryAction decide(UnservedReplica replica, PartitionImage known, LogConfig config)
+      throws IOException {
+    ReplicaHealth health =
+        isRepaired(replica.id(), known) ? ReplicaHealth.INTACT : replica.health(known);
+    Function<OtherLogs, RecoveryAction> table =
+        others ->
+            RecoveryTable.decide(
+                new RecoveryTable.Situation(
+                    health,
+                    replica.inspection().condition(),
+                    reliance(known),
+                    others,
+                    node.links().skipsLostRecords()));
+    RecoveryAction action = table.apply(OtherLogs.NOT_COMPARED);
+    return action == RecoveryAction.COMPARE
+        ? table.apply(replica.compare(known, reliance(known), completeCopies(known), config))
+        : action;
+  }
+
+  private Reliance reliance(PartitionImage known) {
+    if (!known.isReliedOn(nodeId)) {
+      return Reliance.NONE;
+    }
+    return completeCopies(known).isEmpty() ? Reliance.SOLE : Reliance.SHARED;
+  }
+
+  /** The other replicas that should have all acknowledged records. */
+  private List<Integer> completeCopies(PartitionImage known) {
+    return Stream.concat(known.isr().stream(), known.elr().stream())
+        .filter(broker -> broker != nodeId && !known.needsRepair(broker))
+        .toList();
+  }
+
+  private Opening opening(PartitionImage known, Opening.Tail tail) {
+    return new Opening(
+        tail,
+        known.leaderEpoch(),
+        reliance(known),
+        known.isReliedOn(nodeId) || known.isr().size() == 1);
+  }
+
+  private Outcome carryOut(
+      RecoveryAction action, UnservedReplica replica, PartitionImage known, LogConfig config)
+      throws IOException {
+    LogDirectory directory = replica.directory();
+    TopicIdPartition id = replica.id();
+    boolean isNew = replica.isNew(action);
+    return switch (action) {
+      case SERVE -> serve(((Inspection.Intact) replica.inspection()).log(), known);
+      case TRUNCATE ->
+          serve(directory.openOrCreate(id, config, opening(known, Opening.Tail.TRUNCATE)), known);
+      case COMPARE -> new Offline(whyOffline(replica, known), true);
+      case REPORT_CORRUPTION -> {
+        if (isNew) {
+          LOG.error(
+              "{} is corrupt and offline on this node: {}",
+              id.topicPartition(),
+              replica.describe());
+        }
+        reporter.corrupt(id);
+        yield new Offline(whyOffline(replica, known), false);
+      }
+      case REPAIR, SALVAGE -> serve(finishRepair(replica, known, config), known);
+      case FETCH_TAIL -> serve(fetchTail(replica, known, config), known);
+      case COPY_AGAIN -> serve(copyAgain(replica, known, config), known);
+      case STAY_OFFLINE -> {
+        String reason = whyOffline(replica, known);
+        if (isNew) {
+          LOG.warn("{} stays offline, and keeps its files: {}", id.topicPartition(), reason);
+        }
+        yield new Offline(reason, true);
+      }
+    };
+  }
+
+  private Outcome serve(PartitionLog log, PartitionImage known) {
+    TopicIdPartition id = log.id();
+    Uuid directory = directories.idOf(directories.of(log));
+    Objects.requireNonNull(unserved.remove(id), "it was inspected").cancel();
+    if (known.healthOf(nodeId) == ReplicaHealth.INTACT) {
+      reporter.isIn(id, directory);
+    } else {
+      repaired.put(id, known.versionOf(nodeId));
+      reporter.repaired(id, directory, known.versionOf(nodeId));
+    }
+    return new Opened(log);
+  }
+
+  private PartitionLog finishRepair(UnservedReplica replica, PartitionImage known, LogConfig config)
+      throws IOException {
+    LogRepair repair = replica.takeRepair();
+    boolean isLossAccepted = replica.health(known) == ReplicaHealth.LOSS_ACCEPTED;
+    PartitionLog log =
+        replica.directory().finishRepair(replica.id(), config, repair, isLossAccepted);
+    if (repair.missing().isEmpty()) {
+      LOG.info("{} is repaired, and has all of its records", replica.id().topicPartition());
+    } else {
+      LOG.warn(
+          "{} has lost records. It serves the others, and goes on at offset {}",
+          replica.id().topicPartition(),
+          log.view().logEndOffset());
+    }
+    return log;
+  }
+
+  private PartitionLog fetchTail(UnservedReplica replica, PartitionImage known, LogConfig config)
+      throws IOException {
+    PartitionLog log =
+        replica
+            .directory()
+            .openOrCreate(replica.id(), config, opening(known, Opening.Tail.REFETCH));
+    LOG.info(
+        "{} keeps its records below offset {}, and copies the rest from node {}",
+        replica.id().topicPartition(),
+        log.view().logEndOffset(),
+        known.leader());
+    return log;
+  }
+
+  private PartitionLog copyAgain(UnservedReplica replica, PartitionImage known, LogConfig config)
+      throws IOException {
+    Optional<Path> aside =
+        replica
+            .directory()
+            .setCorruptAside(
+                replica.id(),
+                "The replica was corrupt, and was copied again. %s.".formatted(replica.describe()));
+    PartitionLog log = replica.directory().openOrCreate(replica.id(), config);
+    LOG.info(
+        "{} is copied again from node {}; {}",
+        replica.id().topicPartition(),
+        known.leader(),
+        aside
+            .map(path -> "the old files are in " + path)
+            .orElse("this directory has no old files of it"));
+    return log;
+  }
+
+  /** The command comes before the details, because reports shorten the text. */
+  private String whyOffline(UnservedReplica replica, PartitionImage known) {
+    String command =
+        "'barnabas cluster elect-unclean %s:%s'"
+            .formatted(replica.id().topic(), replica.id().partition());
+    ReplicaHealth health = replica.health(known);
+    if (health == ReplicaHealth.LOSS_ACCEPTED) {
+      return "it was elected uncleanly, and salvages its records. " + replica.describe();
+    } else if (health == ReplicaHealth.INTACT
+        && replica.inspection().condition() == LogCondition.AMBIGUOUS_TAIL
+        && reliance(known) == Reliance.SHARED) {
+      return "its end may be torn, and not all of the nodes %s have reported their log end offsets. %s ends the wait. %s"
+          .formatted(completeCopies(known), command, replica.describe());
+    } else if (reliance(known) == Reliance.SOLE) {
+      return "its data is corrupt, and no other replica is known to have all of it. %s accepts the loss. %s"
+          .formatted(command, replica.describe());
+    }
+    return "its data is corrupt, and will be copied from the leader: " + replica.describe();
+  }
+
+  /**
+   * Notes damage that was found in an open log. The next {@link #open} decides about it.
+   *
+   * @return the reason why the replica is offline
+   */
+  public String found(
+      LogDirectory directory,
+      TopicIdPartition id,
+      CorruptLogException finding,
+      PartitionImage known) {
+    // At once, because the leader is replaced only after this report.
+    reporter.corrupt(id);
+    return whyOffline(note(directory, id, new Inspection.Damaged(finding), known), known);
+  }
+
+  /** Reports a damaged replica whose directory has failed, so that {@link #open} is not called. */
+  public void reportIfDamaged(TopicIdPartition id) {
+    UnservedReplica replica = unserved.get(id);
+    if (replica != null && replica.summary().filter(log -> !log.isDamaged()).isEmpty()) {
+      reporter.corrupt(id);
+    }
+  }
+
+  private boolean isRepaired(TopicIdPartition id, PartitionImage known) {
+    ReplicaVersion version = repaired.get(id);
+    return version != null && known.isCurrent(nodeId, version);
+  }
+
+  /** Whether the metadata has a replica as damaged, and this node has not repaired it since. */
+  public boolean mustReopen(TopicIdPartition id, PartitionImage known) {
+    return known.healthOf(nodeId) != ReplicaHealth.INTACT && !isRepaired(id, known);
+  }
+
+  /** What a replica has that is not served. For any thread. */
+  public Optional<ReplicaLog> summary(TopicIdPartition id) {
+    return Optional.ofNullable(unserved.get(id)).flatMap(UnservedReplica::summary);
+  }
+
+  /** Forgets a replica that has left its directory. */
+  public void left(TopicIdPartition id) {
+    Optional.ofNullable(unserved.remove(id)).ifPresent(UnservedReplica::cancel);
+    repaired.remove(id);
+  }
+
+  /** Ends the comparisons. No log may be opened afterwards. */
+  public void stop() {
+    unserved.values().forEach(UnservedReplica::cancel);
+    node.workers().stop();
+  }
+}

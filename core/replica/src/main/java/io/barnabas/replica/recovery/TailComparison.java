@@ -1,0 +1,76 @@
+package io.barnabas.replica.recovery;
+
+import io.barnabas.log.recovery.ReplicaLog;
+import io.barnabas.replica.link.LogEnds;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * Compares a log that has an ambiguous tail with the other members of the ISR and the ELR. Each of
+ * them has had all acknowledged records. So if one is intact and no longer than this log's readable
+ * part, the tail was never acknowledged. If all are ambiguous, as after a power loss of all nodes,
+ * the longest readable log has all acknowledged records. For one thread at a time.
+ */
+final class TailComparison {
+  /** One start of a broker. Before the next one, an operator may have put files back. */
+  private record Asked(int broker, long brokerEpoch) {}
+
+  private final LogEnds others;
+  private final TopicIdPartition id;
+  private final ReplicaLog own;
+  private final Runnable onResponse;
+  private final Map<Asked, CompletableFuture<Optional<ReplicaLog>>> responses = new HashMap<>();
+
+  /**
+   * Asks no broker yet.
+   *
+   * @param onResponse is called when {@link #compare} may have a new result; must not block
+   */
+  TailComparison(LogEnds others, TopicIdPartition id, ReplicaLog own, Runnable onResponse) {
+    this.others = others;
+    this.id = id;
+    this.own = own;
+    this.onResponse = onResponse;
+  }
+
+  /** The result as far as these brokers have responded. Asks those again that have failed to. */
+  OtherLogs compare(Collection<Integer> brokers) {
+    boolean haveAllResponded = true;
+    boolean isAnyIntact = false;
+    for (int broker : brokers) {
+      CompletableFuture<Optional<ReplicaLog>> response =
+          responses.compute(
+              new Asked(broker, others.brokerEpoch(broker)),
+              (_, before) ->
+                  before == null || before.isCompletedExceptionally() ? ask(broker) : before);
+      if (response.state() != Future.State.SUCCESS) {
+        haveAllResponded = false;
+      } else if (response.resultNow().filter(this::isLonger).isPresent()) {
+        return OtherLogs.HAVE_THEM;
+      } else {
+        isAnyIntact |= response.resultNow().filter(ReplicaLog::isIntact).isPresent();
+      }
+    }
+    return haveAllResponded || isAnyIntact ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
+  }
+
+  private CompletableFuture<Optional<ReplicaLog>> ask(int broker) {
+    CompletableFuture<Optional<ReplicaLog>> response = others.ask(broker, id);
+    var _ = response.thenRun(onResponse);
+    return response;
+  }
+
+  /**
+   * An intact leader reports its own epoch even if that has no record, so only its length counts.
+   */
+  private boolean isLonger(ReplicaLog other) {
+    return other.isIntact()
+        ? other.endOffset() > own.endOffset()
+        : ReplicaLog.BY_NEWEST_RECORD.compare(other, own) > 0;
+  }
+}
