@@ -43,7 +43,8 @@ class SetAsideReportsTest {
                   "Why.",
                   false,
                   Optional.empty(),
-                  true)));
+                  true,
+                  List.of())));
 
   private static Damaged folder(String topic, int number, String reason) {
     TopicPartition partition = new TopicPartition(topic, number);
@@ -55,7 +56,8 @@ class SetAsideReportsTest {
         reason,
         false,
         Optional.empty(),
-        true);
+        true,
+        List.of());
   }
 
   private static SetAsideQuery of(String topic) {
@@ -97,7 +99,8 @@ class SetAsideReportsTest {
   private static Damaged loss(int number, Optional<Uuid> topicId) {
     Damaged note =
         folder(LONG.substring(0, 255 - ("-" + number + SUFFIX).length()), number, "Why.");
-    return new Damaged(note.folder(), note.partition(), number, 10, "Why.", true, topicId, true);
+    return new Damaged(
+        note.folder(), note.partition(), number, 10, "Why.", true, topicId, true, List.of());
   }
 
   private static Losses losses(List<Damaged> folders, Access access) {

@@ -516,6 +516,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
     services.later(0, () -> services.damaged().removeAllOf(topic));
   }
 
+  @Override
+  public Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset) {
+    return services.damaged().unreadableFrom(id, offset);
+  }
+
   /** The folders with files that were set aside, the newest first. Never waits. */
   public List<DamagedFolders.Damaged> damaged() {
     return services.damaged().all();

@@ -218,7 +218,10 @@ final class LogRecovery {
     }
     SetAsideFiles.Keeper notes = reason -> directory.damaged().forPartition(id, reason);
     SetAsideFiles.Keeper losses =
-        isLossAccepted ? notes : reason -> directory.damaged().forLoss(id, reason);
+        isLossAccepted
+            ? notes
+            : reason ->
+                directory.damaged().forLoss(id, reason).withUnreadable(repair.missingBeforeEnd());
     files.bounds().put(id, evidenceOf(id).startOffset(), repair.rewrite(notes, losses, nowMs()));
   }
 

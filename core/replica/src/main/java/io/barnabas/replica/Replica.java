@@ -299,6 +299,15 @@ public final class Replica {
   }
 
   /**
+   * As {@link #read}, but fails with CORRUPT_MESSAGE at offsets whose loss is not accepted. The
+   * node's own readers skip those, or one corrupt batch would stop all groups of a coordinator.
+   */
+  public ReplicaRead readForConsumer(FetchSpec spec) {
+    reads.checkNotLost(spec.fetchOffset());
+    return read(spec);
+  }
+
+  /**
    * Responds like {@link #read} but without records, at any offset, for a consumer that should read
    * from another replica.
    *

@@ -3,12 +3,14 @@ package io.barnabas.replica;
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.partition.OffsetAndTimestamp;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.remote.RemotePrefix;
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -101,8 +103,29 @@ final class ReplicaReads {
     Optional<EpochEnd> diverging = divergence(view, spec);
     long stable = log.lastStableOffset(highWatermark);
     long upTo = end(view, spec, highWatermark, stable);
-    LogSlice slice = diverging.isPresent() ? LogSlice.EMPTY : slice(spec, upTo);
+    LogSlice slice =
+        diverging.isPresent() ? LogSlice.EMPTY : slice(spec, beforeUnreadable(spec, upTo));
     return new ReplicaRead(slice, highWatermark, stable, view.logStartOffset(), upTo, diverging);
+  }
+
+  /** Ends a read where unreadable offsets begin, so that a consumer's next fetch meets them. */
+  private long beforeUnreadable(FetchSpec spec, long upTo) {
+    Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), spec.fetchOffset());
+    return next.isPresent() && next.get().fromOffset() > spec.fetchOffset()
+        ? Math.min(upTo, next.get().fromOffset())
+        : upTo;
+  }
+
+  /** As {@link Replica#readForConsumer}. */
+  void checkNotLost(long offset) {
+    Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), offset);
+    if (next.isPresent()
+        && next.get().fromOffset() <= offset
+        && offset >= log.view().logStartOffset()) {
+      throw new CorruptRecordException(
+          "The offsets %s of %s are corrupt. Seek past them, or run 'barnabas cluster accept-loss'"
+              .formatted(next.get(), log.id().topicPartition()));
+    }
   }
 
   /** As {@link Replica#readNothing}. */

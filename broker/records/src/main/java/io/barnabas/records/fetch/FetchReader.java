@@ -170,7 +170,8 @@ final class FetchReader {
         result.nearer(place, replica, replica.readNothing(spec), nearer.getAsInt());
         return 0;
       }
-      ReplicaRead read = follower == null ? replica.read(spec) : replica.read(spec, follower);
+      ReplicaRead read =
+          follower == null ? replica.readForConsumer(spec) : replica.read(spec, follower);
       if (follower != null && follower.isNew() && read.divergingEpoch().isEmpty()) {
         partition.reportCompactedEnd(replica, follower.broker());
       } else if (follower != null && read.divergingEpoch().isPresent()) {

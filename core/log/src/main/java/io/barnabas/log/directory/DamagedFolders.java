@@ -6,6 +6,7 @@ import static java.util.Comparator.comparingLong;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
+import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
@@ -25,6 +26,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -64,6 +67,7 @@ public final class DamagedFolders {
    *     serves, and no operator has accepted that yet
    * @param topicId of an unaccepted loss; empty for other folders, and if the marker is corrupt
    * @param hasRecords whether it has a segment
+   * @param unreadable the offsets that consumers cannot pass while the loss is not accepted
    */
   public record Damaged(
       Path folder,
@@ -73,7 +77,8 @@ public final class DamagedFolders {
       String reason,
       boolean isUnacceptedLoss,
       Optional<Uuid> topicId,
-      boolean hasRecords) {
+      boolean hasRecords,
+      List<OffsetRange> unreadable) {
     /** Whether the topic's name may lack its end. */
     public boolean isNameCut() {
       return PartitionFolders.isCut(folder);
@@ -86,6 +91,13 @@ public final class DamagedFolders {
   private final PartitionFolders folders;
   private final ReservedSpace reserve;
   private final Map<Path, Damaged> known = new ConcurrentHashMap<>();
+
+  /**
+   * The folders with unreadable offsets. Every fetch of a consumer looks here, so it is an index.
+   */
+  private final Map<PartitionId, Set<Path>> withUnreadable = new ConcurrentHashMap<>();
+
+  private record PartitionId(Uuid topicId, int partition) {}
 
   private boolean isSearched;
 
@@ -146,8 +158,52 @@ public final class DamagedFolders {
     note(folder);
   }
 
+  /**
+   * The first skipped offsets from an offset on that consumers must not pass, because their loss is
+   * not accepted. Never waits.
+   */
+  public Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset) {
+    if (withUnreadable.isEmpty()) {
+      return Optional.empty();
+    }
+    return withUnreadable
+        .getOrDefault(new PartitionId(id.topicId(), id.partition()), Set.of())
+        .stream()
+        .flatMap(folder -> Stream.ofNullable(known.get(folder)))
+        .flatMap(folder -> folder.unreadable().stream())
+        .filter(range -> range.toOffset() > offset)
+        .min(comparingLong(OffsetRange::fromOffset));
+  }
+
+  private void index(Damaged folder) {
+    if (!folder.unreadable().isEmpty()
+        && folder.topicId().isPresent()
+        && folder.partition().isPresent()) {
+      withUnreadable.merge(
+          new PartitionId(folder.topicId().get(), folder.partition().get().partition()),
+          Set.of(folder.folder()),
+          (some, more) ->
+              Stream.concat(some.stream(), more.stream()).collect(Collectors.toUnmodifiableSet()));
+    }
+  }
+
+  private boolean hasUnreadable(Path folder) {
+    return Stream.ofNullable(known.get(folder)).anyMatch(it -> !it.unreadable().isEmpty());
+  }
+
+  private List<OffsetRange> unreadableIn(Path folder) throws IOException {
+    Path file = folder.resolve(SetAsideFiles.UNREADABLE_OFFSETS);
+    return disk.exists(file)
+        ? textIn(file).lines().flatMap(line -> OffsetRange.parse(line).stream()).toList()
+        : List.of();
+  }
+
   private void note(Path folder) throws IOException {
-    read(folder).ifPresent(damaged -> known.put(folder, damaged));
+    read(folder)
+        .ifPresent(damaged -> {
+          known.put(folder, damaged);
+          index(damaged);
+        });
   }
 
   private Optional<Damaged> read(Path folder) throws IOException {
@@ -173,7 +229,8 @@ public final class DamagedFolders {
               disk.exists(reason) ? textIn(reason) : WITHOUT_REASON,
               isLoss,
               isLoss ? topicIdIn(marker) : Optional.empty(),
-              folders.hasSegments(folder)));
+              folders.hasSegments(folder),
+              isLoss ? unreadableIn(folder) : List.of()));
     } catch (NoSuchFileException | NotDirectoryException e) {
       LOG.info("{} is no folder, or is being removed", folder);
       return Optional.empty();
@@ -233,6 +290,7 @@ public final class DamagedFolders {
 
   /** Forgets the folders that the operator has removed, and keeps the others within their bound. */
   public void tidy() throws IOException {
+    withUnreadable.values().removeIf(some -> some.stream().noneMatch(this::hasUnreadable));
     if (isSearched && known.isEmpty()) {
       return;
     }
@@ -240,7 +298,11 @@ public final class DamagedFolders {
     for (Path folder : folders.damaged()) {
       if (!gone.remove(folder) && !isSearched) {
         // Another thread may have completed the folder since it was read here.
-        read(folder).ifPresent(damaged -> known.putIfAbsent(folder, damaged));
+        read(folder)
+            .ifPresent(damaged -> {
+              known.putIfAbsent(folder, damaged);
+              index(damaged);
+            });
       }
     }
     known.keySet().removeAll(gone);
@@ -306,11 +368,14 @@ public final class DamagedFolders {
     }
   }
 
-  /** Leaves only the reason and the marker in a folder. */
+  /** Leaves only the files that describe the loss in a folder. */
   private void removeRecords(Path folder) throws IOException {
     try {
       for (Path name : disk.list(folder)) {
-        if (!Set.of(SetAsideFiles.REASON, SetAsideFiles.UNACCEPTED_LOSS)
+        if (!Set.of(
+                SetAsideFiles.REASON,
+                SetAsideFiles.UNACCEPTED_LOSS,
+                SetAsideFiles.UNREADABLE_OFFSETS)
             .contains(name.toString())) {
           disk.delete(folder.resolve(name));
         }

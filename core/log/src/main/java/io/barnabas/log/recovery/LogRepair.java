@@ -113,6 +113,14 @@ public final class LogRepair {
     return holes.values().stream().map(this::wanted).filter(range -> range.count() > 0).toList();
   }
 
+  /** As {@link #missing}, without a lost end of the log. */
+  public List<OffsetRange> missingBeforeEnd() {
+    return holes.values().stream()
+        .filter(hole -> hole.epochAfter().isPresent())
+        .map(this::wanted)
+        .toList();
+  }
+
   /** The part of a hole that is above the log start offset, and that is known to have existed. */
   private OffsetRange wanted(Hole hole) {
     long to = hole.epochAfter().isPresent() ? hole.toOffset() : knownEndOffset;

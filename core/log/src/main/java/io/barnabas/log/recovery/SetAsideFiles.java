@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /** Fills a folder with what a log gives up at one time. For one thread. */
@@ -27,6 +28,12 @@ public final class SetAsideFiles {
    * loss.
    */
   public static final String UNACCEPTED_LOSS = "unaccepted-loss";
+
+  /** A file with the skipped offsets that consumers must not pass before the loss is accepted. */
+  public static final String UNREADABLE_OFFSETS = "unreadable-offsets";
+
+  /** Keeps that file short. Consumers pass any further gaps, and the status still reports them. */
+  private static final int MAX_UNREADABLE_RANGES = 10;
 
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -49,6 +56,9 @@ public final class SetAsideFiles {
   private final String reason;
   private final Listener listener;
 
+  /** The offsets whose reads fail until the loss is accepted. */
+  private final List<OffsetRange> unreadable;
+
   /** The topic that loses acknowledged records. Empty if the folder is only a note. */
   private final Optional<Uuid> losingTopic;
 
@@ -59,7 +69,7 @@ public final class SetAsideFiles {
    */
   public SetAsideFiles(
       Disk disk, ReservedSpace reserve, Path folder, String reason, Listener listener) {
-    this(disk, reserve, folder, reason, listener, Optional.empty());
+    this(disk, reserve, folder, reason, listener, Optional.empty(), List.of());
   }
 
   private SetAsideFiles(
@@ -68,7 +78,9 @@ public final class SetAsideFiles {
       Path folder,
       String reason,
       Listener listener,
-      Optional<Uuid> losingTopic) {
+      Optional<Uuid> losingTopic,
+      List<OffsetRange> unreadable) {
+    this.unreadable = unreadable;
     this.disk = disk;
     this.reserve = reserve;
     this.folder = folder;
@@ -79,7 +91,20 @@ public final class SetAsideFiles {
 
   /** Returns a copy whose {@code begin} methods also write {@link #UNACCEPTED_LOSS}. */
   public SetAsideFiles asLossOf(Uuid topicId) {
-    return new SetAsideFiles(disk, reserve, folder, reason, listener, Optional.of(topicId));
+    return new SetAsideFiles(
+        disk, reserve, folder, reason, listener, Optional.of(topicId), unreadable);
+  }
+
+  /** Returns a copy that also writes {@link #UNREADABLE_OFFSETS}, if it stands for a loss. */
+  public SetAsideFiles withUnreadable(List<OffsetRange> offsets) {
+    return new SetAsideFiles(
+        disk,
+        reserve,
+        folder,
+        reason,
+        listener,
+        losingTopic,
+        offsets.stream().limit(MAX_UNREADABLE_RANGES).toList());
   }
 
   public Path folder() {
@@ -138,6 +163,12 @@ public final class SetAsideFiles {
         disk.createDirectories(folder);
         writing.run();
         AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
+        if (losingTopic.isPresent() && !unreadable.isEmpty()) {
+          AtomicFiles.replace(
+              disk,
+              folder.resolve(UNREADABLE_OFFSETS),
+              unreadable.stream().map(range -> range + "\n").collect(Collectors.joining()));
+        }
         if (losingTopic.isPresent()) {
           AtomicFiles.replace(
               disk, folder.resolve(UNACCEPTED_LOSS), (losingTopic.get() + "\n").repeat(2));
