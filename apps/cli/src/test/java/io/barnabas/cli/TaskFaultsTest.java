@@ -5,6 +5,7 @@ import static io.barnabas.world.tasks.BackgroundTask.BACKUPS;
 import static io.barnabas.world.tasks.BackgroundTask.BALANCER;
 import static io.barnabas.world.tasks.BackgroundTask.CHECKPOINTS;
 import static io.barnabas.world.tasks.BackgroundTask.COMPACTION;
+import static io.barnabas.world.tasks.BackgroundTask.CONSISTENCY_CHECKS;
 import static io.barnabas.world.tasks.BackgroundTask.COORDINATOR_TIMERS;
 import static io.barnabas.world.tasks.BackgroundTask.JOURNAL_FILES;
 import static io.barnabas.world.tasks.BackgroundTask.METADATA_NOTES;
@@ -48,7 +49,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("soak")
 class TaskFaultsTest {
   private static final Map<BackgroundTask, String> NOT_PROVOKED =
-      Map.of(COORDINATOR_TIMERS, "Only a defect makes it fail.");
+      Map.of(
+          COORDINATOR_TIMERS,
+          "Only a defect makes it fail.",
+          CONSISTENCY_CHECKS,
+          "Only a defect makes it fail. ReplicaMutationsTest plants some.");
 
   private static final String EXPLAIN = "explain cluster --json";
   private static final String NO_FILES = "Too many open files";

@@ -5,6 +5,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.throttle.ReplicationQuotas;
 import io.barnabas.world.Clock;
+import io.barnabas.world.tasks.TaskBoard;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 public record ReplicaContext(
     int nodeId,
     Clock clock,
+    TaskBoard tasks,
     Supplier<ClusterImage> image,
     RecordDeletions deletions,
     IsrProposer isrProposer,

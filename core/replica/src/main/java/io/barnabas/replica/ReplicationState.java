@@ -12,6 +12,7 @@ import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.remote.TieredLeadership;
 import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -238,6 +239,9 @@ public final class ReplicationState {
     boolean may = mayAdvance();
     if (may) {
       highWatermark = Math.max(before, replicatedEnd(acknowledgedEnd));
+      if (highWatermark > Math.max(before, acknowledgedEnd)) {
+        reportWatermarkBeyond(acknowledgedEnd);
+      }
     }
     callbacks.collect(forReplication.takeUpTo(highWatermark), Errors.NONE);
     callbacks.collect(forFlush.takeUpTo(acknowledgedEnd), Errors.NONE);
@@ -251,6 +255,19 @@ public final class ReplicationState {
     if (highWatermark != before || !may) {
       callbacks.collect(listeners.all());
     }
+  }
+
+  /**
+   * Reports a defect: the high watermark has risen above the records that this replica may
+   * acknowledge. An earlier high watermark may be above them after a restart or a truncation.
+   */
+  private void reportWatermarkBeyond(long acknowledgedEnd) {
+    String partition = log.id().topicPartition().toString();
+    String reason =
+        "The high watermark rose to %s, but the log is durable only up to offset %s."
+            .formatted(highWatermark, acknowledgedEnd);
+    LOG.error("{} is inconsistent, which is a defect. {}", partition, reason);
+    context.tasks().of(BackgroundTask.CONSISTENCY_CHECKS).failed(partition, reason);
   }
 
   private long replicatedEnd(long acknowledgedEnd) {

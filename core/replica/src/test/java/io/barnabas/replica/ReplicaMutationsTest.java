@@ -117,8 +117,68 @@ class ReplicaMutationsTest {
                 .invokevirtual(epochs, "checkEpoch", MethodTypeDesc.ofDescriptor("(I)V")));
   }
 
+  private static List<SafetyRule> offsets() {
+    ClassDesc found = ClassDesc.of("io.barnabas.log.partition.OffsetAndTimestamp");
+    return List.of(
+        SafetyRule.ofTest(
+            "A new leader's search by time hides no offset that its predecessor returned (KIP-207)",
+            LeadershipTest.class,
+            "aNewLeaderFindsNoOffsetByTimeUntilItsHighWatermarkHasSettled",
+            "Expecting code to raise a throwable",
+            Mutation.call(
+                REPLICA + "ReplicaReads",
+                "mayHaveBeenServed",
+                found,
+                "offset",
+                code -> code.pop().loadConstant(-1L))));
+  }
+
+  /** The signs are the reasons that a node reports for its task {@code CONSISTENCY_CHECKS}. */
+  private static List<SafetyRule> consistencyChecks() {
+    String truncation = "aTruncationRemovesABatchAnEpochAndAnAbortMarker";
+    ClassDesc aborted = ClassDesc.of("io.barnabas.log.segment.AbortedTransaction");
+    return List.of(
+        SafetyRule.ofTest(
+            "A node reports a high watermark beyond its log end",
+            ConsistencyChecksTest.class,
+            "aFollowerIsBehindItsLeadersHighWatermarkAndThenTruncatesBelowItsOwn",
+            "The high watermark rose to 5, but the log is durable only up to offset",
+            Mutation.call(
+                REPLICA + "ReplicationState", "replicatedEnd", MATH, "min", CodeBuilder::pop2)),
+        SafetyRule.ofTest(
+            "A node reports an aborted transaction whose marker was truncated",
+            ConsistencyChecksTest.class,
+            truncation,
+            "its state has an abort marker at offset 2",
+            Mutation.call(
+                "io.barnabas.log.segment.TransactionIndex",
+                "truncatedTo",
+                aborted,
+                "lastOffset",
+                code ->
+                    code.invokevirtual(
+                        aborted, "firstOffset", MethodTypeDesc.ofDescriptor("()J")))),
+        SafetyRule.ofTest(
+            "A node reports a leader epoch whose records were truncated",
+            ConsistencyChecksTest.class,
+            truncation,
+            "its state has the start of leader epoch 1 at offset 2",
+            Mutation.body(
+                "io.barnabas.log.partition.LogEpochs", "truncateFromEnd", CodeBuilder::return_)),
+        SafetyRule.ofTest(
+            "A node reports a producer's batch that was truncated",
+            ConsistencyChecksTest.class,
+            truncation,
+            "its state has a batch of producer 7 at offset 1",
+            Mutation.body(
+                "io.barnabas.log.partition.LogProducers", "reload", CodeBuilder::return_)));
+  }
+
   static Stream<Arguments> rules() {
-    List<SafetyRule> rules = Stream.of(inSync(), epochs()).flatMap(List::stream).toList();
+    List<SafetyRule> rules =
+        Stream.of(inSync(), epochs(), offsets(), consistencyChecks())
+            .flatMap(List::stream)
+            .toList();
     MutatedClasses classes = new MutatedClasses(rules);
     return rules.stream().map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
   }

@@ -63,6 +63,7 @@ public record LogParts(
       loaded.segments().forEach(Segment::retire);
       throw e;
     }
+    LogInvariants.check(log, segments.state(), epochs, producers);
     long end = loaded.endOffset();
     long recoveryPoint = known.evidence().recoveryPoint();
     // A replay may have fsynced the files. The flusher still has to raise the recovery point.

@@ -117,6 +117,7 @@ public final class LogTruncation {
       lifecycle.checkUsable();
       epochs.checkEpoch(leaderEpoch);
       truncation.run();
+      LogInvariants.check(log, segments.state(), epochs, producers);
       presumedEnd = Math.min(presumedEnd, segments.state().endOffset());
       segments.limitHeap();
       waitInVain = flushes.takeAbove(segments.state().endOffset());

@@ -185,6 +185,11 @@ public final class TransactionIndex {
     return more;
   }
 
+  /** The offset of the last entry's marker; -1 if there is no entry. */
+  public long lastMarkerOffset() {
+    return entries.lastMarker();
+  }
+
   /** Whether the file is missing or corrupt, so that the index must be rebuilt from the batches. */
   public boolean isLost() {
     return lost;

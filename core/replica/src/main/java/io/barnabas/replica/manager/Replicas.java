@@ -106,6 +106,7 @@ public final class Replicas implements AutoCloseable {
         new ReplicaContext(
             nodeId,
             world.clock(),
+            world.tasks(),
             () -> image,
             new RecordDeletions(workers),
             isrProposer,

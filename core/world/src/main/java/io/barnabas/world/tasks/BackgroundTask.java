@@ -44,6 +44,11 @@ public enum BackgroundTask {
       "deletes the replicas that the node no longer has",
       "Their files stay on the disk.",
       "Raise the process's limit of open files, or restart the node."),
+  CONSISTENCY_CHECKS(
+      RARELY,
+      "checks each replica's high watermark, epochs, producers and aborts against its log end",
+      "Clients of the partition may get wrong results until the node restarts.",
+      Remedy.DEFECT),
   DIRECTORY_MOVES(
       whileDue(10, 15),
       "moves replicas between data directories",
