@@ -76,9 +76,7 @@ public final class Nodes {
   private final List<String> failures = new ArrayList<>();
 
   private final NodeFiles files;
-
   private final Map<Integer, FileChange> beforeStart = new HashMap<>();
-
   private final InjectedFaults faults = new InjectedFaults();
   private final EventChecker events;
 
@@ -242,8 +240,7 @@ public final class Nodes {
     if (lives.containsKey(id) || !ids.contains(id)) {
       return;
     }
-    SimulatedMachine present = on(id);
-    SimulatedMachine machine = present.isCrashed() ? restart(id) : present;
+    SimulatedMachine machine = on(id).isCrashed() ? restart(id) : on(id);
     Life life = new Life();
     lives.put(id, life);
     machine.threads().startPlatform("node-" + id, () -> live(id, machine, life));
@@ -470,15 +467,18 @@ public final class Nodes {
   }
 
   private Optional<Node> node(int id) {
-    Life life = lives.get(id);
-    return life == null || life.ending || on(id).isCrashed()
-        ? Optional.empty()
-        : Optional.ofNullable(life.node);
+    return Optional.ofNullable(lives.get(id))
+        .filter(life -> !life.ending && !on(id).isCrashed())
+        .map(life -> life.node);
   }
 
   /** What the console of a running node reads. */
   public NodeParts parts(int id) {
-    return Optional.ofNullable(lives.get(id)).flatMap(life -> life.watch.parts()).orElseThrow();
+    return findParts(id).orElseThrow();
+  }
+
+  public Optional<NodeParts> findParts(int id) {
+    return Optional.ofNullable(lives.get(id)).flatMap(life -> life.watch.parts());
   }
 
   public Optional<ClusterImage> image(int id) {

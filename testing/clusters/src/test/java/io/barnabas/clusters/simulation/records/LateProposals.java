@@ -1,8 +1,10 @@
 package io.barnabas.clusters.simulation.records;
 
 import io.barnabas.clusters.simulation.Action;
+import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.History.InSyncChange;
 import io.barnabas.clusters.simulation.History.Part;
+import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.metadata.ClusterImage;
@@ -12,8 +14,11 @@ import io.barnabas.metadata.history.ClusterEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionRequestData.BrokerState;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
@@ -24,6 +29,11 @@ import org.apache.kafka.common.protocol.Errors;
  * connection that was silent for long and that they have given up. It must change nothing.
  */
 public final class LateProposals implements SimulatedFeature {
+  private static final TopicPartition PARTITION = new TopicPartition(SharedTopic.MAIN, 0);
+
+  /** Long enough for a follower to leave the ISR and to miss committed records. */
+  private static final int ABSENCE_MS = 800;
+
   /** A state of a partition that its leader may have known when it proposed something. */
   private record Known(Part part, PartitionImage state, ClusterImage image) {}
 
@@ -48,7 +58,49 @@ public final class LateProposals implements SimulatedFeature {
 
   @Override
   public List<Action> actions() {
-    return List.of(Action.fault("late proposals arrive", 60, this::deliverAll));
+    return List.of(
+        Action.fault("late proposals arrive", 60, this::deliverAll),
+        Action.fault("a proposal outlives a follower's restart", 20, this::proposeRestarted));
+  }
+
+  /**
+   * A proposal to add a follower arrives after the follower has restarted, and while it is behind.
+   * The partition has not changed meanwhile, so only the follower's broker epoch is outdated.
+   */
+  private boolean proposeRestarted() {
+    ClusterImage before = run.nodes().newest();
+    Optional<Integer> leader = run.leader(PARTITION.topic(), PARTITION.partition());
+    List<Integer> followers =
+        run.assigned(PARTITION).stream().filter(id -> !leader.equals(Optional.of(id))).toList();
+    if (leader.isEmpty() || followers.isEmpty()) {
+      return false;
+    }
+    int follower = run.anyOf(followers);
+    run.nodes().crash(follower, Faults.anyMode(run), ABSENCE_MS);
+    Optional<Long> earlierEpoch = before.broker(follower).map(BrokerImage::epoch);
+    Supplier<Optional<BrokerImage>> restarted =
+        () ->
+            run.nodes()
+                .newest()
+                .broker(follower)
+                .filter(it -> it.epoch() > earlierEpoch.orElse(Long.MAX_VALUE));
+    if (!LeaderChanges.awaitClosely(run, 3 * ABSENCE_MS, () -> restarted.get().isPresent())) {
+      return false;
+    }
+    StarvedFollowers.starve(run, leader.get(), ABSENCE_MS / 2);
+    LeaderChanges.awaitClosely(
+        run, ABSENCE_MS, () -> restarted.get().filter(BrokerImage::isActive).isPresent());
+    ClusterImage image = run.nodes().newest();
+    Optional<PartitionImage> state =
+        run.partition(PARTITION).filter(it -> it.leader() >= 0 && !it.isr().contains(follower));
+    if (state.isEmpty()) {
+      return false;
+    }
+    Part part = new Part(image.topicByName(PARTITION.topic()).orElseThrow().id(), 0);
+    BrokerState joining =
+        new BrokerState().setBrokerId(follower).setBrokerEpoch(earlierEpoch.orElseThrow());
+    deliver(new Known(part, state.get(), image), List.of(joining), image.activeController().id());
+    return true;
   }
 
   @Override
@@ -74,11 +126,11 @@ public final class LateProposals implements SimulatedFeature {
             .limit(5)
             .toList();
     due.forEach(known::remove);
-    due.forEach(late -> deliver(late, image.activeController().id()));
+    due.forEach(late -> deliver(late, List.of(), image.activeController().id()));
     return !due.isEmpty();
   }
 
-  private void deliver(Known late, int controller) {
+  private void deliver(Known late, List<BrokerState> joining, int controller) {
     ToLongFunction<Integer> epoch =
         id -> late.image().broker(id).map(BrokerImage::epoch).orElse(-1L);
     var partition =
@@ -91,6 +143,7 @@ public final class LateProposals implements SimulatedFeature {
           .newIsrWithEpochs()
           .add(new BrokerState().setBrokerId(replica).setBrokerEpoch(epoch.applyAsLong(replica)));
     }
+    partition.newIsrWithEpochs().addAll(joining);
     var topic =
         new AlterPartitionRequestData.TopicData()
             .setTopicId(late.part().topic())

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -68,7 +69,9 @@ public final class Records implements SimulatedFeature {
 
   @Override
   public List<Action> actions() {
-    return new StarvedFollowers(run).actions();
+    return Stream.of(new StarvedFollowers(run).actions(), new LeaderChanges(run).actions())
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Override

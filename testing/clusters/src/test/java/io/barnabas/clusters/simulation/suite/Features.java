@@ -9,6 +9,7 @@ import io.barnabas.clusters.simulation.disks.Damage;
 import io.barnabas.clusters.simulation.disks.Jbod;
 import io.barnabas.clusters.simulation.groups.GroupTransactions;
 import io.barnabas.clusters.simulation.groups.Groups;
+import io.barnabas.clusters.simulation.invariants.Invariants;
 import io.barnabas.clusters.simulation.mirror.MirrorFeature;
 import io.barnabas.clusters.simulation.operator.CommonFaults;
 import io.barnabas.clusters.simulation.operator.NodeActions;
@@ -83,6 +84,7 @@ public final class Features {
           new Kind("mixed group", 12, run -> new Groups(run, Groups.Protocols.BOTH)),
           new Kind(Damage.NAME, 15, Damage::new),
           new Kind("late proposals", 20, LateProposals::new),
+          new Kind(Invariants.NAME, 100, Invariants::new),
           new Kind("records", 100, Records::new),
           new Kind("faults", 100, CommonFaults::new),
           new Kind("topics", 100, TopicActions::new),

@@ -2,6 +2,7 @@ package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.simulation.Outcome;
 import io.barnabas.clusters.simulation.Plan;
+import io.barnabas.clusters.simulation.invariants.Invariants;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.util.ArrayDeque;
@@ -140,8 +141,9 @@ final class ManySeeds {
     boolean isHinted = options.contains("hints");
     LongPredicate seeds =
         isHinted ? _ -> true : (LongPredicate) classes.call(Features.class, "seedsLike", hints);
-    SafetyRule.Guard guard =
-        SimulatedBugs.guard((isHinted ? hints + ";" : "") + String.join(";", options));
+    String withoutInvariants = "without=" + Invariants.NAME;
+    String kept = isHinted ? hints : hints.contains(withoutInvariants) ? withoutInvariants : "";
+    SafetyRule.Guard guard = SimulatedBugs.guard(kept + ";" + String.join(";", options));
     return new SafetyRule(rule.text(), guard, seeds, rule.signs(), rule.bug());
   }
 }

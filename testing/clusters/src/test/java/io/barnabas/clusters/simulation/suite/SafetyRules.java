@@ -103,6 +103,7 @@ final class SafetyRules {
             inSync(),
             epochs(),
             restore(),
+            InvariantRules.all(),
             CauseMutations.all(),
             DamageRules.all(),
             groups(),

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.suite;
 
+import io.barnabas.clusters.simulation.invariants.Invariants;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.lang.classfile.CodeBuilder;
@@ -18,15 +19,19 @@ final class SimulatedBugs {
   private SimulatedBugs() {}
 
   /**
-   * A rule and its bug.
+   * A rule and its bug. Unless a hint names the {@link Invariants}, its seeds run without them.
+   * They would find many bugs first, and so leave the clients' model untested.
    *
    * @param signs a regular expression for the text of the failure
    * @param hints names that each seed gets, or lacks if they begin with an exclamation mark. They
    *     only shorten the search: any seed could have drawn the same
    */
   static SafetyRule rule(String text, String signs, Mutation bug, String... hints) {
+    boolean needsInvariants = Arrays.asList(hints).contains(Invariants.NAME);
     String options =
-        Arrays.stream(hints)
+        Stream.concat(
+                Arrays.stream(hints),
+                Stream.of("!" + Invariants.NAME).filter(_ -> !needsInvariants))
             .map(hint -> hint.startsWith("!") ? "without=" + hint.substring(1) : "with=" + hint)
             .collect(Collectors.joining(";"));
     return new SafetyRule(text, guard(options), _ -> true, signs, bug);

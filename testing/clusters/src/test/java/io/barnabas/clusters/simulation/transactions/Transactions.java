@@ -98,6 +98,9 @@ public final class Transactions implements SimulatedFeature {
     List<Action> all = new ArrayList<>();
     all.add(Action.fault("crash a transaction's coordinator", 30, this::crashCoordinator));
     all.add(Action.fault("a write after its transaction", 15, this::writeLate));
+    all.add(
+        Action.fault(
+            "cut off a leader at an abort marker", 12, () -> UnreplicatedAbort.happen(run)));
     if (run.has(Compaction.NAME)) {
       all.add(Action.ofOperator("long absence", 20, this::beAbsent));
     }

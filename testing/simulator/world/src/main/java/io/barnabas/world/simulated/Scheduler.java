@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ final class Scheduler {
 
   private final TreeSet<Timeout> timeouts = new TreeSet<>();
 
+  private Consumer<SimulatedMachine> afterTurn = _ -> {};
   private long nanos;
   private long steps;
   private long nextSequence;
@@ -86,6 +88,10 @@ final class Scheduler {
 
   long nanoTime() {
     return nanos;
+  }
+
+  void afterEachTurn(Consumer<SimulatedMachine> check) {
+    afterTurn = check;
   }
 
   // --- for simulated threads
@@ -302,6 +308,9 @@ final class Scheduler {
     }
     current = null;
     checkWait(turn.thread());
+    if (failure == null) {
+      afterTurn.accept(turn.thread().machine());
+    }
   }
 
   /**

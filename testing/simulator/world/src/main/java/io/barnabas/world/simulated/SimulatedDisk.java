@@ -168,6 +168,14 @@ public final class SimulatedDisk implements Disk {
     return tree.file(path).content().copy();
   }
 
+  /**
+   * A range of a file as it was written, without the bits that {@link #corrupt} has flipped. The
+   * result is shorter if the file ends within the range.
+   */
+  public byte[] contentAsWritten(Path path, int from, int to) throws IOException {
+    return tree.file(path).content().asWritten(from, to);
+  }
+
   /** Changes the disk as a crash does. The machine is not touched. */
   void crash(CrashMode mode) {
     tree.crash(mode, random);

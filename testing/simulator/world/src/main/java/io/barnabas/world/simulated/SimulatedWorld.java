@@ -125,6 +125,15 @@ public final class SimulatedWorld implements World {
     scheduler.trace().observe(observer);
   }
 
+  /**
+   * Calls a check with the thread's machine each time that a thread has run, in place of the last
+   * check. No thread runs meanwhile, so the check sees all machines at one instant. It must not
+   * wait for a lock or change anything. An exception from it ends the run.
+   */
+  public void afterEachTurn(Consumer<SimulatedMachine> check) {
+    scheduler.afterEachTurn(check);
+  }
+
   /** The object store of all machines. */
   public SimulatedBucket bucket() {
     return bucket;

@@ -159,7 +159,7 @@ public final class FileNode implements Node {
     if (mode == CrashMode.SCATTERED) {
       unflushed.forEach(change -> scatter(change, random));
     }
-    return new FileNode(new Bytes(durable.copy()), durable, lastModifiedMillis);
+    return new FileNode(durable.duplicate(), durable, lastModifiedMillis);
   }
 
   /** Keeps the truncations. Keeps each written page by chance. */

@@ -8,6 +8,7 @@ import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
@@ -95,6 +96,35 @@ public record Mutation(Map<String, Change> changes) {
       ClassDesc owner,
       String called,
       Consumer<CodeBuilder> instead) {
+    return replace(
+        className,
+        method,
+        "call of " + owner.displayName() + "." + called,
+        element ->
+            element instanceof InvokeInstruction invoke
+                && invoke.name().equalsString(called)
+                && invoke.owner().asSymbol().equals(owner),
+        instead);
+  }
+
+  /** Replaces an int constant in a method with another one. */
+  public static Mutation constant(String className, String method, int right, int wrong) {
+    return replace(
+        className,
+        method,
+        "constant " + right,
+        element ->
+            element instanceof ConstantInstruction constant
+                && constant.constantValue().equals(right),
+        code -> code.loadConstant(wrong));
+  }
+
+  private static Mutation replace(
+      String className,
+      String method,
+      String what,
+      Predicate<CodeElement> isReplaced,
+      Consumer<CodeBuilder> instead) {
     return new Mutation(
         className,
         (original, number) -> {
@@ -102,9 +132,7 @@ public record Mutation(Map<String, Change> changes) {
           AtomicInteger replaced = new AtomicInteger();
           CodeTransform code =
               (builder, element) -> {
-                if (element instanceof InvokeInstruction invoke
-                    && invoke.name().equalsString(called)
-                    && invoke.owner().asSymbol().equals(owner)) {
+                if (isReplaced.test(element)) {
                   replaced.incrementAndGet();
                   ifActive(builder, number)
                       .ifThenElse(
@@ -116,9 +144,7 @@ public record Mutation(Map<String, Change> changes) {
           byte[] mutated =
               transform(original, ClassTransform.transformingMethodBodies(is(method, found), code));
           require(found, className + "." + method);
-          require(
-              replaced,
-              "call of " + owner.displayName() + "." + called + " in " + className + "." + method);
+          require(replaced, what + " in " + className + "." + method);
           return mutated;
         });
   }
