@@ -79,8 +79,15 @@ class GapTest {
     RunEnd end =
         world.run(() -> {
           try (LogDirectory logs = openWithoutJournal(world)) {
-            assertThat(
-                    valuesOf(logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.STANDALONE)))
+            if (isCopied) {
+              assertThat(
+                      catchThrowableOfType(
+                              CorruptLogException.class,
+                              () -> logs.openOrCreate(ID, config, COPIED))
+                          .condition())
+                  .isEqualTo(LogCondition.TORN_TAIL);
+            }
+            assertThat(valuesOf(logs.openOrCreate(ID, config, Opening.STANDALONE)))
                 .isEqualTo(expected(0, batches));
           }
         });

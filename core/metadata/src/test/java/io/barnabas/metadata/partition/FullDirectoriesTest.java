@@ -158,7 +158,7 @@ class FullDirectoriesTest {
   void newPartitionsAreLedByWhoHasSpace() {
     ClusterImage image = full(cluster(ALL_IN_SYNC), 1, directory(1), second(1));
     PartitionImage made = new Elections(image).newPartition(List.of(1, 2)).orElseThrow();
-    assertThat(Partitions.show(made)).isEqualTo("12 isr 12 led by 2");
+    assertThat(Partitions.show(made)).isEqualTo("12 isr 2 led by 2");
     PartitionImage alone = new Elections(image).newPartition(List.of(1)).orElseThrow();
     assertThat(Partitions.show(alone)).isEqualTo("1 isr 1 led by 1");
   }

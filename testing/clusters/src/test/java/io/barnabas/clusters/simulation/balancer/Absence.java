@@ -12,7 +12,6 @@ import io.barnabas.metadata.TopicImage;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -100,21 +99,12 @@ final class Absence {
             && image.topics().values().stream().allMatch(it -> staysRightly(image, it)));
   }
 
-  /**
-   * A leader whose log may be torn serves nothing until it has heard from each eligible replica.
-   */
-  private boolean awaitsNode(TopicPartition partition, PartitionImage state) {
-    return state.elr().contains(node)
-        && !simulation.replicas(partition).containsKey(state.leader());
-  }
-
   /** Whether each replica on the node lacks a leader or a target, or is reassigned by hand. */
   private boolean staysRightly(ClusterImage image, TopicImage topic) {
     return topic.partitions().entrySet().stream()
         .filter(it -> it.getValue().replicas().contains(node))
         .allMatch(it ->
             it.getValue().leader() == PartitionImage.NO_LEADER
-                || awaitsNode(new TopicPartition(topic.name(), it.getKey()), it.getValue())
                 || it.getValue().replicas().containsAll(nodes.ids())
                 || (it.getValue().isReassigning()
                     && nodes.hasInjected(Fault.REASSIGNMENT)

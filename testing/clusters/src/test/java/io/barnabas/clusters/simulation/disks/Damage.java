@@ -1,7 +1,6 @@
 package io.barnabas.clusters.simulation.disks;
 
 import static io.barnabas.clusters.simulation.ReplicaFiles.HIGH_WATERMARKS;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.api.simulated.DirectoryCopy;
@@ -16,25 +15,24 @@ import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.internal.Records;
 
 /**
- * The files of one stopped node are damaged, and only of the main topic. Each acknowledged record
- * of that is on a second node, so none may be lost, even if the damaged node returns first.
+ * The files of stopped nodes are damaged, and only of the main topic. Each acknowledged record of
+ * that is on a second node, so none may be lost, even if a damaged node returns first. A seed
+ * either damages one node in any way, or has {@link ScatteredFlips} on all of them.
  *
- * <p>This is the damage that a node must notice when it starts. {@code DamageMatrixTest} has all
- * other kinds, one at a time.
+ * <p>{@code DamageMatrixTest} has all other kinds of damage, one at a time.
  */
 public final class Damage implements SimulatedFeature {
   public static final String NAME = "damage";
+
+  public static final String ON_SEVERAL_NODES = "damage on several nodes";
 
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
@@ -53,10 +51,10 @@ public final class Damage implements SimulatedFeature {
     boolean apply(ReplicaFiles files) throws IOException;
   }
 
-  private record Batch(Path segment, int position, int sizeBytes, long baseOffset) {}
-
   private final Simulation run;
   private final Nodes nodes;
+  private final ScatteredFlips scattered;
+  private final boolean isScattered;
   private OptionalInt victim = OptionalInt.empty();
   private int done;
   private boolean hasFlipped;
@@ -64,14 +62,25 @@ public final class Damage implements SimulatedFeature {
   public Damage(Simulation run) {
     this.run = run;
     nodes = run.nodes();
-    if (run.has(Jbod.NAME)) {
-      // A replica on a failed disk is no longer eligible, so it could not replace the damaged one.
-      nodes.faults().keepBadDisksOnOneNode();
+    scattered = new ScatteredFlips(run);
+    isScattered = run.plan().has(ON_SEVERAL_NODES, 40);
+    if (!isScattered) {
+      // Only another replica reveals that a disk has lost its newest records, and any fault may
+      // keep
+      // that one away for longer than the default.
+      nodes.set("replica.comparison.wait.ms", "600000");
+      if (run.has(Jbod.NAME)) {
+        // A replica on a failed disk is no longer eligible, so it could not replace a lost folder.
+        nodes.faults().keepBadDisksOnOneNode();
+      }
     }
   }
 
   @Override
   public List<Action> actions() {
+    if (isScattered) {
+      return List.of(Action.fault("flip bits of old records", 100, scattered::inflict));
+    }
     return List.of(
         action("lose a folder", this::removeFolder),
         action("lose the end of a log", this::shorten),
@@ -157,18 +166,15 @@ public final class Damage implements SimulatedFeature {
         && new String(files.disk().content(file), UTF_8).contains(line);
   }
 
-  /** Above the checkpointed high watermark that would look like a torn write. */
+  /** Above the checkpointed high watermark, nothing on the node shows that loss. */
   private boolean shorten(ReplicaFiles files) throws IOException {
-    long highWatermark = files.checkpointed(HIGH_WATERMARKS);
-    List<Batch> batches =
-        batches(files).stream().filter(it -> it.baseOffset() < highWatermark).toList();
+    long below = run.below(2) == 0 ? files.checkpointed(HIGH_WATERMARKS) : Long.MAX_VALUE;
+    List<FileBatch> batches =
+        FileBatch.allOf(files).stream().filter(it -> it.baseOffset() < below).toList();
     if (batches.isEmpty() || !isCheckpointed(files)) {
       return false;
     }
-    Batch first = batches.get(batches.size() - 1 - run.below(Math.min(4, batches.size())));
-    if (replayWouldHideLoss(files, first, highWatermark)) {
-      return false;
-    }
+    FileBatch first = batches.get(batches.size() - 1 - run.below(Math.min(4, batches.size())));
     try (DiskFile file = files.disk().openForAppend(first.segment())) {
       file.truncate(first.position());
       file.fsync();
@@ -176,67 +182,28 @@ public final class Damage implements SimulatedFeature {
     return true;
   }
 
-  /**
-   * Whether the journal has the batches from one on up to the high watermark, but lacks a later
-   * one. That may have been fsynced in its segment instead, as on a full disk.
-   */
-  private static boolean replayWouldHideLoss(ReplicaFiles files, Batch first, long highWatermark)
-      throws IOException {
-    StringBuilder journal = new StringBuilder();
-    Path directory = files.folder().resolveSibling("");
-    for (Path file : files.disk().list(directory)) {
-      if (file.getFileName().toString().startsWith("journal.")) {
-        journal.append(new String(files.disk().content(directory.resolve(file)), ISO_8859_1));
-      }
-    }
-    List<Batch> all = batches(files);
-    for (Batch batch : all.subList(all.indexOf(first), all.size())) {
-      byte[] bytes = files.disk().content(batch.segment());
-      if (journal.indexOf(new String(bytes, batch.position(), batch.sizeBytes(), ISO_8859_1)) < 0) {
-        return batch.baseOffset() >= highWatermark;
-      }
-    }
-    return false;
-  }
-
   /** In one of the batches that recovery reads, and in every second case in the last. */
-  private boolean flip(ReplicaFiles files, ToIntFunction<Batch> place) throws IOException {
+  private boolean flip(ReplicaFiles files, ToIntFunction<FileBatch> place) throws IOException {
     long recoveryPoint = files.checkpointed(RECOVERY_POINTS);
-    List<Batch> batches =
-        batches(files).stream().filter(it -> it.baseOffset() >= recoveryPoint).toList();
+    List<FileBatch> batches =
+        FileBatch.allOf(files).stream().filter(it -> it.baseOffset() >= recoveryPoint).toList();
     // The same bit in two batches that follow each other would look like a valid log.
     if (batches.isEmpty() || hasFlipped) {
       return false;
     }
     hasFlipped = true;
-    Batch batch = run.below(2) == 0 ? batches.getLast() : run.anyOf(batches);
+    FileBatch batch = run.below(2) == 0 ? batches.getLast() : run.anyOf(batches);
     files.disk().corrupt(batch.segment(), batch.position() + place.applyAsInt(batch), 1);
     return true;
   }
 
-  /** Those from the log start on, up to the first that is not whole. */
-  private static List<Batch> batches(ReplicaFiles files) throws IOException {
-    long start = files.checkpointed("log-start-offset-checkpoint");
-    List<Batch> batches = new ArrayList<>();
-    for (Path segment : files.segments()) {
-      ByteBuffer bytes = ByteBuffer.wrap(files.disk().content(segment));
-      for (int at = 0; at < bytes.limit(); ) {
-        int left = bytes.limit() - at - Records.LOG_OVERHEAD;
-        int length = left < 0 ? 0 : bytes.getInt(at + Records.SIZE_OFFSET);
-        if (length <= EPOCH_BYTE || length > left) {
-          return batches;
-        }
-        if (bytes.getLong(at) >= start) {
-          batches.add(new Batch(segment, at, length + Records.LOG_OVERHEAD, bytes.getLong(at)));
-        }
-        at += length + Records.LOG_OVERHEAD;
-      }
-    }
-    return batches;
+  @Override
+  public void awaitProgress() {
+    scattered.awaitRepairs();
   }
 
   @Override
   public Set<String> topicsAtWork() {
-    return done > 0 ? Set.of(SharedTopic.MAIN) : Set.of();
+    return done + scattered.count() > 0 ? Set.of(SharedTopic.MAIN) : Set.of();
   }
 }

@@ -27,7 +27,6 @@ public final class WeakTopic implements SimulatedFeature {
   private final SharedTopic topic;
   private final List<Action> actions = new ArrayList<>();
   private BooleanSupplier isAtWork = () -> true;
-  private boolean wasElectedBesideCorruption;
 
   private WeakTopic(Simulation run) {
     this.run = run;
@@ -73,8 +72,7 @@ public final class WeakTopic implements SimulatedFeature {
     if (event instanceof ClusterEvent.OfPartition change
         && change.transition().unclean()
         && change.partition().topicPartition().equals(PARTITION)) {
-      wasElectedBesideCorruption |=
-          has(state -> state.replicas().stream().anyMatch(state::needsRepair));
+
       run.expectLosses(PARTITION.topic());
     }
   }
@@ -111,18 +109,6 @@ public final class WeakTopic implements SimulatedFeature {
   @Override
   public List<Action> actions() {
     return actions;
-  }
-
-  /** The operator repeats the election of a corrupt replica that crashed before its salvage. */
-  @Override
-  public void heal() {
-    if (wasElectedBesideCorruption) {
-      run.awaitBriefly(
-          4 * PATIENCE_MS,
-          () ->
-              has(state -> state.replicas().stream().allMatch(state::needsRepair))
-                  && run.operator().elect(ElectionType.UNCLEAN, PARTITION.topic()));
-    }
   }
 
   @Override

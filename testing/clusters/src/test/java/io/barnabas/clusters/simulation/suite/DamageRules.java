@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.suite;
 
+import io.barnabas.clusters.simulation.disks.Damage;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.lang.classfile.CodeBuilder;
@@ -50,7 +51,15 @@ public final class DamageRules {
     Mutation unwarned =
         Mutation.body("io.barnabas.replica.Replica", "checkAgainstFollower", CodeBuilder::return_);
     return SimulatedBugs.rule(
-        text, signs, bug.and(unwarned), "!features", "!verdict", "damage", "no journal", action);
+        text,
+        signs,
+        bug.and(unwarned),
+        "!features",
+        "!verdict",
+        "damage",
+        "!" + Damage.ON_SEVERAL_NODES,
+        "no journal",
+        action);
   }
 
   private static Mutation emptyLogForLostFolder() {
