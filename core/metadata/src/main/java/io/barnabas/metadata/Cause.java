@@ -118,7 +118,12 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     /** A move takes a healed partition back to the replicas of its pin. */
     PIN_RESTORED,
     /** The controller has compared the logs after a crash, or after a follower proved a loss. */
-    LOGS_COMPARED
+    LOGS_COMPARED,
+    /**
+     * A leader had not reached the active controller when another in-sync replica returned from a
+     * crash.
+     */
+    CRASH_SUSPECTED
   }
 
   public Cause {
@@ -150,6 +155,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     return switch (type) {
       case RESTART,
           CRASH,
+          CRASH_SUSPECTED,
           OLD_FILES,
           CONTROLLED_SHUTDOWN,
           CONNECTION_LOST,
@@ -246,7 +252,10 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
               ? "moves for racks or pins would fill disks beyond 70 %"
               : "moves cannot relieve the full disk of " + broker;
       case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
-      case LOGS_COMPARED -> "the logs of the replicas were compared, and it had the newest records";
+      case LOGS_COMPARED -> "the controller had compared the logs of the replicas";
+      case CRASH_SUSPECTED ->
+          "broker %s had sent no heartbeat when another replica returned from a crash"
+              .formatted(node);
       case PIN_RESTORED -> "the brokers that an operator had chosen were back";
       case STALL_ENDED -> "nothing holds it up any more";
       default -> throw new IllegalStateException("No words for " + type);

@@ -74,8 +74,7 @@ abstract class LeaderFixture {
           response = new CompletableFuture<>();
           return response;
         },
-        none.directoryReporter(),
-        none.logEnds(),
+        none.recovery(),
         LAG_MS,
         none.fetchWaitMaxMs(),
         none.throttles());

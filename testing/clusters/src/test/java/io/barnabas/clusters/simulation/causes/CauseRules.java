@@ -39,6 +39,9 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
     Cause cause = event.cause();
     Transition.State was = event.transition().before();
     Transition.State now = event.transition().after();
+    if (cause.type() == Cause.Type.LOGS_COMPARED) {
+      return was.leader() < 0 && now.leader() >= 0;
+    }
     return switch (event.kind()) {
       case ISR_SHRANK ->
           isLossOf(cause, event.node())
@@ -105,6 +108,10 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
               // An only voter names this for each of its new terms.
               || (event.kind() == Kind.CONTROLLER_CHANGED && before.controllers().size() <= 1);
       case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
+      case LOGS_COMPARED, CRASH_SUSPECTED ->
+          ((ClusterEvent.OfPartition) event)
+              .transition().before().replicas().stream()
+                  .anyMatch(each -> faults.hit(each, CRASH, DISK_ERROR, FULL_DISK, Fault.DAMAGE));
       // Only proof that a process has ended shortens its session.
       case CONNECTION_REFUSED, CONNECTION_LOST ->
           faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);

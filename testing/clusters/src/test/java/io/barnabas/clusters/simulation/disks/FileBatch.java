@@ -1,13 +1,13 @@
 package io.barnabas.clusters.simulation.disks;
 
 import io.barnabas.clusters.simulation.ReplicaFiles;
-import io.barnabas.clusters.simulation.records.Records;
 import io.barnabas.log.batch.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.record.internal.Records;
 
 /** A batch in a segment's file, by its header alone. */
 record FileBatch(Path segment, int position, int sizeBytes, long baseOffset) {

@@ -2,12 +2,12 @@ package io.barnabas.clusters.simulation.disks;
 
 import static io.barnabas.clusters.simulation.ReplicaFiles.HIGH_WATERMARKS;
 
-import io.barnabas.chaos.plan.Fault;
 import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.ReplicaFiles;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
