@@ -119,10 +119,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     PIN_RESTORED,
     /** The controller has compared the logs after a crash, or after a follower proved a loss. */
     LOGS_COMPARED,
-    /**
-     * A leader had not reached the active controller when another in-sync replica returned from a
-     * crash.
-     */
+    /** A replica may have lost records in a crash, so it needs a comparison before it leads. */
     CRASH_SUSPECTED
   }
 
@@ -254,7 +251,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
       case LOGS_COMPARED -> "the controller had compared the logs of the replicas";
       case CRASH_SUSPECTED ->
-          "broker %s had sent no heartbeat when another replica returned from a crash"
+          "broker %s may have crashed, and its log had not been compared with the others"
               .formatted(node);
       case PIN_RESTORED -> "the brokers that an operator had chosen were back";
       case STALL_ENDED -> "nothing holds it up any more";

@@ -11,6 +11,10 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -220,7 +224,13 @@ class ArchitectureTest {
           "log.journal.JournalContent",
           "log.journal.JournalMarker",
           "log.partition.AppendContext",
+          "log.recovery.BatchSource",
+          "log.recovery.LogRepair",
+          "log.recovery.OffsetRange",
           "log.recovery.Opening",
+          "log.recovery.ReadableBatches",
+          "log.recovery.Reliance",
+          "log.recovery.ReplicaLog",
           "log.partition.Appended",
           "log.partition.OffsetAndTimestamp",
           "log.partition.OffsetWaiters",
@@ -233,6 +243,7 @@ class ArchitectureTest {
           "log.segment.CorruptLogException",
           "log.segment.EpochEnd",
           "log.segment.LeaderEpoch",
+          "log.segment.LogCondition",
           "log.segment.LogSlice",
           "log.settings.CleanerOptions",
           "log.settings.HeapLimits",
@@ -295,6 +306,28 @@ class ArchitectureTest {
   void onePackageKnowsAboutTaggedFields() {
     assertThat(CLASSES.stream().filter(ArchitectureTest::usesRawTags).map(Compiled::packageOf))
         .containsOnly("reports.tags");
+  }
+
+  /** A lost directory stands for a corrupt replica in stored records, and in Kafka's request. */
+  @Test
+  void onlyCodecsKnowTheSpecialValuesOfRecovery() throws IOException {
+    assertThat(
+            CLASSES.stream()
+                .filter(each ->
+                    each.getFieldAccessesFromSelf().stream()
+                        .anyMatch(access -> access.getName().equals("ONE_UUID")))
+                .map(Compiled::topLevelName))
+        .containsOnly("metadata.LegacyRecoveryCodec", "control.DirectoryAssignments");
+    // The compiler inlines this constant. Only an election adds it, and only the codec infers from
+    // it.
+    List<String> knowingTheSkip = new ArrayList<>();
+    for (Path file : Sources.javaFiles()) {
+      if (Sources.name(file).contains("/src/main/")
+          && Files.readString(file).contains("PartitionImage.SKIPPED_EPOCHS")) {
+        knowingTheSkip.add(file.getFileName().toString());
+      }
+    }
+    assertThat(knowingTheSkip).containsOnly("LegacyRecoveryCodec.java", "PartitionChange.java");
   }
 
   private static boolean usesRawTags(JavaClass type) {

@@ -85,7 +85,8 @@ record ChangeCauses(
       return Optional.of(Cause.Type.CONTROLLED_SHUTDOWN);
     } else if (broker.hangs()) {
       return Optional.of(Cause.Type.DISK_HUNG);
-    } else if (isDeposed(replica) && after.trust().crashed().contains(replica)) {
+    } else if (before.trust().crashed().contains(replica)
+        || after.trust().crashed().contains(replica)) {
       return Optional.of(Cause.Type.CRASH_SUSPECTED);
     } else if (isDeposed(replica) && !hasRoom(replica)) {
       return Optional.of(Cause.Type.DISK_FULL);
