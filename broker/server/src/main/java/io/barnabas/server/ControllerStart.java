@@ -6,6 +6,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.membership.OlderMetadata;
 import io.barnabas.settings.NodeSettings;
@@ -55,6 +56,18 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
     return records;
   }
 
+  /**
+   * A standalone node cannot tell that all its files are an older snapshot, so each restart skips
+   * the producer IDs that it may have given out since. The repairs of older metadata do that too.
+   */
+  private List<MetadataRecord> skippedProducerIds(ClusterImage image) {
+    return settings.cluster().hasQuorum() || image.version() == 0
+        ? List.of()
+        : List.of(
+            SkippedEpochsAndIds.ofProducers(
+                image.nextProducerId(), world.clock().wallTimeMillis()));
+  }
+
   /** A standalone node repairs older metadata in its first entry, and waits for that. */
   Controller start(
       QuorumFactory.Opened opened, LogDirectories directories, Consumer<String> onFailure)
@@ -73,7 +86,10 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
                       new OlderMetadata(world, settings, directories, replayed).repairs());
                 }
                 return image ->
-                    Stream.concat(repairs.stream(), firstDecisions(image).stream()).toList();
+                    Stream.concat(
+                            (repairs.isEmpty() ? skippedProducerIds(image) : repairs).stream(),
+                            firstDecisions(image).stream())
+                        .toList();
               },
               cause ->
                   onFailure.accept("The cluster's metadata log has failed: " + cause.getMessage()));

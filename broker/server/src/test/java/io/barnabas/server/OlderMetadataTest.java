@@ -55,6 +55,10 @@ class OlderMetadataTest {
     }
   }
 
+  private static void assertSkippedNoEpochs(Node node) {
+    assertThat(node.image().lastBrokerEpoch()).isLessThan(1_000);
+  }
+
   private static void assertRefuses(StandaloneLife life, String... parts) {
     assertThatThrownBy(() -> life.live(STOP, (_, _) -> {}))
         .isInstanceOf(StartupException.class)
@@ -72,6 +76,20 @@ class OlderMetadataTest {
       life.live(end, (_, _) -> {});
       backup.restore(life.disk);
       life.assertGoesOn();
+    });
+  }
+
+  /** Nothing on the disks shows that they are older, and the operator has not said so. */
+  @ParameterizedTest
+  @EnumSource(End.class)
+  void aSnapshotOfTheWholeNodeDoesNotGiveProducerIdsOutAgain(End end) {
+    StandaloneLife.run(life -> {
+      life.live(end, (node, client) -> life.create(node, client, "orders"));
+      DirectoryCopy snapshot = DirectoryCopy.of(life.disk, StandaloneLife.ROOT);
+      for (int times = 0; times < 3; times++) {
+        snapshot.restore(life.disk);
+        life.live(end, (node, client) -> life.write(node, client, "orders", 0));
+      }
     });
   }
 
@@ -139,7 +157,7 @@ class OlderMetadataTest {
 
   @ParameterizedTest
   @EnumSource(End.class)
-  void currentMetadataSkipsNothingAndBringsNoDeletedTopicBack(End end) {
+  void currentMetadataSkipsNoEpochsAndBringsNoDeletedTopicBack(End end) {
     StandaloneLife.run(life -> {
       life.live(STOP, (node, client) -> life.create(node, client, "orders"));
       DirectoryCopy folder = DirectoryCopy.of(life.disk, DATA.resolve("orders-0"));
@@ -148,9 +166,9 @@ class OlderMetadataTest {
 
       life.live(
           STOP,
-          (node, client) -> {
+          (node, _) -> {
             assertThat(node.image().topics()).isEmpty();
-            assertThat(Requests.newProducerId(client)).isEqualTo(1_000);
+            assertSkippedNoEpochs(node);
           });
     });
   }
@@ -217,7 +235,7 @@ class OlderMetadataTest {
       String note = new String(life.disk.content(NOTE), StandardCharsets.US_ASCII);
       life.disk.corrupt(NOTE, note.indexOf("Version\":") + "Version\":".length(), 2);
 
-      life.live(STOP, (_, client) -> assertThat(Requests.newProducerId(client)).isEqualTo(1_000));
+      life.live(STOP, (node, _) -> assertSkippedNoEpochs(node));
     });
   }
 
