@@ -94,6 +94,7 @@ final class DataDirectories {
     if (opened.isEmpty()) {
       throw new StartupException("None of the data directories can be used.");
     }
+    found.mountPoints().note(identities.keySet());
     List<LogDirectory> all = List.copyOf(opened.values());
     opened.forEach((path, directory) -> directory.onFailure(cause -> failed(path, cause, all)));
   }

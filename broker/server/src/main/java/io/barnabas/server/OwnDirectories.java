@@ -6,6 +6,7 @@ import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.ForeignDirectoryException;
 import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.control.identity.UnusableDirectoryException;
+import io.barnabas.log.directory.MountPoints;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.Disk;
@@ -26,11 +27,12 @@ import org.apache.kafka.common.Uuid;
  * Checks that the data directories belong to this node. Only reads: a refused directory keeps all
  * its files and gets no new one, not even a lock.
  *
- * <p>The rule: a directory without folders is new and may be used. Any other directory must name
- * this node and its cluster in {@code meta.properties}, and its last user must not be an Apache
- * Kafka broker. The cluster metadata must be in the node's metadata directory, in {@code quorum/}
- * or {@code raft/}. Only a node of a cluster may lack it, and only if its metadata directory is
- * empty: it then learns from the other nodes, and does not touch its partitions before that.
+ * <p>The rule: a directory without folders is new, and may be used if its disk is mounted. Any
+ * other directory must name this node and its cluster in {@code meta.properties}, and its last user
+ * must not be an Apache Kafka broker. The cluster metadata must be in the node's metadata
+ * directory, in {@code quorum/} or {@code raft/}. Only a node of a cluster may lack it, and only if
+ * its metadata directory is empty: it then learns from the other nodes, and does not touch its
+ * partitions before that.
  */
 final class OwnDirectories {
   private final Disk disk;
@@ -44,12 +46,15 @@ final class OwnDirectories {
    * The result of the check.
    *
    * @param usedBefore the directories that a node has used before
-   * @param unreadable the directories whose disks cannot be read, so that their owner is unknown
+   * @param unreadable the directories whose disks cannot be read or are not mounted, so that their
+   *     owner is unknown
+   * @param mountPoints where the directories were mounted at the last start
    * @param orphans partitions whose metadata the node must get from other nodes
    */
   record Found(
       Set<Path> usedBefore,
       Map<Path, IOException> unreadable,
+      MountPoints mountPoints,
       Optional<OrphanedPartitions> orphans) {}
 
   private OwnDirectories(Disk disk, NodeSettings settings) {
@@ -74,13 +79,20 @@ final class OwnDirectories {
       directories.look(path);
     }
     directories.compare();
+    MountPoints mountPoints = new MountPoints(disk, all, directories.identities.keySet());
+    for (Path path : all) {
+      directories.checkIsMounted(path, mountPoints);
+    }
     Optional<OrphanedPartitions> orphans = Optional.empty();
     if (hasMetadataOnDisk) {
       directories.checkMetadataIsThere();
       orphans = directories.orphans();
     }
     return new Found(
-        Set.copyOf(directories.identities.keySet()), Map.copyOf(directories.unreadable), orphans);
+        Set.copyOf(directories.identities.keySet()),
+        Map.copyOf(directories.unreadable),
+        mountPoints,
+        orphans);
   }
 
   private void look(Path path) throws SettingsException, StartupException {
@@ -101,11 +113,25 @@ final class OwnDirectories {
     } catch (UnusableDirectoryException e) {
       throw DataDirectories.unusable(path, e);
     } catch (IOException e) {
-      if (path.equals(metadata)) {
-        throw DataDirectories.unusable(path, e);
-      }
-      unreadable.put(path, e);
+      leaveOut(path, e);
     }
+  }
+
+  private void checkIsMounted(Path path, MountPoints mountPoints) throws StartupException {
+    try {
+      if (!identities.containsKey(path) && !unreadable.containsKey(path)) {
+        mountPoints.checkNew(path);
+      }
+    } catch (IOException e) {
+      leaveOut(path, e);
+    }
+  }
+
+  private void leaveOut(Path path, IOException cause) throws StartupException {
+    if (path.equals(metadata)) {
+      throw DataDirectories.unusable(path, cause);
+    }
+    unreadable.put(path, cause);
   }
 
   private void refuseIfKafkas(Path path, DirectoryContent content)

@@ -49,6 +49,17 @@ public interface Disk {
 
   boolean isSymbolicLink(Path path) throws IOException;
 
+  /**
+   * The absolute path without symbolic links. The end of the path need not exist, and then stays as
+   * it is. The default is for a disk without links.
+   */
+  default Path realPath(Path path) throws IOException {
+    return path.toAbsolutePath().normalize();
+  }
+
+  /** The top directory of the file system that a path is on, or would be created on. */
+  Path mountPoint(Path path) throws IOException;
+
   /** Whether this process may write to a file or a directory. */
   boolean isWritable(Path path) throws IOException;
 

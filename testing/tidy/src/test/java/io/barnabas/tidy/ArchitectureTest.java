@@ -217,6 +217,7 @@ class ArchitectureTest {
           "log.directory.DamagedFolders",
           "log.directory.DataDirectory",
           "log.directory.KafkaFiles",
+          "log.directory.MountPoints",
           "log.directory.RestoredCopy",
           "log.directory.SeenMetadata",
           "log.directory.StoredPartition",

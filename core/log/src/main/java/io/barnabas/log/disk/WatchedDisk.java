@@ -108,6 +108,26 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public Path realPath(Path path) throws IOException {
+    int begun = calls.begin();
+    try {
+      return disk.realPath(path);
+    } finally {
+      calls.end(begun);
+    }
+  }
+
+  @Override
+  public Path mountPoint(Path path) throws IOException {
+    int begun = calls.begin();
+    try {
+      return disk.mountPoint(path);
+    } finally {
+      calls.end(begun);
+    }
+  }
+
+  @Override
   public boolean isSymbolicLink(Path path) throws IOException {
     int begun = calls.begin();
     try {

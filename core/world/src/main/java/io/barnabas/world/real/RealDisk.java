@@ -134,6 +134,31 @@ final class RealDisk implements Disk {
   }
 
   @Override
+  public Path realPath(Path path) throws IOException {
+    Path absolute = path.toAbsolutePath();
+    Path parent = absolute.getParent();
+    return parent == null || exists(absolute)
+        ? carriers.run(absolute::toRealPath)
+        : realPath(parent).resolve(absolute.getFileName()).normalize();
+  }
+
+  @Override
+  public Path mountPoint(Path path) throws IOException {
+    Path top = realPath(path);
+    for (Path parent = top.getParent(); parent != null; parent = top.getParent()) {
+      if (exists(top) && !device(top).equals(device(parent))) {
+        break;
+      }
+      top = parent;
+    }
+    return top;
+  }
+
+  private Object device(Path path) throws IOException {
+    return carriers.run(() -> Files.getAttribute(path, "unix:dev"));
+  }
+
+  @Override
   public boolean isWritable(Path path) throws IOException {
     return carriers.run(() -> Files.isWritable(path));
   }

@@ -63,6 +63,17 @@ class RealDiskTest {
   }
 
   @Test
+  void aPathThatDoesNotExistYetHasTheMountPointOfItsRealParent(@TempDir Path folder)
+      throws IOException {
+    Disk real = new RealDisk();
+    Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("/proc"));
+    assertThat(real.realPath(link.resolve("no/such"))).isEqualTo(Path.of("/proc/no/such"));
+    assertThat(real.mountPoint(link.resolve("no/such"))).isEqualTo(Path.of("/proc"));
+    assertThat(real.mountPoint(Path.of("/no/such"))).isEqualTo(Path.of("/"));
+    Files.delete(link);
+  }
+
+  @Test
   void appendsGoToTheEndAlsoAfterReopening() throws IOException {
     Path path = directory.resolve("file");
     try (DiskFile file = disk.openForAppend(path)) {

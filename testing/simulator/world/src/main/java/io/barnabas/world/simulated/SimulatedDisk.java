@@ -38,6 +38,7 @@ public final class SimulatedDisk implements Disk {
   private final FileTree tree = new FileTree();
   private final DiskFaults faults = new DiskFaults();
   private final Map<Path, Object> locks = new HashMap<>();
+  private List<Path> mountPoints = List.of();
   private long totalBytes;
   private long usedBytes;
   private boolean copiesOnWrite;
@@ -120,6 +121,11 @@ public final class SimulatedDisk implements Disk {
   /** Changes the size of the disk. A size below the used bytes makes the disk full. */
   public void resize(long newTotalBytes) {
     totalBytes = newTotalBytes;
+  }
+
+  /** Makes these directories, and no others, count as mount points. No file changes. */
+  public void mount(Path... directories) {
+    mountPoints = List.of(directories);
   }
 
   /** From now on bytes that are overwritten need free space, too, as on btrfs and ZFS. */
@@ -269,6 +275,11 @@ public final class SimulatedDisk implements Disk {
   @Override
   public boolean isSymbolicLink(Path path) {
     return false;
+  }
+
+  @Override
+  public Path mountPoint(Path path) {
+    return mountPoints.stream().filter(path::startsWith).max(Path::compareTo).orElse(Path.of("/"));
   }
 
   @Override
