@@ -5,6 +5,7 @@ import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.log.StrayFolders;
+import io.barnabas.log.directory.DirectoryStamp;
 import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
@@ -45,6 +46,7 @@ public final class StrayRecovery implements AutoCloseable {
           "reserve",
           SeenMetadata.FILE,
           "unforced-topics",
+          "write-ahead-checkpoint",
           "recovery-point-offset-checkpoint",
           "log-start-offset-checkpoint",
           "log-start-offset-checkpoint.copy",
@@ -292,6 +294,11 @@ public final class StrayRecovery implements AutoCloseable {
     for (Path directory : directories) {
       for (String name : FILES) {
         disk.delete(directory.resolve(name));
+      }
+      for (Path name : disk.list(directory)) {
+        if (DirectoryStamp.isStamp(name)) {
+          disk.delete(directory.resolve(name));
+        }
       }
       disk.fsyncDirectory(directory);
     }

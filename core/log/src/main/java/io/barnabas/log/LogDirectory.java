@@ -12,6 +12,7 @@ import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.log.directory.DirectoryFailure;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
+import io.barnabas.log.directory.DirectoryStamp;
 import io.barnabas.log.directory.FailureMarker;
 import io.barnabas.log.directory.KafkaFiles;
 import io.barnabas.log.directory.PartitionFolders;
@@ -64,11 +65,22 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /** How long after a start disk space is reserved. The start itself has more urgent writes. */
   private static final long RESERVE_DELAY_MS = 3_000;
 
+  private static final String CORRUPT_JOURNAL =
+      "The journal was corrupt. Recovery has replayed what it could read.";
+  private static final String MIXED_JOURNAL =
+      "The data directory was copied over another one. Recovery has replayed only what belongs to"
+          + " its segments.";
+  private static final String MIXED =
+      "{} has files of two copies of a data directory. Leftovers are set aside, and its replicas"
+          + " do not count as complete. Next time copy into an empty directory, or with"
+          + " 'rsync --delete'";
+
   private final WatchedDisk disk;
   private final Path path;
   private final Closeable held;
   private final DirectoryFiles files;
   private final BrokerEpochs epochs;
+  private final DirectoryStamp stamp;
   private final StrayCount strays;
   private final Optional<SeenMetadata> seen;
   private final DirectoryFailure failure;
@@ -94,21 +106,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
     reserve = new ReservedSpace(disk.unwatched(), path);
     reserve.open();
     // A killed process may have renamed or removed a folder and not fsynced that. A later power
-    // loss
-    // would bring it back, and with it a partition that has moved since.
+    // loss would bring it back, and with it a partition that has moved since.
     disk.fsyncDirectory(path);
-    JournalReplay.Outcome replay = replay(world);
-    boolean wasClean = BrokerEpochs.isLeftIn(disk, path);
+    stamp = new DirectoryStamp(world, disk, path);
+    JournalReplay.Outcome replay = replay(world, mark, stamp.isMixed());
+    boolean wasClean = !replay.isMixed() && BrokerEpochs.isLeftIn(disk, path);
     files = DirectoryFiles.read(disk, path, wasClean);
-    if (!replay.isWhole()) {
-      reserve.write(files.unflushed()::noteAll);
-      JournalReplay.setAside(
-          disk,
-          path,
-          new DamagedFolders(world, disk, path, reserve)
-              .forJournal("The journal was corrupt. Recovery has replayed what it could read."));
+    if (replay.isMixed() || !replay.isWhole()) {
+      distrust(new DamagedFolders(world, disk, path, reserve), replay.isMixed());
     }
-    JournalReplay.remove(disk, path);
+    JournalReplay.remove(disk, path, mark);
+    stamp.renew();
     seen = SeenMetadata.read(disk, path);
     epochs = new BrokerEpochs(disk, path);
     strays = new StrayCount(disk, path);
@@ -130,11 +138,28 @@ public final class LogDirectory implements DataDirectory, Closeable {
     retentionCheckedNanos = world.clock().nanoTime();
   }
 
-  private JournalReplay.Outcome replay(World world) throws IOException {
+  /**
+   * Notes that any log may lack records, and sets aside what recovery must not use. The evidence of
+   * a mixed directory goes last, so that an interrupted start does all of this again.
+   */
+  private void distrust(DamagedFolders damaged, boolean isMixed) throws IOException {
+    reserve.write(files.unflushed()::noteAll);
+    if (!isMixed) {
+      JournalReplay.setAside(disk, path, damaged.forJournal(CORRUPT_JOURNAL));
+      return;
+    }
+    LOG.warn(MIXED, path);
+    new LeftoverSegments(disk, files, damaged).setAside();
+    JournalReplay.setAside(disk, path, damaged.forJournal(MIXED_JOURNAL));
+    BrokerEpochs.forgetCleanStop(disk, path);
+  }
+
+  private JournalReplay.Outcome replay(World world, JournalMarker mark, boolean isMixed)
+      throws IOException {
     FailureMarker failed = new FailureMarker(disk, path);
     try {
       return new JournalReplay(world, disk, path, new PartitionFolders(disk, path)::mayBeOf)
-          .run(reserve, failed.isFound());
+          .run(mark, isMixed, reserve, failed.isFound());
     } catch (NotWrittenException e) {
       throw e;
     } catch (IOException e) {
@@ -589,6 +614,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
           log.seal().ifPresent(postponed::add);
           log.makeRecoverable();
         });
+    stamp.renew();
     services.checkpoint();
     replenishReserve();
     if (!postponed.isEmpty()) {
@@ -736,11 +762,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
     failure.awaitTold();
     if (areOnDisk && failure().isEmpty()) {
       files.bounds().noteUnchecked(files.folders().named());
+      stamp.renew();
       services.checkpoint();
       files.watermarks().write(logs.checkpointed());
       forgetFailures();
-      epochs.leave();
-      journal.remove();
+      // In this order, a journal beside the marker of a clean stop always comes from a copy.
+      if (journal.remove()) {
+        epochs.leave();
+      }
     }
   }
 }

@@ -185,8 +185,14 @@ class JournalTest {
 
           @Override
           public void clear() throws IOException {
-            assertThat(disk.list(DIRECTORY).toString()).doesNotContain("journal");
+            assertThat(disk.list(DIRECTORY).toString())
+                .doesNotContainPattern("journal\\.[0-9a-f]+\\.");
             marks.add("clear");
+          }
+
+          @Override
+          public State state() {
+            return marks.isEmpty() || marks.getLast().equals("clear") ? State.CLEAR : State.SET;
           }
         };
     live(

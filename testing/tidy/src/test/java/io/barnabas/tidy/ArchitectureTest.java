@@ -216,6 +216,7 @@ class ArchitectureTest {
           "log.batch.RefusedRecordsException",
           "log.directory.DamagedFolders",
           "log.directory.DataDirectory",
+          "log.directory.DirectoryStamp",
           "log.directory.KafkaFiles",
           "log.directory.MountPoints",
           "log.directory.RestoredCopy",

@@ -9,23 +9,32 @@ import java.util.Optional;
 
 /**
  * States in a data directory's {@code meta.properties} whether it has a journal. Releases without
- * journals refuse such a directory. Once the node has stopped cleanly, they open it again.
+ * journals refuse such a directory. Once the journal is removed, they open it again.
  */
 public record DirectoryFormat(Disk disk, Path directory) implements JournalMarker {
   @Override
   public void set() throws IOException {
-    state(MetaProperties.JOURNALLED);
+    write(MetaProperties.JOURNALLED);
   }
 
   @Override
   public void clear() throws IOException {
     // Kafka refuses this format too, and must not start here by mistake.
     if (!KafkaFiles.areIn(disk, directory)) {
-      state(MetaProperties.PLAIN);
+      write(MetaProperties.PLAIN);
     }
   }
 
-  private void state(int format) throws IOException {
+  @Override
+  public State state() throws IOException {
+    Optional<MetaProperties> found = MetaProperties.read(disk, directory);
+    if (found.isEmpty() || KafkaFiles.areIn(disk, directory)) {
+      return State.UNKNOWN;
+    }
+    return found.get().format() == MetaProperties.JOURNALLED ? State.SET : State.CLEAR;
+  }
+
+  private void write(int format) throws IOException {
     Optional<MetaProperties> found = MetaProperties.read(disk, directory);
     if (found.isPresent() && found.get().format() != format) {
       found.get().withFormat(format).write(disk, directory);

@@ -71,6 +71,12 @@ public final class BrokerEpochs {
     return disk.exists(directory.resolve(LEFT));
   }
 
+  /** Removes the file of a clean stop that may be left from another copy of the directory. */
+  public static void forgetCleanStop(Disk disk, Path directory) throws IOException {
+    disk.delete(directory.resolve(LEFT));
+    disk.fsyncDirectory(directory);
+  }
+
   /** Whether a broker has registered with these files. A standalone node notes no registration. */
   public static boolean areIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(USED));

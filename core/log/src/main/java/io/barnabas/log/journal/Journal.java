@@ -434,10 +434,14 @@ public final class Journal {
   /**
    * Removes the journal, after {@link #stop}, if all logs' own files have all of it. Else the next
    * start replays it.
+   *
+   * @return whether it is removed
    */
-  public void remove() throws IOException {
-    if (knownLogs().stream().allMatch(JournalledLog::isFsynced)) {
+  public boolean remove() throws IOException {
+    boolean isNeeded = !knownLogs().stream().allMatch(JournalledLog::isFsynced);
+    if (!isNeeded) {
       keeper.removeFiles();
     }
+    return !isNeeded;
   }
 }

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  * What a journal had on disk some seconds ago. Without it, a journal that has lost its end or its
  * files would look like a shorter one, or like none. No acknowledgement waits for this file.
  *
+ * <p>It also tells {@link FoundJournal} which journal belongs to the segments. So it names a
+ * journal before that has its first file, and stays when the journal is removed.
+ *
  * @param files how many there are, each of {@code fileBytes}
  * @param newestRound 0 if there is none
  */
@@ -23,15 +26,16 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
   /** Does not begin like the journal's files, so that a pattern for those does not remove it. */
   static final String FILE = "write-ahead-checkpoint";
 
+  /** Says that the journal was removed. Earlier releases read it as a journal without files. */
+  static final JournalCheckpoint NO_JOURNAL = new JournalCheckpoint(0, 0, 0, 0);
+
   private static final Logger LOG = LoggerFactory.getLogger(JournalCheckpoint.class);
-  private static final String CLEAN_STOP = ".kafka_cleanshutdown";
   private static final int FIELDS = 5;
 
-  /** Empty if a directory has none that counts. */
+  /** Empty if a directory has none, or a corrupt one. */
   static Optional<JournalCheckpoint> read(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    // After a clean stop no journal is needed. Older releases remove it and leave this file.
-    if (!disk.exists(file) || disk.exists(directory.resolve(CLEAN_STOP))) {
+    if (!disk.exists(file)) {
       return Optional.empty();
     }
     try {
@@ -56,6 +60,11 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
       }
     }
     throw new MalformedFileException(file + " does not match its checksum");
+  }
+
+  /** Whether a file belongs to the journal that this describes. */
+  boolean names(Path file) {
+    return !equals(NO_JOURNAL) && JournalFiles.journalId(file) == journalId;
   }
 
   /** As {@link AtomicFiles#replace}. */

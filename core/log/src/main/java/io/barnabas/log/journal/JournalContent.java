@@ -42,7 +42,8 @@ public final class JournalContent {
 
   private static Optional<String> scan(Disk disk, Path directory) throws IOException {
     try (JournalScan journal = new JournalScan()) {
-      journal.scan(disk, directory, (_, _) -> {});
+      FoundJournal found = FoundJournal.in(disk, directory, JournalMarker.State.UNKNOWN);
+      journal.scan(disk, directory, found, (_, _) -> {});
       return journal.corruption();
     }
   }

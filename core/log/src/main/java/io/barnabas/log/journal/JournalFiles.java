@@ -6,6 +6,8 @@ import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFile.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The files of a directory's journal: {@code journal.ID.NUMBER}. One thread makes them. */
 final class JournalFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalFiles.class);
   private static final Pattern NAME = Pattern.compile("journal\\.([0-9a-f]{16})\\.\\d{1,9}");
   private static final Pattern UNFINISHED = Pattern.compile("journal\\..*\\.tmp");
 
@@ -47,6 +52,18 @@ final class JournalFiles {
 
   Path directory() {
     return directory;
+  }
+
+  /**
+   * Names this journal in the checkpoint and sets the mark, before the journal has a file.
+   *
+   * @throws IOException if the journal must not get files yet
+   */
+  void begin(JournalMarker mark) throws IOException {
+    if (checkpointed.isEmpty()) {
+      checkpoint(0, 0);
+    }
+    mark.set();
   }
 
   /**
@@ -124,7 +141,7 @@ final class JournalFiles {
   }
 
   /** Removes the journal's files from a directory, durably, including half-made files. */
-  static void removeAll(Disk disk, Path directory) throws IOException {
+  static void removeAll(Disk disk, Path directory, JournalMarker mark) throws IOException {
     Path spent = directory.resolve(SPENT);
     List<Path> replayed = in(disk, directory);
     if (!replayed.isEmpty()) {
@@ -135,8 +152,7 @@ final class JournalFiles {
     List<Path> gone = new ArrayList<>(all(disk, directory));
     disk.list(directory).stream()
         .map(Path::toString)
-        .filter(
-            name -> UNFINISHED.matcher(name).matches() || name.startsWith(JournalCheckpoint.FILE))
+        .filter(UNFINISHED.asMatchPredicate())
         .map(directory::resolve)
         .forEach(gone::add);
     for (Path file : gone) {
@@ -145,8 +161,32 @@ final class JournalFiles {
     if (!gone.isEmpty()) {
       disk.fsyncDirectory(directory);
     }
+    noteRemoval(disk, directory, mark);
     if (disk.exists(spent)) {
       disk.delete(spent);
+      disk.fsyncDirectory(directory);
+    }
+  }
+
+  /**
+   * Says in the checkpoint and in the mark that there is no journal. A node must start on a full
+   * disk, so then the checkpoint is deleted instead, and the mark may stay set.
+   */
+  private static void noteRemoval(Disk disk, Path directory, JournalMarker mark)
+      throws IOException {
+    Path checkpoint = directory.resolve(JournalCheckpoint.FILE);
+    try {
+      if (disk.exists(checkpoint)
+          && !JournalCheckpoint.read(disk, directory)
+              .equals(Optional.of(JournalCheckpoint.NO_JOURNAL))) {
+        JournalCheckpoint.NO_JOURNAL.write(disk, directory);
+      }
+      if (mark.state() == JournalMarker.State.SET) {
+        mark.clear();
+      }
+    } catch (NotWrittenException | DiskFullException | TooManyFilesException e) {
+      LOG.warn("The removal of the journal in {} is not noted: {}", directory, e.getMessage());
+      disk.delete(checkpoint);
       disk.fsyncDirectory(directory);
     }
   }
@@ -168,8 +208,8 @@ final class JournalFiles {
   }
 
   /** Removes these files, durably. */
-  void remove() throws IOException {
-    removeAll(disk, directory);
+  void remove(JournalMarker mark) throws IOException {
+    removeAll(disk, directory, mark);
   }
 
   /** Fsyncs the files of a log that is closed. */

@@ -7,6 +7,16 @@ import java.io.IOException;
  * directory: they would take the records that only the journal has for lost.
  */
 public interface JournalMarker {
+  /** What the mark says about the directory. */
+  enum State {
+    /** The directory may have a journal. */
+    SET,
+    /** The directory has no journal. */
+    CLEAR,
+    /** The mark is missing, or stays set for another reason. */
+    UNKNOWN
+  }
+
   /** For a directory that no other release opens. */
   JournalMarker NONE =
       new JournalMarker() {
@@ -15,6 +25,11 @@ public interface JournalMarker {
 
         @Override
         public void clear() {}
+
+        @Override
+        public State state() {
+          return State.UNKNOWN;
+        }
       };
 
   /** Before the journal has its first file; durably. May be set already. */
@@ -22,4 +37,10 @@ public interface JournalMarker {
 
   /** After the last file is gone. */
   void clear() throws IOException;
+
+  /**
+   * Reads the mark. It is in a file that every directory has, so a copy over another directory
+   * replaces it, although the copy leaves that directory's journal in place.
+   */
+  State state() throws IOException;
 }

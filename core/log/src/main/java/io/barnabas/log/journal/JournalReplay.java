@@ -33,10 +33,11 @@ public final class JournalReplay {
    * What a replay has found and done.
    *
    * @param isWhole false if the journal is corrupt, so that any log may lack acknowledged records
+   * @param isMixed whether the directory has files of two copies
    * @param fsynced by folder, the segments' files that are on the disk with all their bytes, and
    *     with their names
    */
-  public record Outcome(boolean isWhole, Map<Path, List<Path>> fsynced) {}
+  public record Outcome(boolean isWhole, boolean isMixed, Map<Path, List<Path>> fsynced) {}
 
   /** An entry after which earlier ones of its log may not be needed. */
   private record Forgetting(long sequence, int index, JournalEntry entry) {}
@@ -62,24 +63,30 @@ public final class JournalReplay {
   /**
    * Replays the journal, if there is one. Once only.
    *
+   * @param mark helps to tell the directory's journal from one that a copy has left
+   * @param isMixed whether other files show that the directory was copied over another one
    * @param reserve is given up if the replay may need its space
    * @param hasFailed whether an fsync may have failed here, so that the page cache has bytes that
    *     never reach the disk
    * @throws NotWrittenException if the disk is too full. The journal keeps all records
    */
-  public Outcome run(ReservedSpace reserve, boolean hasFailed) throws IOException {
+  public Outcome run(JournalMarker mark, boolean isMixed, ReservedSpace reserve, boolean hasFailed)
+      throws IOException {
+    FoundJournal byItself = FoundJournal.in(disk, directory, mark.state());
+    FoundJournal found = isMixed ? byItself.inMixedDirectory() : byItself;
     try (JournalScan journal = new JournalScan()) {
-      journal.scan(disk, directory, this::noteForgettings);
+      journal.scan(disk, directory, found, this::noteForgettings);
       journal.corruption().ifPresent(what -> LOG.error(CORRUPT, directory, what));
       boolean isWhole = journal.corruption().isEmpty();
       if (journal.rounds().isEmpty()) {
-        return new Outcome(isWhole, Map.of());
+        return new Outcome(isWhole, found.isMixed(), Map.of());
       }
       // A file system that copies on write needs new blocks even for bytes that it has already.
-      long neededBytes = sortEntries(journal) + target.edgeBytes();
+      long neededBytes = sortEntries(journal, found.isUnproven()) + target.edgeBytes();
       boolean hasRoom = makeSpace(journal, reserve, neededBytes);
       try {
-        return new Outcome(isWhole, target.write(world, journal.files(), hasRoom || hasFailed));
+        return new Outcome(
+            isWhole, found.isMixed(), target.write(world, journal.files(), hasRoom || hasFailed));
       } catch (NotWrittenException e) {
         LOG.error(NOT_REPLAYED, directory, Math.ceilDiv(neededBytes, 1 << 20));
         throw e;
@@ -87,14 +94,14 @@ public final class JournalReplay {
     }
   }
 
-  /** Keeps the files of a corrupt journal after its replay, once the corruption is noted. */
+  /** Keeps all journal files of a corrupt or mixed directory, once that state is noted. */
   public static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
     JournalFiles.setAside(disk, directory, aside);
   }
 
   /** Removes the journal after its replay, once it is noted whether it was corrupt. */
-  public static void remove(Disk disk, Path directory) throws IOException {
-    JournalFiles.removeAll(disk, directory);
+  public static void remove(Disk disk, Path directory, JournalMarker mark) throws IOException {
+    JournalFiles.removeAll(disk, directory, mark);
   }
 
   /** Frees disk space if there is little; returns whether there is ample for so many bytes. */
@@ -112,13 +119,18 @@ public final class JournalReplay {
     return disk.usableBytes(directory) >= ampleBytes;
   }
 
-  /** Passes the needed entries on; returns the bytes of their rounds. */
-  private long sortEntries(JournalScan journal) throws IOException {
+  /**
+   * Passes the needed entries on; returns the bytes of their rounds.
+   *
+   * @param isUnproven whether the segments may be newer than the journal, so that its entries may
+   *     only fill holes
+   */
+  private long sortEntries(JournalScan journal, boolean isUnproven) throws IOException {
     List<JournalScan.Place> rounds = journal.rounds();
     long bytes = 0;
     for (int i = 0; i < rounds.size(); i++) {
       JournalScan.Place place = rounds.get(i);
-      boolean isDoubtful = journal.missingAfter(i) >= JournalEntry.FORGETTING_COPIES;
+      boolean isDoubtful = isUnproven || journal.missingAfter(i) >= JournalEntry.FORGETTING_COPIES;
       sortEntries(place, journal.entriesOf(place), isDoubtful);
       bytes += place.round().length();
     }
@@ -140,7 +152,7 @@ public final class JournalReplay {
   /**
    * Passes on the entries of a round that are still needed.
    *
-   * @param isDoubtful whether so many later rounds are gone that an entry may be void unnoticed
+   * @param isDoubtful whether an entry may be void unnoticed
    */
   private void sortEntries(JournalScan.Place place, ByteBuffer entries, boolean isDoubtful) {
     int first = place.round().position() + JournalRound.HEADER_BYTES;

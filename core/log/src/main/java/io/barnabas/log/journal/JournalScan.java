@@ -47,18 +47,13 @@ final class JournalScan implements Closeable {
   private long newestWritten;
 
   /** Reads the journal, if there is one. Once only. */
-  void scan(Disk disk, Path directory, Listener listener) throws IOException {
-    if (JournalFiles.isSpent(disk, directory)) {
-      return;
-    }
-    // Before the files, so that those of a running node have all that it names.
-    Optional<JournalCheckpoint> checkpoint = JournalCheckpoint.read(disk, directory);
-    paths.addAll(JournalFiles.in(disk, directory));
+  void scan(Disk disk, Path directory, FoundJournal found, Listener listener) throws IOException {
+    Optional<JournalCheckpoint> checkpoint = found.checkpoint();
+    paths.addAll(found.files());
     for (Path path : paths) {
       findRounds(disk.openForRead(path), JournalFiles.journalId(path), listener);
     }
-    // An older release may have replaced the journal, and left the checkpoint.
-    if (checkpoint.isPresent() && isOf(checkpoint.get())) {
+    if (checkpoint.isPresent()) {
       newestWritten = Math.max(newestWritten, checkpoint.get().newestRound());
       corruption = missingFiles(disk, directory, checkpoint.get());
     }
@@ -66,10 +61,6 @@ final class JournalScan implements Closeable {
     long oldest = rounds.isEmpty() ? 0 : rounds.getLast().round.oldest();
     rounds.removeIf(place -> place.round.sequence() < oldest);
     corruption = corruption.or(() -> missingRounds(oldest));
-  }
-
-  private boolean isOf(JournalCheckpoint checkpoint) {
-    return paths.stream().allMatch(path -> JournalFiles.journalId(path) == checkpoint.journalId());
   }
 
   private void findRounds(DiskFile opened, long journalId, Listener listener) throws IOException {

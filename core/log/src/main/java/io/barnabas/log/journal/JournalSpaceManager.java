@@ -163,7 +163,7 @@ final class JournalSpaceManager {
   private boolean makeFile() {
     try {
       if (!ready) {
-        mark.set();
+        files.begin(mark);
       }
       ring.add(files.make());
       room.wake();
@@ -228,8 +228,6 @@ final class JournalSpaceManager {
 
   /** Removes the files, after {@link #join}. */
   void removeFiles() throws IOException {
-    files.remove();
-    // Also where the journal was an earlier start's.
-    mark.clear();
+    files.remove(mark);
   }
 }

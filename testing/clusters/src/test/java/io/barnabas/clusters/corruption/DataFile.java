@@ -30,6 +30,7 @@ enum DataFile {
   IDENTITY("meta\\.properties"),
   BROKER_EPOCH("broker\\.epoch"),
   CLEAN_STOP("\\.kafka_cleanshutdown"),
+  STAMP("stamp\\.\\w+"),
   RESERVE("reserve"),
   LOCK("\\.lock"),
   METADATA_FILE("quorum/.+"),

@@ -1,0 +1,76 @@
+package io.barnabas.log.directory;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty file that gets a new random name at each start, at each periodic checkpoint and at each
+ * clean stop. A directory with two stamps has therefore been copied over another state of itself,
+ * and the copy has not deleted the files that only that state had. For one thread at a time.
+ */
+public final class DirectoryStamp {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryStamp.class);
+  private static final String PREFIX = "stamp.";
+  private static final Pattern NAME = Pattern.compile("stamp\\.[0-9a-f]{16}");
+
+  private final World world;
+  private final Disk disk;
+  private final Path directory;
+
+  public DirectoryStamp(World world, Disk disk, Path directory) {
+    this.world = world;
+    this.disk = disk;
+    this.directory = directory;
+  }
+
+  /** Whether a file in a data directory is a stamp. */
+  public static boolean isStamp(Path name) {
+    return NAME.matcher(name.toString()).matches();
+  }
+
+  /** Whether the directory has files of two copies. */
+  public boolean isMixed() throws IOException {
+    return all().size() > 1;
+  }
+
+  private List<Path> all() throws IOException {
+    return disk.list(directory).stream()
+        .filter(DirectoryStamp::isStamp)
+        .map(directory::resolve)
+        .toList();
+  }
+
+  /**
+   * Leaves one stamp, with a new name. The next checkpoint fsyncs that name. No record depends on
+   * it, and a node must start and stop on a full disk, so a lack of space is only logged.
+   */
+  public void renew() throws IOException {
+    Path next =
+        directory.resolve(PREFIX + HexFormat.of().toHexDigits(world.randomness().nextLong()));
+    try {
+      List<Path> stamps = all();
+      if (stamps.isEmpty()) {
+        disk.openForAppend(next).close();
+        return;
+      }
+      for (Path other : stamps.subList(1, stamps.size())) {
+        disk.delete(other);
+      }
+      disk.rename(stamps.getFirst(), next);
+    } catch (DiskFullException | TooManyFilesException e) {
+      LOG.warn(
+          "The stamp of {} is not renewed, so a copy over an earlier copy may go unnoticed: {}",
+          directory,
+          e.getMessage());
+    }
+  }
+}
