@@ -7,6 +7,7 @@ import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.balancer.BalancerFeature;
 import io.barnabas.clusters.simulation.disks.Damage;
 import io.barnabas.clusters.simulation.disks.Jbod;
+import io.barnabas.clusters.simulation.disks.TwoPassCopy;
 import io.barnabas.clusters.simulation.groups.GroupTransactions;
 import io.barnabas.clusters.simulation.groups.Groups;
 import io.barnabas.clusters.simulation.invariants.Invariants;
@@ -83,6 +84,7 @@ public final class Features {
           new Kind("streams group", 6, run -> new Groups(run, Groups.Protocols.STREAMS)),
           new Kind("mixed group", 12, run -> new Groups(run, Groups.Protocols.BOTH)),
           new Kind(Damage.NAME, 15, Damage::new),
+          new Kind(TwoPassCopy.NAME, 10, TwoPassCopy::new),
           new Kind("late proposals", 20, LateProposals::new),
           new Kind(Invariants.NAME, 100, Invariants::new),
           new Kind("records", 100, Records::new),

@@ -106,6 +106,7 @@ final class SafetyRules {
             InvariantRules.all(),
             CauseMutations.all(),
             DamageRules.all(),
+            CopyRules.all(),
             groups(),
             transactions(),
             QueueRules.all(),
