@@ -68,6 +68,9 @@ final class Rejoin {
     try {
       StoredGroup read = StoredGroup.read(own, options.directory(), options.tuning());
       if (own.begun() && !own.restored()) {
+        if (read.setStaleSegmentsAside(options.directory())) {
+          read = StoredGroup.read(own, options.directory(), options.tuning());
+        }
         read.check(group);
         if (read.setDoubtfulSnapshotAside()) {
           read = StoredGroup.read(own, options.directory(), options.tuning());

@@ -20,7 +20,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -180,15 +182,22 @@ public final class StoredGroup implements StoredEntries {
             }
           });
     }
-    if (last[0] >= 0 && last[0] + 1 < next[0] && isOpenWith(segments.getLast(), last[0])) {
+    if (last[0] >= 0
+        && last[0] + 1 < next[0]
+        && isOpen(segments.getLast())
+        && startIndex(segments.getLast()) <= last[0]) {
       overtaken = Optional.of(segments.getLast().getPath());
     }
   }
 
-  private static boolean isOpenWith(LogSegmentPath segment, long index) {
+  private static boolean isOpen(LogSegmentPath segment) {
+    return String.valueOf(segment.getPath().getFileName()).startsWith("log_inprogress_");
+  }
+
+  /** The first number in the file's name. */
+  private static long startIndex(LogSegmentPath segment) {
     String name = String.valueOf(segment.getPath().getFileName());
-    return name.startsWith("log_inprogress_")
-        && Long.parseLong(name.replaceAll("[^0-9]", "")) <= index;
+    return Long.parseLong(name.replaceFirst("^[^0-9]+([0-9]+).*", "$1"));
   }
 
   private static Set<ByteString> voterIds(LogEntryProto entry) {
@@ -245,6 +254,57 @@ public final class StoredGroup implements StoredEntries {
     boolean hasEntries =
         snapshot.filter(file -> SnapshotFiles.lastIn(file).getIndex() < end.index()).isPresent();
     return isNoteWrong || (hasEntries && !hasMembers);
+  }
+
+  /**
+   * Sets aside the segments that do not fit into the log, if the snapshot and the later segments
+   * have all their entries. A copy over an earlier copy leaves such files behind, because Ratis
+   * renames a segment when it closes it, and deletes old ones.
+   *
+   * @param directory the quorum's, as in its options
+   * @return whether there were any; then the group must be read again
+   */
+  public boolean setStaleSegmentsAside(Path directory) throws IOException {
+    List<Path> stale = staleSegments();
+    if (!stale.isEmpty() && snapshot.isPresent()) {
+      // Only a snapshot that can be loaded stands for the entries.
+      var _ = SnapshotFiles.read(snapshot.get());
+    }
+    for (Path file : stale) {
+      ClusterFile.setAside(file, directory);
+      QuorumLogger.LOG.warn(
+          "{} is left over from an earlier copy of this directory, and is set aside in {}. You can"
+              + " delete it: newer files have all its entries",
+          file.getFileName(),
+          directory.resolve(ClusterFile.SET_ASIDE));
+    }
+    return !stale.isEmpty();
+  }
+
+  /** Empty also if a segment that does not fit has an entry that no other file has. */
+  private List<Path> staleSegments() throws IOException {
+    if (unfit.isEmpty() && segments.reversed().stream().skip(1).noneMatch(StoredGroup::isOpen)) {
+      return List.of();
+    }
+    long snapshotIndex = snapshot.map(file -> SnapshotFiles.lastIn(file).getIndex()).orElse(-1L);
+    List<Path> stale = new ArrayList<>();
+    Set<TermIndex> kept = new HashSet<>();
+    long keptStartIndex = Long.MAX_VALUE;
+    for (LogSegmentPath segment : segments.reversed()) {
+      List<TermIndex> entries = new ArrayList<>();
+      read(segment, entry -> entries.add(TermIndex.valueOf(entry)));
+      if (segment.equals(segments.getLast())
+          || (!isOpen(segment) && startIndex(segment) + entries.size() == keptStartIndex)) {
+        kept.addAll(entries);
+        keptStartIndex = startIndex(segment);
+      } else if (entries.stream()
+          .allMatch(entry -> entry.getIndex() <= snapshotIndex || kept.contains(entry))) {
+        stale.add(segment.getPath());
+      } else {
+        return List.of();
+      }
+    }
+    return stale;
   }
 
   /**

@@ -58,8 +58,8 @@ public record ClusterFile(
   private static final String RESTORED = "restored";
   private static final String CHECKSUM = "#crc32c=";
 
-  /** The folder for files of earlier bootstraps, which are not read any more. */
-  private static final String SET_ASIDE = "set-aside";
+  /** The folder for files that are not read any more, such as those of earlier bootstraps. */
+  public static final String SET_ASIDE = "set-aside";
 
   public ClusterFile {
     voters = List.copyOf(voters);
