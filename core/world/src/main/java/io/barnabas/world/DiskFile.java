@@ -3,6 +3,7 @@ package io.barnabas.world;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 
 /**
  * An open file. Any number of threads may read and fsync. Only one thread at a time may append or
@@ -14,9 +15,27 @@ public interface DiskFile extends Closeable {
    * a part of the bytes may have been written.
    */
   final class DiskFullException extends IOException {
+    /** The system's English messages for ENOSPC and EDQUOT. */
+    public static final Set<String> MESSAGES =
+        Set.of("No space left on device", "Disk quota exceeded");
+
     /** Takes the system's message. */
     public DiskFullException(String reason) {
       super(reason);
+    }
+
+    /**
+     * Whether a full disk has caused a failure. That may be the failure of a library that writes
+     * its own files, and passes on only the system's message.
+     */
+    public static boolean isCauseOf(Throwable failure) {
+      for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        if (cause instanceof DiskFullException
+            || MESSAGES.stream().anyMatch(String.valueOf(cause.getMessage())::contains)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 

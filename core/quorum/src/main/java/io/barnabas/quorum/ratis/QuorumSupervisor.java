@@ -15,6 +15,7 @@ import io.barnabas.quorum.ratis.rpc.MembershipStatus;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.transport.PeerNames;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -46,9 +47,6 @@ final class QuorumSupervisor {
   /** More than there are voters. */
   private static final int MOST_HEARD_OF = 64;
 
-  /** A state that is seen in fewer rounds than this may pass by itself. */
-  private static final int FORGOTTEN_ROUNDS = 5;
-
   private static final long REMOVE_PATIENCE_NANOS = 10_000_000_000L;
 
   private final World world;
@@ -79,7 +77,8 @@ final class QuorumSupervisor {
   private final NamedVoters named;
   private final LeaderDisk disk = new LeaderDisk();
   private final ElectionBackoff backoff;
-  private int forgottenRounds;
+  private final ForgottenMembers forgotten = new ForgottenMembers();
+  private final FullDisk fullDisk;
   private boolean stoppedByOthers;
   private final LeaderSilence silence;
   private final HangCheck hangCheck;
@@ -96,6 +95,7 @@ final class QuorumSupervisor {
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());
     earlier = new EarlierCluster(world.clock(), options);
     obstacles = new WaitWarnings(world.clock());
+    fullDisk = new FullDisk(world, options.directory());
     named = new NamedVoters(options);
     silence = new LeaderSilence(world.clock());
     backoff = new ElectionBackoff(options.tuning().electionTimeoutMinMs());
@@ -116,26 +116,18 @@ final class QuorumSupervisor {
     }
   }
 
-  /** Whether this node has a vote, as far as its disk says. */
-  boolean votes(ClusterFile known) {
-    return PeerNames.isIn(returning.voters(known), self);
-  }
-
   void start() {
     monitor.runLocked(
         () -> thread = world.threads().startPlatform("barnabas-quorum-supervisor", this::run));
   }
 
-  /** Looks after a group that has started. */
-  void keep(RatisGroup started, ReplicationProgress itsProgress) {
-    monitor.lock();
-    try {
-      group = started;
+  /** Starts a group, and looks after it from then on. */
+  void keep(RatisGroup kept, ReplicationProgress itsProgress) throws IOException {
+    fullDisk.start(kept, PeerNames.isIn(returning.voters(kept.cluster()), self), this::isClosed);
+    monitor.update(() -> {
+      group = kept;
       progress = itsProgress;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    });
   }
 
   /** Whether the end of the leader's process would be noticed at once. */
@@ -174,7 +166,14 @@ final class QuorumSupervisor {
     tasks.tellMembers(kept.cluster(), Objects.requireNonNull(kept.node().configuration()));
     try {
       while (!isClosed()) {
-        keepGroup(kept);
+        try {
+          keepGroup(kept);
+        } catch (IOException e) {
+          if (!DiskFullException.isCauseOf(e)) {
+            throw e;
+          }
+          kept.failed(e);
+        }
       }
     } catch (IOException | RuntimeException e) {
       if (!isClosed()) {
@@ -182,6 +181,7 @@ final class QuorumSupervisor {
       }
     } finally {
       watch.end();
+      fullDisk.close();
     }
   }
 
@@ -195,7 +195,7 @@ final class QuorumSupervisor {
                 : bootstrap.ask(earlier::objection);
         if (round.cluster().isPresent()) {
           ClusterFile found = round.cluster().get();
-          tellCluster(remembered, found);
+          Rejoin.logFound(remembered, found);
           remembered = round.cluster();
           cluster.complete(found);
         } else {
@@ -205,19 +205,6 @@ final class QuorumSupervisor {
       } catch (IOException | RuntimeException e) {
         cluster.completeExceptionally(e);
       }
-    }
-  }
-
-  private static void tellCluster(Optional<ClusterFile> before, ClusterFile found) {
-    if (before.isEmpty()) {
-      LOG.info("This node has found its cluster");
-    } else if (found.place() > before.get().place()) {
-      LOG.warn(
-          found.begun()
-              ? "The cluster is re-bootstrapped with this node's metadata (generation {})"
-              : "The cluster was re-bootstrapped, or went on, without this node (generation {}):"
-                  + " what it had of the metadata is set aside, and it joins as a new member",
-          found.generation().number());
     }
   }
 
@@ -267,6 +254,10 @@ final class QuorumSupervisor {
     if (failure != null) {
       throw failure;
     }
+    if (fullDisk.suspends(kept)) {
+      watch.end();
+      return;
+    }
     kept.tellLeader();
     RaftServer.Division division = kept.node().division();
     if (division == null || isClosed()) {
@@ -275,7 +266,7 @@ final class QuorumSupervisor {
     backoff.look(kept, division, lateNanos, world.clock().nanoTime());
     if (progress != null) {
       progress.observe();
-      if (givesUpLeading(kept, progress, division)) {
+      if (forgotten.endLeadership(kept, progress, division)) {
         // After a restart, the division is that of the stopped server.
         return;
       }
@@ -297,27 +288,6 @@ final class QuorumSupervisor {
       obstacle.ifPresent(text -> obstacles.tell("Waiting for a leader", text));
     }
     keepRole(kept, division);
-  }
-
-  /**
-   * Gives up leading if Ratis sends nothing to a member any more. The next leader sends to all
-   * members.
-   */
-  private boolean givesUpLeading(
-      RatisGroup kept, ReplicationProgress leading, RaftServer.Division division)
-      throws IOException {
-    forgottenRounds = leading.isMemberForgotten() ? forgottenRounds + 1 : 0;
-    if (forgottenRounds < FORGOTTEN_ROUNDS) {
-      return false;
-    }
-    forgottenRounds = 0;
-    LOG.info("Ratis sends nothing to a member of the quorum any more: its leadership restarts");
-    if (division.getRaftConf().getCurrentPeers().size() == 1) {
-      kept.restart();
-    } else if (!kept.handOver()) {
-      LOG.info("No other voter is ready to lead; tried again soon");
-    }
-    return true;
   }
 
   private void keepRole(RatisGroup kept, RaftServer.Division division) throws IOException {

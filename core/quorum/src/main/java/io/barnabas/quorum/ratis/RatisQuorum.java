@@ -203,7 +203,6 @@ public final class RatisQuorum implements Quorum {
     RatisGroup started =
         new RatisGroup(world, options, listening, cluster, new CommitReporter(listener), proposals);
     group = started;
-    started.start(supervisor.votes(cluster));
     supervisor.keep(started, progress());
   }
 

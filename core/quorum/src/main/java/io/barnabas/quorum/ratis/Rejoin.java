@@ -161,6 +161,20 @@ final class Rejoin {
         : responses;
   }
 
+  /** Logs how the cluster that was found differs from what the directory said before. */
+  static void logFound(Optional<ClusterFile> before, ClusterFile found) {
+    if (before.isEmpty()) {
+      QuorumLogger.LOG.info("This node has found its cluster");
+    } else if (found.place() > before.get().place()) {
+      QuorumLogger.LOG.warn(
+          found.begun()
+              ? "The cluster is re-bootstrapped with this node's metadata (generation {})"
+              : "The cluster was re-bootstrapped, or went on, without this node (generation {}):"
+                  + " what it had of the metadata is set aside, and it joins as a new member",
+          found.generation().number());
+    }
+  }
+
   private static Round waiting(String obstacle) {
     return new Round(Optional.empty(), obstacle);
   }

@@ -21,10 +21,6 @@ final class RealErrors {
   private static final Set<String> TOO_MANY_OPEN =
       Set.of("Too many open files", "Too many open files in system");
 
-  /** The messages of ENOSPC and EDQUOT. */
-  private static final Set<String> DISK_FULL =
-      Set.of("No space left on device", "Disk quota exceeded");
-
   /** Opening this file fails only if too many files are open. */
   private static final Path NULL = Path.of("/dev/null");
 
@@ -38,7 +34,7 @@ final class RealErrors {
   }
 
   static boolean isDiskFull(String words) {
-    return DISK_FULL.contains(words) || words(FULL, WRITE).endsWith(words);
+    return DiskFullException.MESSAGES.contains(words) || words(FULL, WRITE).endsWith(words);
   }
 
   /** The error of a write, as a {@link DiskFullException} if it is one. */

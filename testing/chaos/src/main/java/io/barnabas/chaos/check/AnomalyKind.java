@@ -66,8 +66,6 @@ public enum AnomalyKind {
   UNCERTAIN_ACCEPT(false, "an accept that failed at the worker, and finished its record"),
   /** SCRAM keeps one password for a user, and nodes and clients cannot change it at one instant. */
   PASSWORD_RACE(false, "a login that was refused while its user's password was being changed"),
-  /** A node cannot do without its metadata log, nor that without free space. */
-  GAVE_UP(false, "a node that ended by itself while its disk was full"),
   /** Kafka's protocol lets a leader that was deposed serve readers until it learns of it. */
   STALE_END(false, "an end before one known, told by a leader that may have a successor"),
   /**

@@ -5,7 +5,6 @@ import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.clients.AckTimes;
 import io.barnabas.chaos.clients.Parts;
 import io.barnabas.chaos.clients.Workload;
-import io.barnabas.chaos.plan.Fault;
 import io.barnabas.chaos.plan.Round;
 import io.barnabas.chaos.plan.Step;
 import io.barnabas.harness.BrokerProcess;
@@ -15,14 +14,11 @@ import io.barnabas.harness.faults.StillShutDownException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Makes the faults of each round, heals them, and looks after the nodes. One thread. */
@@ -44,11 +40,6 @@ public final class Nemesis {
   private final Site site;
   private final List<FaultInterval> bars = new ArrayList<>();
   private int rounds;
-
-  /** Nodes whose disk was full in this round or the last: an end may come a moment later. */
-  private Set<Integer> withoutSpace = new HashSet<>();
-
-  private Set<Integer> lastWithoutSpace = Set.of();
 
   /**
    * No fault has struck yet.
@@ -101,14 +92,6 @@ public final class Nemesis {
     if (!failures.isEmpty()) {
       throw new IOException("a fault could not be made", failures.getFirst());
     }
-    Set<Integer> nowWithoutSpace =
-        round.steps().stream()
-            .filter(step -> step.fault() == Fault.FULL)
-            .map(Step::node)
-            .collect(Collectors.toSet());
-    withoutSpace = new HashSet<>(nowWithoutSpace);
-    withoutSpace.addAll(lastWithoutSpace);
-    lastWithoutSpace = nowWithoutSpace;
     healTheRest();
     nurse(round.awaitProgress());
     long endMs = acks.nowMs();
@@ -137,10 +120,7 @@ public final class Nemesis {
     return new FaultInterval(rounds, step, wound.what(), fromMs, acks.nowMs(), 0);
   }
 
-  /**
-   * To undo a change may need a node that has ended for lack of disk space, such as one of two
-   * voters.
-   */
+  /** To undo a change may need a node that was away during the round, such as one of two voters. */
   private void healTheRest() throws IOException, InterruptedException {
     for (ActiveFault wound = unhealed.poll(); wound != null; wound = unhealed.poll()) {
       startFallen();
@@ -232,10 +212,8 @@ public final class Nemesis {
       BrokerProcess node = cluster.node(id);
       if (!node.isAlive()) {
         findings.add(
-            withoutSpace.contains(id) ? AnomalyKind.GAVE_UP : AnomalyKind.NOT_WELL,
+            AnomalyKind.NOT_WELL,
             "round %s: node %s ended by itself: %s".formatted(rounds, id, node.lastLine()));
-        // Its next end has another reason.
-        withoutSpace.remove(id);
         node.relaunch();
       }
     }

@@ -58,7 +58,7 @@ final class QuorumStateMachine extends BaseStateMachine {
      */
     void snapshotDue(Runnable responded);
 
-    /** Disk failures and broken promises; Ratis does not go on, or must not. */
+    /** A full or failed disk, or a broken promise; Ratis does not go on, or must not. */
     void failed(IOException cause);
   }
 

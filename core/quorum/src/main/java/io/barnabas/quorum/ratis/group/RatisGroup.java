@@ -10,6 +10,7 @@ import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.transport.LeadershipCheck;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Clock;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.BackgroundTask;
@@ -17,7 +18,6 @@ import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -42,9 +42,6 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   private static final long SETTLE_NANOS = 2_000_000_000L;
   private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
 
-  /** A server that takes longer to stop hangs. */
-  private static final long STOP_NANOS = 10_000_000_000L;
-
   private record Elected(RaftPeerId leader, long term) {}
 
   private final World world;
@@ -55,15 +52,13 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   private final Proposals proposals;
   private final ClientId clientId = ClientId.randomId();
   private final RatisCallThread calls;
+  private final GroupRestart restart;
   private final Monitor monitor;
 
   private volatile @Nullable QuorumStateMachine machine;
   private volatile @Nullable IOException failure;
   private volatile boolean restartDue;
-
-  // For the supervisor's thread only.
-  private @Nullable CompletableFuture<Boolean> ending;
-  private boolean votesNext;
+  private volatile boolean lacksSpace;
 
   // Under the monitor.
   private @Nullable Elected elected;
@@ -84,6 +79,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     this.reporter = reporter;
     this.proposals = proposals;
     calls = new RatisCallThread(world);
+    restart = new GroupRestart(world, node, cluster);
     monitor = world.threads().newMonitor();
   }
 
@@ -132,64 +128,37 @@ public final class RatisGroup implements QuorumStateMachine.Events {
    * called again.
    */
   public void restart() throws IOException {
-    CompletableFuture<Boolean> stop = ending;
-    if (stop == null) {
-      votesNext = node.hasVote();
-      stop = stopNode();
-      ending = stop;
-    }
-    if (!endsInTime(stop)) {
-      LOG.warn("The quorum's server hangs on this node and does not stop");
-    }
+    boolean hasStopped = restart.stop();
     // The thread that made the calls may hang in the former server, even if that has stopped.
     calls.start();
-    boolean stopped = stop.isDone();
-    try {
-      node.goOn(cluster, votesNext);
-      ending = null;
-    } catch (IOException e) {
-      if (stopped) {
-        throw e;
-      }
-      LOG.warn("It still uses its files, as when the disk hangs; tried again soon");
-    }
+    restart.start(hasStopped);
   }
 
   /** Whether a {@link #restart} has not come to its end. */
   public boolean isRestarting() {
-    return ending != null;
+    return restart.isUnderWay();
   }
 
-  private CompletableFuture<Boolean> stopNode() {
-    CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-    world
-        .threads()
-        .startPlatform(
-            "barnabas-quorum-stop",
-            () -> {
-              try {
-                node.stop(cluster);
-                stopped.complete(true);
-              } catch (IOException | RuntimeException e) {
-                stopped.completeExceptionally(e);
-              }
-            });
-    return stopped;
+  /**
+   * Stops the group until {@link #resume}. The node knows no leader meanwhile, so its broker sends
+   * no heartbeats and is fenced, instead of serving with metadata that grows old.
+   */
+  public void suspend() throws IOException {
+    boolean _ = restart.stop();
+    monitor.runLocked(() -> elected = null);
+    reporter.led(null, reporter.told().epoch());
   }
 
-  private boolean endsInTime(CompletableFuture<Boolean> stop) throws IOException {
-    CompletableFuture<Boolean> late = new CompletableFuture<>();
-    Clock.Timer limit = world.clock().schedule(STOP_NANOS, () -> late.complete(false));
-    try {
-      return stop.applyToEither(late, inTime -> inTime).join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof IOException cause) {
-        throw cause;
-      }
-      throw e;
-    } finally {
-      limit.cancel();
-    }
+  /** Whether a write has failed on a full disk since the group was last resumed. */
+  public boolean lacksSpace() {
+    return lacksSpace;
+  }
+
+  /** Starts a suspended group again. Its last fsync may have failed, so that is made up for. */
+  public void resume() throws IOException {
+    cluster.fsyncOpenSegment(options.directory());
+    lacksSpace = false;
+    restart();
   }
 
   /** Calls Ratis on a thread that it may hold up. */
@@ -453,7 +422,11 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   @Override
   public void failed(IOException cause) {
-    failure = cause;
+    if (DiskFullException.isCauseOf(cause)) {
+      lacksSpace = true;
+    } else {
+      failure = cause;
+    }
     wake(null);
   }
 
