@@ -12,6 +12,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.world.Signal;
+import java.util.List;
 
 /** The cluster as this node reaches it while it is the active controller. For one thread. */
 final class ControllerTerm implements ManagedCluster, AutoCloseable {
@@ -53,6 +54,11 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   @Override
   public ClusterImage image() {
     return node.controller().image();
+  }
+
+  @Override
+  public List<Integer> conflicting() {
+    return node.controller().quorumStatus().conflicting();
   }
 
   @Override

@@ -268,6 +268,11 @@ final class ModelCluster implements ManagedCluster {
   }
 
   @Override
+  public List<Integer> conflicting() {
+    return List.of();
+  }
+
+  @Override
   public ClusterHistory history() {
     return history;
   }

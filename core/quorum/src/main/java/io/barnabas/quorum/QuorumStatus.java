@@ -10,16 +10,34 @@ import java.util.OptionalInt;
  * @param voters those whose promises count, this node included
  * @param listeners those that only follow
  * @param own what this node knows of itself, also if it does not lead
+ * @param conflicting the IDs of the nodes that do not follow, because they have committed entries
+ *     that the leader lacks
  */
 public record QuorumStatus(
     Leadership leadership,
     long committedIndex,
     List<Progress> voters,
     List<Progress> listeners,
-    Own own) {
+    Own own,
+    List<Integer> conflicting) {
   public QuorumStatus {
     voters = List.copyOf(voters);
     listeners = List.copyOf(listeners);
+    conflicting = List.copyOf(conflicting);
+  }
+
+  /** A status without conflicts. */
+  public QuorumStatus(
+      Leadership leadership,
+      long committedIndex,
+      List<Progress> voters,
+      List<Progress> listeners,
+      Own own) {
+    this(leadership, committedIndex, voters, listeners, own, List.of());
+  }
+
+  public QuorumStatus withConflicting(List<Integer> nodes) {
+    return new QuorumStatus(leadership, committedIndex, voters, listeners, own, nodes);
   }
 
   /**

@@ -230,6 +230,63 @@ class RebootstrapClusterTest {
     }
   }
 
+  /** Follows the advice for a node whose metadata the others have lost. */
+  @Test
+  void theOnlyIntactNodeBringsBackWhatAnOlderCopyHasLost() throws Exception {
+    try (ClusterProcess cluster = ClusterProcess.barnabas(launcher(), directory, 3, Map.of())) {
+      String servers = cluster.bootstrapServers();
+      Path data = cluster.node(1).dataDirectory();
+      Path copy = directory.resolve("copy");
+      cluster.node(3).stop();
+      cluster.node(1).stop();
+      copy(data, copy);
+      cluster.node(1).restart();
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+        admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1, 2))))).all().get();
+      }
+      List<String> records = values("late", 100);
+      produce(servers, records);
+      cluster.node(1).kill();
+      cluster.node(2).kill();
+      delete(data);
+      copy(copy, data);
+      cluster.node(1).relaunch();
+      cluster.node(3).restart();
+      cluster.node(1).awaitReady();
+      cluster.node(2).relaunch();
+
+      String first = cluster.node(1).bootstrapServers();
+      String advice = "run 'barnabas cluster recover' on node 2";
+      Await.until(
+          "the conflict is reported",
+          PATIENCE_MS,
+          () ->
+              run("cluster", "status", "-b", first).output().contains("that the others have lost"));
+      for (CommandLine.Result result :
+          List.of(run("cluster", "status", "-b", first), run("explain", "cluster", "-b", first))) {
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.output())
+            .containsIgnoringWhitespaces(advice, "barnabas restore")
+            .doesNotContain("remove-broker");
+      }
+
+      for (int node : List.of(2, 1, 3)) {
+        cluster.node(node).stop();
+      }
+      assertThat(recover(2, "--give-up", "1,3").exitCode()).isZero();
+      cluster.node(2).restart();
+      cluster.node(1).restart();
+      cluster.node(3).restart();
+      awaitVoters(servers, 1, 2, 3);
+      awaitInSync(servers, 2);
+      assertThat(read(servers)).isEqualTo(records);
+    }
+  }
+
+  private CommandLine.Result run(String... arguments) throws Exception {
+    return CommandLine.runProcess(directory, new byte[0], List.of(arguments));
+  }
+
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> paths = Files.walk(from)) {
       for (Path path : paths.toList()) {

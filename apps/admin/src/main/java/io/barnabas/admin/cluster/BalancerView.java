@@ -96,14 +96,26 @@ public record BalancerView(
       view.moves().forEach(move -> all.put(move.id(), move));
       from += view.moves().size();
       if (view.moves().isEmpty() || from >= view.selected()) {
-        return Optional.of(view.with(List.copyOf(all.values())));
+        return Optional.of(view.with(view.absent(), all.size(), List.copyOf(all.values())));
       }
       page = read(reports, BalancerQuery.page(from, BalancerQuery.MAX_LIMIT));
     }
     return page;
   }
 
-  private BalancerView with(List<Move> all) {
+  /** Drops the forecast for nodes that only the active controller knows not to be lost. */
+  BalancerView notReplacing(List<Integer> nodes) {
+    List<Absence> corrected =
+        absent.stream()
+            .map(it ->
+                nodes.contains(it.node())
+                    ? new Absence(it.node(), it.replicas(), OptionalLong.empty())
+                    : it)
+            .toList();
+    return with(corrected, selected, moves);
+  }
+
+  private BalancerView with(List<Absence> away, int count, List<Move> all) {
     return new BalancerView(
         timeMs,
         mode,
@@ -112,13 +124,13 @@ public record BalancerView(
         waiting,
         maintenance,
         filling,
-        absent,
+        away,
         voterReplacement,
         running,
         queued,
         leftBytes,
         leftMs,
-        all.size(),
+        count,
         all);
   }
 

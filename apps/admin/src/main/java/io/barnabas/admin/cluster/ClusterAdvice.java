@@ -119,7 +119,11 @@ public final class ClusterAdvice {
       return aboutLeaderless(view);
     }
     List<Finding> findings = new ArrayList<>();
-    List<Member> fenced = view.members(Member.State.FENCED);
+    List<Integer> conflicting = view.quorum().conflicting();
+    List<Member> fenced =
+        view.members(Member.State.FENCED).stream()
+            .filter(it -> !conflicting.contains(it.id()))
+            .toList();
     if (!fenced.isEmpty()) {
       findings.addAll(
           each(
@@ -142,7 +146,7 @@ public final class ClusterAdvice {
       member.disks().ifPresent(its -> findings.addAll(aboutDisks(member.id(), its, disks)));
     }
     findings.addAll(aboutReplicas(view));
-    return findings;
+    return MetadataConflicts.before(findings, conflicting);
   }
 
   /** The first thing to do about fenced brokers. */

@@ -134,7 +134,9 @@ public record ClusterView(
         active,
         members(brokers, quorum, active, topics, disks),
         copying(topics, adding.orElse(Map.of())),
-        active.isPresent() ? node.balancer(responding) : Optional.empty(),
+        active.isPresent()
+            ? node.balancer(responding).map(it -> it.notReplacing(quorum.conflicting()))
+            : Optional.empty(),
         active.isPresent() ? node.tiering(responding) : Optional.empty(),
         node.tasks(responding, quorum),
         node.losses(responding),

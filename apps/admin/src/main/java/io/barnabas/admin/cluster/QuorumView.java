@@ -31,6 +31,7 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
  * @param intended the voters that the nodes' files ask for
  * @param upgrade the progress of an upgrade, if the node reports it
  * @param tasks those of the active controller, if one of them fails
+ * @param conflicting the nodes that have committed metadata which the quorum lacks
  */
 public record QuorumView(
     State state,
@@ -41,7 +42,8 @@ public record QuorumView(
     List<Controller> observers,
     Optional<UpgradeProgress> upgrade,
     IntendedVoters intended,
-    Optional<TasksReport> tasks) {
+    Optional<TasksReport> tasks,
+    List<Integer> conflicting) {
   /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
@@ -82,12 +84,14 @@ public record QuorumView(
         List.of(),
         Optional.empty(),
         IntendedVoters.UNKNOWN,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public QuorumView {
     voters = List.copyOf(voters);
     observers = List.copyOf(observers);
+    conflicting = List.copyOf(conflicting);
   }
 
   static DescribeQuorumRequest.Builder request() {
@@ -129,9 +133,8 @@ public record QuorumView(
         controllers(partition.observers(), addresses, isLed),
         UpgradeProgress.in(response),
         IntendedVoters.in(response),
-        TaggedField.CONTROLLER_TASKS
-            .find(response)
-            .map(json -> Json.read(json, TasksReport.class)));
+        TaggedField.CONTROLLER_TASKS.find(response).map(json -> Json.read(json, TasksReport.class)),
+        TaggedField.CONFLICTING_NODES.findInts(response));
   }
 
   private static State state(Errors error, PartitionData partition) {
@@ -206,9 +209,12 @@ public record QuorumView(
         && intended.controllers().stream().noneMatch(this::isSpare);
   }
 
-  /** Whether the quorum has the voters that the nodes' files ask for, and hears them all. */
+  /**
+   * Whether the quorum has the voters that the nodes' files ask for, hears them all, and
+   * contradicts no node.
+   */
   boolean isComplete() {
-    return withoutVote().isEmpty() && !lacksVoters() && silent().isEmpty();
+    return withoutVote().isEmpty() && !lacksVoters() && silent().isEmpty() && conflicting.isEmpty();
   }
 
   boolean isVoter(int id) {

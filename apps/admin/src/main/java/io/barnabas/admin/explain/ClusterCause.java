@@ -7,6 +7,8 @@ import static io.barnabas.admin.explain.Severity.WARNING;
 /** The causes of findings about nodes. Those that they share with partitions are topic causes. */
 public enum ClusterCause implements Cause {
   NO_ACTIVE_CONTROLLER(ERROR),
+  /** The node has committed metadata that the quorum lacks. */
+  METADATA_CONFLICT(ERROR),
   VOTER_SILENT(WARNING),
   NOT_A_VOTER(WARNING),
   TOO_FEW_VOTERS(WARNING),

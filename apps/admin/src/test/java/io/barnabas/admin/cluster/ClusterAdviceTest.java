@@ -47,7 +47,8 @@ class ClusterAdviceTest {
         List.of(),
         Optional.empty(),
         IntendedVoters.UNKNOWN,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static Member member(int id, Member.State state) {
@@ -293,7 +294,8 @@ class ClusterAdviceTest {
         List.of(new Controller(4, Optional.empty(), OptionalLong.empty(), isSilent)),
         Optional.empty(),
         new IntendedVoters(List.of(1, 2, 3, 4), named, 0),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** The voters 1 to 3, whose files name these. */
@@ -312,7 +314,8 @@ class ClusterAdviceTest {
         List.of(),
         Optional.empty(),
         intended,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static DescribeLogDirsResult disk(String path, long usableBytes, long totalBytes) {

@@ -60,7 +60,8 @@ class StopCheckTest {
             List.of(),
             Optional.empty(),
             intended,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     ClusterView.Topic topic =
         new ClusterView.Topic(
             "t", false, List.of(new TopicPartitionInfo(0, isr.getFirst(), replicas, isr)));

@@ -58,7 +58,10 @@ public final class AbsenceTracker {
     brokers.keySet().removeIf(id -> image.broker(id).filter(BrokerImage::isActive).isPresent());
   }
 
-  /** Looks at all replicas, also those that are yet to be made. Maintenance does not count. */
+  /**
+   * Looks at all replicas, also those that are yet to be made. A broker in maintenance or with
+   * conflicting metadata does not count.
+   */
   void update(BalancerDeadlines deadlines) {
     ClusterImage image = deadlines.image();
     Set<Integer> absent = new HashSet<>(HoldReasons.absentWithReplicas(image));
@@ -67,6 +70,7 @@ public final class AbsenceTracker {
         .filter(id -> image.broker(id).filter(BrokerImage::isActive).isEmpty())
         .forEach(absent::add);
     absent.removeIf(id -> image.balancer().has(Mark.Kind.MAINTENANCE, id));
+    cluster.conflicting().forEach(absent::remove);
     keep(brokers, absent, deadlines::awaySinceMs, id -> isBeingReplaced(image, id));
     keep(
         directories,

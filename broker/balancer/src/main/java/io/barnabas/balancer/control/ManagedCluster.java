@@ -4,6 +4,7 @@ import io.barnabas.balancer.plan.BrokerLoads;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.history.ClusterHistory;
+import java.util.List;
 
 /** The cluster as a {@link Balancer} sees and changes it. Its methods may wait. */
 public interface ManagedCluster {
@@ -17,6 +18,12 @@ public interface ManagedCluster {
 
   /** Has all events up to the image that was read before. */
   ClusterHistory history();
+
+  /**
+   * The nodes that stay away because they have committed metadata that the quorum lacks. They may
+   * have the newest records, so they never count as lost.
+   */
+  List<Integer> conflicting();
 
   /** The mode is off where there is nothing to plan, as on a standalone node. */
   BalancerSettings settings(ClusterImage image);

@@ -40,7 +40,10 @@ public final class VoterReplacement {
 
   /** Takes the next step, if one is due. */
   public void check(VotersAndSpares now, BalancerSettings settings) {
-    List<Integer> silent = now.silent().stream().filter(id -> !now.isInMaintenance(id)).toList();
+    List<Integer> silent =
+        now.silent().stream()
+            .filter(id -> !now.isInMaintenance(id) && !now.status().conflicting().contains(id))
+            .toList();
     silentSinceNanos.keySet().retainAll(silent);
     silent.forEach(id -> silentSinceNanos.putIfAbsent(id, clock.nanoTime()));
     noteSilences(now, silent);

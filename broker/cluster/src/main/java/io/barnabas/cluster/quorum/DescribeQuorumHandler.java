@@ -69,6 +69,9 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     ClusterSettings cluster = settings.cluster();
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
     IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(response);
+    if (!status.conflicting().isEmpty()) {
+      TaggedField.CONFLICTING_NODES.putInts(response, status.conflicting());
+    }
     if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
       // A node that is only a controller serves no queries.
       TaggedField.CONTROLLER_TASKS.put(

@@ -3,10 +3,7 @@ package io.barnabas.metadata.cluster;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.reports.tags.TaggedField;
-import java.nio.ByteBuffer;
-import java.nio.IntBuffer;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -52,26 +49,15 @@ public record IntendedVoters(List<Integer> controllers, List<Integer> named, int
   }
 
   public void addTo(ApiMessage response) {
-    TaggedField.CONTROLLERS.put(response, bytes(controllers));
-    TaggedField.NAMED_VOTERS.put(response, bytes(named));
+    TaggedField.CONTROLLERS.putInts(response, controllers);
+    TaggedField.NAMED_VOTERS.putInts(response, named);
     TaggedField.BOOTSTRAP_SERVERS.putInt(response, bootstrapServers);
-  }
-
-  private static byte[] bytes(List<Integer> numbers) {
-    ByteBuffer bytes = ByteBuffer.allocate(numbers.size() * Integer.BYTES);
-    numbers.forEach(bytes::putInt);
-    return bytes.array();
   }
 
   public static IntendedVoters in(ApiMessage response) {
     return new IntendedVoters(
-        numbers(response, TaggedField.CONTROLLERS),
-        numbers(response, TaggedField.NAMED_VOTERS),
+        TaggedField.CONTROLLERS.findInts(response),
+        TaggedField.NAMED_VOTERS.findInts(response),
         TaggedField.BOOTSTRAP_SERVERS.findInt(response).orElse(0));
-  }
-
-  private static List<Integer> numbers(ApiMessage response, TaggedField tag) {
-    IntBuffer numbers = ByteBuffer.wrap(tag.find(response).orElse(new byte[0])).asIntBuffer();
-    return IntStream.range(0, numbers.limit()).mapToObj(numbers::get).toList();
   }
 }

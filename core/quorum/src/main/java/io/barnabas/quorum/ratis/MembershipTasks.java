@@ -4,6 +4,7 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.group.PeerAddresses;
 import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Claim;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
@@ -224,12 +225,24 @@ final class MembershipTasks {
    * @return what is wrong; nothing if too few voters run, or if this node has no vote by now
    */
   CompletableFuture<Optional<String>> askForLeader(ClusterFile cluster, RaftConfiguration members) {
+    return greetVoters(MembershipQuery.of(Kind.GREET, cluster, self), members)
+        .thenApply(responses -> whyUnled(cluster.generation(), responses));
+  }
+
+  /** Asks whichever voter leads to compare its log with this node's. */
+  CompletableFuture<Collection<Response>> askToCompare(RatisGroup group, Claim claim) {
+    return greetVoters(
+        MembershipQuery.of(Kind.GREET, group.cluster(), self).with(claim),
+        group.node().configuration());
+  }
+
+  private CompletableFuture<Collection<Response>> greetVoters(
+      MembershipQuery query, @Nullable RaftConfiguration members) {
     return bootstrap
         .greetings()
         .greet(
-            MembershipQuery.of(Kind.GREET, cluster, self),
-            possibleVoters(members).stream().map(RatisOptions.Voter::of).distinct().toList())
-        .thenApply(responses -> whyUnled(cluster.generation(), responses.values()));
+            query, possibleVoters(members).stream().map(RatisOptions.Voter::of).distinct().toList())
+        .thenApply(Map::values);
   }
 
   private Optional<String> whyUnled(Generation generation, Collection<Response> responses) {

@@ -7,6 +7,7 @@ import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.group.LeaderSilence;
 import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.group.ReplicationProgress;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Comparison;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
@@ -79,6 +80,7 @@ final class QuorumSupervisor {
   private final ElectionBackoff backoff;
   private final ForgottenMembers forgotten = new ForgottenMembers();
   private final FullDisk fullDisk;
+  private final ConflictCheck conflict;
   private boolean stoppedByOthers;
   private final LeaderSilence silence;
   private final HangCheck hangCheck;
@@ -90,12 +92,13 @@ final class QuorumSupervisor {
     this.self = self;
     this.rpc = rpc;
     this.bootstrap = boot;
-    returning = new Rejoin(options, self, rpc, bootstrap);
+    returning = new Rejoin(world.clock(), options, self, rpc, bootstrap);
     tasks = new MembershipTasks(world, options, self, rpc, bootstrap);
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());
     earlier = new EarlierCluster(world.clock(), options);
     obstacles = new WaitWarnings(world.clock());
     fullDisk = new FullDisk(world, options.directory());
+    conflict = new ConflictCheck(world.clock());
     named = new NamedVoters(options);
     silence = new LeaderSilence(world.clock());
     backoff = new ElectionBackoff(options.tuning().electionTimeoutMinMs());
@@ -254,7 +257,8 @@ final class QuorumSupervisor {
     if (failure != null) {
       throw failure;
     }
-    if (fullDisk.suspends(kept)) {
+    if (conflict.suspends(kept, claim -> tasks.askToCompare(kept, claim))
+        || fullDisk.suspends(kept)) {
       watch.end();
       return;
     }
@@ -456,7 +460,8 @@ final class QuorumSupervisor {
         listeners,
         known == null && refusal.isEmpty() ? objection(asksWithCluster) : refusal,
         Optional.ofNullable(known)
-            .map(file -> MembershipStatus.of(file, settled, remembered.orElse(file).invited())));
+            .map(file -> MembershipStatus.of(file, settled, remembered.orElse(file).invited())),
+        Comparison.NONE);
   }
 
   /** A node that has a cluster is not about to bootstrap another one. */

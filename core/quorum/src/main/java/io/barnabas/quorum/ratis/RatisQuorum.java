@@ -19,6 +19,8 @@ import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.group.ReplicationProgress;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Claim;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Comparison;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
@@ -54,6 +56,7 @@ public final class RatisQuorum implements Quorum {
   private final QuorumSupervisor supervisor;
   private final LeadershipCheck check;
   private final ReadIndex readIndex;
+  private final ConflictingMembers conflicts;
   private final Proposals proposals;
   private final Monitor closing;
 
@@ -75,6 +78,7 @@ public final class RatisQuorum implements Quorum {
     supervisor = new QuorumSupervisor(world, options, self, rpc, new Bootstrap(options, self, rpc));
     check = new LeadershipCheck(world.clock());
     readIndex = new ReadIndex(self, rpc, check);
+    conflicts = new ConflictingMembers(world.clock(), readIndex);
   }
 
   /**
@@ -282,9 +286,13 @@ public final class RatisQuorum implements Quorum {
   @Override
   public QuorumStatus status() {
     RatisGroup current = group;
-    return current == null
-        ? progress().status(Leadership.NONE, null, 0)
-        : progress().status(current.leadership(), current.machine(), current.index());
+    if (current == null) {
+      return progress().status(Leadership.NONE, null, 0);
+    }
+    Leadership leadership = current.leadership();
+    return progress()
+        .status(leadership, current.machine(), current.index())
+        .withConflicting(conflicts.in(leadership.epoch()));
   }
 
   @Override
@@ -362,7 +370,16 @@ public final class RatisQuorum implements Quorum {
     if (query.kind() != MembershipMessage.Kind.REMOVE) {
       rpc.addresses().heardFrom(query.member(), response.voters());
     }
-    return response;
+    return query.claim().map(claim -> response.with(compare(query, claim))).orElse(response);
+  }
+
+  private Comparison compare(MembershipQuery query, Claim claim) {
+    try {
+      return conflicts.compare(groupOf(query), query.member().nodeId(), claim);
+    } catch (IOException e) {
+      QuorumLogger.LOG.debug("The log is not compared, and the member asks again", e);
+      return Comparison.NONE;
+    }
   }
 
   private CompletableFuture<Long> respondToReadIndex(MembershipQuery query) {

@@ -8,6 +8,7 @@ import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.group.RaftNode;
 import io.barnabas.quorum.ratis.group.StoredGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Claim;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
@@ -16,6 +17,7 @@ import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.storage.Generation;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.transport.PeerNames;
+import io.barnabas.world.Clock;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -45,15 +47,22 @@ final class Rejoin {
   private final QuorumMember self;
   private final MembershipRpc rpc;
   private final Bootstrap bootstrap;
+  private final ConflictCheck conflict;
 
   /** Nothing if Ratis has no files in the directory, or if those of a copy are corrupt. */
   private volatile Optional<StoredGroup> stored = Optional.empty();
 
-  Rejoin(RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap bootstrap) {
+  Rejoin(
+      Clock clock,
+      RatisOptions options,
+      QuorumMember self,
+      MembershipRpc rpc,
+      Bootstrap bootstrap) {
     this.options = options;
     this.self = self;
     this.rpc = rpc;
     this.bootstrap = bootstrap;
+    conflict = new ConflictCheck(clock);
   }
 
   /**
@@ -111,7 +120,12 @@ final class Rejoin {
       // The start refuses: what this node promised is gone.
       return new Round(Optional.of(own), "");
     }
-    Map<Voter, Response> responses = hear(own);
+    Optional<Claim> claim =
+        stored.filter(_ -> own.begun()).flatMap(StoredGroup::committed).map(conflict::claim);
+    Map<Voter, Response> responses = hear(own, claim);
+    if (claim.isPresent()) {
+      boolean _ = conflict.note(claim.get(), responses.values());
+    }
     Optional<String> disagreement = bootstrap.disagreement(own, responses);
     List<Response> ours =
         responses.values().stream()
@@ -149,8 +163,9 @@ final class Rejoin {
   }
 
   /** Before a majority goes on without a leader: a node that is slow may know that it must not. */
-  private Map<Voter, Response> hear(ClusterFile own) {
-    MembershipQuery query = MembershipQuery.of(Kind.GREET, own, self);
+  private Map<Voter, Response> hear(ClusterFile own, Optional<Claim> claim) {
+    MembershipQuery greeting = MembershipQuery.of(Kind.GREET, own, self);
+    MembershipQuery query = claim.map(greeting::with).orElse(greeting);
     List<Voter> others = controllers(own);
     Map<Voter, Response> responses = bootstrap.greetings().greet(query, others).join();
     boolean mayGoOn =
@@ -223,7 +238,12 @@ final class Rejoin {
                 .count()
             + (votes && !restored ? 1 : 0);
     if (2 * sound > voters.size() || responses.stream().anyMatch(Response::leads)) {
-      boolean isUnusable = restored || stored.map(StoredGroup::lacksMembers).orElse(true);
+      Optional<String> obstacle = conflict.obstacle();
+      if (obstacle.isPresent() && !own.restored()) {
+        return waiting(obstacle.get());
+      }
+      boolean isUnusable =
+          restored || obstacle.isPresent() || stored.map(StoredGroup::lacksMembers).orElse(true);
       return isUnusable ? joinAnew(own, own.generation(), responses) : goOn(own);
     }
     List<Voter> silent =

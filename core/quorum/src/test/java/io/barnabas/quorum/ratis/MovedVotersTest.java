@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Comparison;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.VoterAddresses;
 import io.barnabas.quorum.ratis.storage.LogEnd;
@@ -79,7 +80,8 @@ class MovedVotersTest {
               voters,
               List.of(),
               "",
-              Optional.empty());
+              Optional.empty(),
+              Comparison.NONE);
 
       addresses.heardFrom(copy, voters);
       addresses.check(voters, _ -> CompletableFuture.completedFuture(runs));

@@ -229,7 +229,8 @@ class RatisBootstrapTest {
         List.of(),
         List.of(),
         "",
-        Optional.of(MembershipStatus.usual(clusterId)));
+        Optional.of(MembershipStatus.usual(clusterId)),
+        MembershipMessage.Comparison.NONE);
   }
 
   private static QuorumMember self(RatisOptions options) {

@@ -176,7 +176,7 @@ class RebootstrapTest {
     try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), options)) {
       Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
       ClusterFile own = bootstrap.remembered().orElseThrow();
-      Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);
+      Rejoin returning = new Rejoin(nodes.world.clock(), options, options.self(), rpc, bootstrap);
       returning.recall(own);
       return returning.ask(own);
     }

@@ -1,10 +1,13 @@
 package io.barnabas.reports.tags;
 
 import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -24,6 +27,7 @@ public enum TaggedField {
   NAMED_VOTERS("DescribeQuorumResponse", 10_021, "the configured voters"),
   BOOTSTRAP_SERVERS("DescribeQuorumResponse", 10_022, "the number of bootstrap servers"),
   CONTROLLER_TASKS("DescribeQuorumResponse", 10_030, "the controller's tasks, if one fails"),
+  CONFLICTING_NODES("DescribeQuorumResponse", 10_040, "nodes with metadata that the quorum lacks"),
   NODE_USER("DescribeUserScramCredentialsResponse", 10_030, "nodes authenticate as this user"),
   SUPER_USER("DescribeUserScramCredentialsResponse", 10_031, "this user is a super user"),
   CALLING_USER("DescribeUserScramCredentialsResponse", 10_032, "this user sent the request"),
@@ -104,6 +108,18 @@ public enum TaggedField {
 
   public void putLong(Message message, long value) {
     put(message, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+  }
+
+  public void putInts(Message message, List<Integer> values) {
+    ByteBuffer bytes = ByteBuffer.allocate(values.size() * Integer.BYTES);
+    values.forEach(bytes::putInt);
+    put(message, bytes.array());
+  }
+
+  /** Empty also if the field is missing. */
+  public List<Integer> findInts(Message message) {
+    IntBuffer values = ByteBuffer.wrap(find(message).orElse(new byte[0])).asIntBuffer();
+    return IntStream.range(0, values.limit()).mapToObj(values::get).toList();
   }
 
   public Optional<byte[]> find(Message message) {

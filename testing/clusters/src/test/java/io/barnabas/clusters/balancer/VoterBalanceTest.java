@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +83,35 @@ class VoterBalanceTest {
                 .map(QuorumMember::nodeId)
                 .collect(Collectors.toSet())
                 .equals(Set.of(ids)));
+  }
+
+  @Test
+  void aNodeWithConflictingMetadataKeepsItsVoteAndItsReplicas() {
+    SimulatedCluster.run(
+        1,
+        3,
+        BalancerTest.QUICK,
+        cluster -> {
+          Uuid topic = cluster.createTopic("t", 3, 3);
+          startSpare(cluster, 4);
+          int first = cluster.controller();
+          int away = first % 3 + 1;
+          cluster.crash(away);
+          cluster.reportConflicts(away);
+          long replicas = BalancerTest.count(cluster, topic, it -> it.replicas().contains(away));
+
+          assertVotersStay(cluster, 1, 2, 3);
+          assertThat(BalancerTest.count(cluster, topic, it -> it.replicas().contains(away)))
+              .isPositive()
+              .isEqualTo(replicas);
+
+          cluster.reportConflicts();
+          awaitVoters(cluster, first, 6 - first - away, 4);
+          cluster.await(
+              "its replicas are replaced",
+              SOON_MS,
+              () -> BalancerTest.count(cluster, topic, it -> it.replicas().contains(away)) == 0);
+        });
   }
 
   @ParameterizedTest(name = "it joins by itself: {0}")

@@ -59,7 +59,9 @@ record HealthFindings(
   private static boolean isEffect(Finding effect, Finding cause) {
     boolean isSilence = cause.is(ClusterCause.NODE_SILENT) && effect.is(TopicCause.LEADER_SILENT);
     return effect.node().equals(cause.node())
-        && (isSilence || effect.cause().equals(cause.cause()));
+        && (isSilence
+            || cause.is(ClusterCause.METADATA_CONFLICT)
+            || effect.cause().equals(cause.cause()));
   }
 
   private static Finding withEffects(Finding cause, List<Finding> effects) {

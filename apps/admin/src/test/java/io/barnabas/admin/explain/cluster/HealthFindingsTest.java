@@ -44,6 +44,15 @@ class HealthFindingsTest {
       List<Finding> replicas,
       Map<Integer, NodeReport> reports,
       Member... members) {
+    return findings(leader, replicas, reports, List.of(), List.of(members));
+  }
+
+  private static List<Finding> findings(
+      OptionalInt leader,
+      List<Finding> replicas,
+      Map<Integer, NodeReport> reports,
+      List<Integer> conflicting,
+      List<Member> members) {
     QuorumView quorum =
         new QuorumView(
             leader.isPresent() ? QuorumView.State.LED : QuorumView.State.LEADERLESS,
@@ -54,7 +63,8 @@ class HealthFindingsTest {
             List.of(),
             Optional.empty(),
             IntendedVoters.UNKNOWN,
-            Optional.empty());
+            Optional.empty(),
+            conflicting);
     ClusterView view =
         new ClusterView(
             "id",
@@ -62,7 +72,7 @@ class HealthFindingsTest {
             OptionalInt.of(0),
             quorum,
             leader,
-            List.of(members),
+            members,
             0,
             Optional.empty(),
             Optional.empty(),
@@ -71,6 +81,28 @@ class HealthFindingsTest {
             List.of());
     return new HealthFindings(view, new BrokerStates(List.of(), List.of()), reports, replicas)
         .all();
+  }
+
+  @Test
+  void aNodeWithConflictingMetadataIsNotTakenForLost() {
+    Finding effect =
+        Finding.of(TopicCause.BROKER_FENCED, "t-0 is under-replicated.").at(OptionalInt.of(2));
+    List<Member> members =
+        List.of(
+            member(1, Member.State.OK, Optional.empty()),
+            member(2, Member.State.FENCED, Optional.empty()));
+
+    List<Finding> found =
+        findings(OptionalInt.of(1), List.of(effect), Map.of(), List.of(2), members);
+
+    assertThat(found)
+        .extracting(Finding::cause, it -> it.node().getAsInt(), Finding::severity)
+        .containsExactly(tuple("METADATA_CONFLICT", 2, Severity.ERROR));
+    assertThat(found.getFirst().details()).containsExactly("t-0 is under-replicated.");
+    assertThat(found.getFirst().steps())
+        .satisfiesExactly(
+            keep -> assertThat(keep.text()).contains("cluster recover' on node 2", "That loses"),
+            giveUp -> assertThat(giveUp.text()).contains("barnabas restore", "That loses"));
   }
 
   @Test

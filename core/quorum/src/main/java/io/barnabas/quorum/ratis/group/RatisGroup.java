@@ -149,6 +149,12 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     reporter.led(null, reporter.told().epoch());
   }
 
+  /** Whether the group runs, and this node does not lead it. */
+  public boolean isFollowing() {
+    RaftServer.Division division = node.division();
+    return division != null && division.getInfo().isAlive() && !division.getInfo().isLeader();
+  }
+
   /** Whether a write has failed on a full disk since the group was last resumed. */
   public boolean lacksSpace() {
     return lacksSpace;

@@ -7,6 +7,7 @@ import io.barnabas.quorum.StoredEntries;
 import io.barnabas.quorum.ratis.config.RatisSettings;
 import io.barnabas.quorum.ratis.config.RatisTuning;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.CommittedEntry;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.storage.SnapshotFiles;
 import io.barnabas.quorum.ratis.storage.VoteFile;
@@ -20,8 +21,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -56,6 +59,7 @@ public final class StoredGroup implements StoredEntries {
   private final List<LogSegmentPath> segments;
   private final SizeInBytes maxEntry;
   private LogEnd end = LogEnd.NONE;
+  private Optional<CommittedEntry> committed = Optional.empty();
   private List<QuorumMember> voters;
   private boolean hasMembers;
 
@@ -139,8 +143,18 @@ public final class StoredGroup implements StoredEntries {
       }
     }
     snapshot.ifPresent(file -> end = LogEnd.of(SnapshotFiles.lastIn(file)));
+    committed = snapshot.map(SnapshotFiles::lastIn).map(CommittedEntry::of);
+    Deque<CommittedEntry> undecided = new ArrayDeque<>();
     forEach(entry -> {
       end = LogEnd.of(TermIndex.valueOf(entry));
+      if (entry.hasMetadataEntry()) {
+        long commitIndex = entry.getMetadataEntry().getCommitIndex();
+        while (!undecided.isEmpty() && undecided.getFirst().index() <= commitIndex) {
+          committed = Optional.of(undecided.removeFirst());
+        }
+      } else {
+        undecided.add(CommittedEntry.of(entry));
+      }
       lookAt(entry);
     });
   }
@@ -360,6 +374,11 @@ public final class StoredGroup implements StoredEntries {
   /** The last entry. */
   public LogEnd end() {
     return end;
+  }
+
+  /** The last entry that these files show to be committed. */
+  public Optional<CommittedEntry> committed() {
+    return committed;
   }
 
   /** The voters as of the last change of members that is here. */

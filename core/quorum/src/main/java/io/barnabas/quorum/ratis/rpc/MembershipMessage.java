@@ -2,6 +2,7 @@ package io.barnabas.quorum.ratis.rpc;
 
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.CommittedEntry;
 import io.barnabas.quorum.ratis.storage.Generation;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import java.io.ByteArrayInputStream;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 /** What nodes ask each other beside Raft, and their responses. */
@@ -33,6 +35,23 @@ public sealed interface MembershipMessage {
   }
 
   /**
+   * The last entry that a member has committed, for the leader to compare with its log.
+   *
+   * @param isKnownConflict whether a leader has lacked it before
+   */
+  record Claim(CommittedEntry entry, boolean isKnownConflict) {}
+
+  /** What a node has found out about a {@link Claim}. */
+  enum Comparison {
+    /** There was no claim, or the node does not lead, or its release does not compare. */
+    NONE,
+    /** The leader has the entry, or has purged its log beyond it. */
+    NO_CONFLICT,
+    /** The leader lacks the entry. */
+    CONFLICT
+  }
+
+  /**
    * A request.
    *
    * @param clusterId the asking node's cluster, if it has one
@@ -47,11 +66,13 @@ public sealed interface MembershipMessage {
       QuorumMember member,
       boolean vote,
       Optional<Generation> generation,
-      boolean invited)
+      boolean invited,
+      Optional<Claim> claim)
       implements MembershipMessage {
     /** One of a node that belongs to the cluster's first bootstrap, or to none. */
     public MembershipQuery(Kind kind, Optional<UUID> clusterId, QuorumMember member, boolean vote) {
-      this(kind, clusterId, member, vote, clusterId.map(Generation::first), false);
+      this(
+          kind, clusterId, member, vote, clusterId.map(Generation::first), false, Optional.empty());
     }
 
     public static MembershipQuery of(Kind kind, ClusterFile cluster, QuorumMember member) {
@@ -61,17 +82,24 @@ public sealed interface MembershipMessage {
           member,
           false,
           Optional.of(cluster.generation()),
-          false);
+          false,
+          Optional.empty());
     }
 
     /** The same as a node of another bootstrap. */
     public MembershipQuery as(Generation other) {
-      return new MembershipQuery(kind, clusterId, member, vote, Optional.of(other), invited);
+      return new MembershipQuery(kind, clusterId, member, vote, Optional.of(other), invited, claim);
     }
 
     /** The same, asking for a vote as well. */
     public MembershipQuery withVote(boolean promised) {
-      return new MembershipQuery(kind, clusterId, member, true, generation, promised);
+      return new MembershipQuery(kind, clusterId, member, true, generation, promised, claim);
+    }
+
+    /** The same, asking the leader to compare its log as well. */
+    public MembershipQuery with(Claim own) {
+      return new MembershipQuery(
+          kind, clusterId, member, vote, generation, invited, Optional.of(own));
     }
   }
 
@@ -92,11 +120,18 @@ public sealed interface MembershipMessage {
       List<QuorumMember> voters,
       List<QuorumMember> listeners,
       String refusal,
-      Optional<MembershipStatus> standing)
+      Optional<MembershipStatus> standing,
+      Comparison comparison)
       implements MembershipMessage {
     public Response {
       voters = List.copyOf(voters);
       listeners = List.copyOf(listeners);
+    }
+
+    /** The same, as the response to a claim. */
+    public Response with(Comparison result) {
+      return new Response(
+          clusterId, self, leads, logEnd, voters, listeners, refusal, standing, result);
     }
 
     /** Whether the node takes part in its cluster. */
@@ -131,6 +166,10 @@ public sealed interface MembershipMessage {
             writeGeneration(out, query.generation().get());
           }
           out.writeBoolean(query.invited());
+          // Releases that do not compare logs ignore what follows.
+          if (query.claim().isPresent()) {
+            writeClaim(out, query.claim().get());
+          }
         }
         case Response response -> {
           writeId(out, response.clusterId());
@@ -145,6 +184,9 @@ public sealed interface MembershipMessage {
           out.writeBoolean(response.standing().isPresent());
           if (response.standing().isPresent()) {
             writeStanding(out, response.standing().get());
+          }
+          if (response.comparison() != Comparison.NONE) {
+            out.writeBoolean(response.comparison() == Comparison.CONFLICT);
           }
         }
       }
@@ -171,7 +213,8 @@ public sealed interface MembershipMessage {
           plain.member(),
           plain.vote(),
           generation,
-          in.readBoolean());
+          in.readBoolean(),
+          in.available() == 0 ? Optional.empty() : Optional.of(readClaim(in)));
     } catch (IllegalArgumentException e) {
       throw new IOException("Unknown request " + kind, e);
     }
@@ -188,7 +231,33 @@ public sealed interface MembershipMessage {
         readMembers(in),
         readMembers(in),
         in.readUTF(),
-        readStanding(in, clusterId));
+        readStanding(in, clusterId),
+        readComparison(in));
+  }
+
+  private static Comparison readComparison(DataInputStream in) throws IOException {
+    if (in.available() == 0) {
+      return Comparison.NONE;
+    }
+    return in.readBoolean() ? Comparison.CONFLICT : Comparison.NO_CONFLICT;
+  }
+
+  private static void writeClaim(DataOutputStream out, Claim claim) throws IOException {
+    CommittedEntry entry = claim.entry();
+    out.writeLong(entry.term());
+    out.writeLong(entry.index());
+    out.writeBoolean(entry.checksum().isPresent());
+    if (entry.checksum().isPresent()) {
+      out.writeInt(entry.checksum().getAsInt());
+    }
+    out.writeBoolean(claim.isKnownConflict());
+  }
+
+  private static Claim readClaim(DataInputStream in) throws IOException {
+    long term = in.readLong();
+    long index = in.readLong();
+    OptionalInt checksum = in.readBoolean() ? OptionalInt.of(in.readInt()) : OptionalInt.empty();
+    return new Claim(new CommittedEntry(term, index, checksum), in.readBoolean());
   }
 
   private static Optional<MembershipStatus> readStanding(

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Claim;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Comparison;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
+import io.barnabas.quorum.ratis.storage.CommittedEntry;
 import io.barnabas.quorum.ratis.storage.Generation;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import java.io.IOException;
@@ -14,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +35,23 @@ class MembershipMessageTest {
   @Test
   void aRequestIsReadAsItWasWritten() throws IOException {
     assertThat(MembershipMessage.query(MembershipMessage.encode(HERE))).isEqualTo(HERE);
+  }
+
+  /** Earlier releases stop reading where the message ends without them. */
+  @Test
+  void aClaimAndItsComparisonAreAppended() throws IOException {
+    for (OptionalInt checksum : List.of(OptionalInt.empty(), OptionalInt.of(-9))) {
+      MembershipQuery query = HERE.with(new Claim(new CommittedEntry(7, 8, checksum), true));
+      byte[] bytes = MembershipMessage.encode(query);
+      assertThat(bytes).startsWith(MembershipMessage.encode(HERE));
+      assertThat(MembershipMessage.query(bytes)).isEqualTo(query);
+    }
+    Response plain = response(Optional.of(STANDING));
+    for (Comparison comparison : Comparison.values()) {
+      byte[] bytes = MembershipMessage.encode(plain.with(comparison));
+      assertThat(bytes).startsWith(MembershipMessage.encode(plain));
+      assertThat(MembershipMessage.response(bytes)).isEqualTo(plain.with(comparison));
+    }
   }
 
   /** As while nodes of two releases belong to one cluster. */
@@ -73,6 +94,7 @@ class MembershipMessageTest {
         List.of(HERE.member()),
         List.of(),
         "no",
-        standing);
+        standing,
+        Comparison.NONE);
   }
 }

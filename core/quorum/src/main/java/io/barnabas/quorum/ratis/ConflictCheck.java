@@ -1,0 +1,128 @@
+package io.barnabas.quorum.ratis;
+
+import io.barnabas.quorum.Leadership;
+import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Claim;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Comparison;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
+import io.barnabas.quorum.ratis.storage.CommittedEntry;
+import io.barnabas.world.Clock;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether the leader lacks an entry that this node has committed. That happens if a voter
+ * has returned with an older copy of its directory, and formed a majority with one that was behind.
+ * Either side may have acknowledged records since, so only an operator can choose between them. For
+ * the supervisor's thread.
+ */
+final class ConflictCheck {
+  private static final long ASK_AGAIN_NANOS = 1_000_000_000L;
+
+  /** Greets the voters with a claim. */
+  interface Voters extends Function<Claim, CompletableFuture<Collection<Response>>> {}
+
+  private record Conflict(CommittedEntry entry, int leaderId) {}
+
+  private record Request(
+      Leadership leadership, Claim claim, CompletableFuture<Collection<Response>> responses) {}
+
+  private final Clock clock;
+  private final WaitWarnings warnings;
+
+  /** Lasts until the node stops, because the leader may purge the entry that proves it. */
+  private Optional<Conflict> conflict = Optional.empty();
+
+  private Leadership compared = Leadership.NONE;
+  private @Nullable Request request;
+  private long askAtNanos;
+
+  ConflictCheck(Clock clock) {
+    this.clock = clock;
+    warnings = new WaitWarnings(clock);
+    askAtNanos = clock.nanoTime();
+  }
+
+  /** What to tell the voters about this node's last committed entry. */
+  Claim claim(CommittedEntry last) {
+    return new Claim(conflict.map(Conflict::entry).orElse(last), conflict.isPresent());
+  }
+
+  /** Takes the responses to a claim. Returns whether a leader has compared it with its log. */
+  boolean note(Claim claim, Collection<Response> responses) {
+    responses.stream()
+        .filter(response -> response.comparison() == Comparison.CONFLICT)
+        .findFirst()
+        .ifPresent(
+            leader -> conflict = Optional.of(new Conflict(claim.entry(), leader.self().nodeId())));
+    return responses.stream().anyMatch(response -> response.comparison() != Comparison.NONE);
+  }
+
+  /**
+   * Has each new leader compare its log, and suspends the group after a conflict. The requests then
+   * continue, so that every later leader reports the conflict too. To be called in each round.
+   *
+   * @return whether the group is suspended
+   */
+  boolean suspends(RatisGroup group, Voters voters) throws IOException {
+    Request open = request;
+    if (open != null && open.responses().isDone()) {
+      request = null;
+      if (note(open.claim(), open.responses().join())) {
+        compared = open.leadership();
+      }
+    } else if (open == null && clock.nanoTime() - askAtNanos >= 0) {
+      Leadership leadership = group.leadership();
+      dueEntry(group, leadership)
+          .map(this::claim)
+          .ifPresent(claim -> {
+            askAtNanos = clock.nanoTime() + ASK_AGAIN_NANOS;
+            request = new Request(leadership, claim, voters.apply(claim));
+          });
+    }
+    Optional<String> obstacle = obstacle();
+    if (obstacle.isPresent()) {
+      group.suspend();
+      warnings.tell("Waiting for the cluster", obstacle.get());
+    }
+    return obstacle.isPresent();
+  }
+
+  private Optional<CommittedEntry> dueEntry(RatisGroup group, Leadership leadership) {
+    if (conflict.isPresent()) {
+      return conflict.map(Conflict::entry);
+    }
+    boolean isDue =
+        leadership.leaderId().isPresent() && !leadership.equals(compared) && group.isFollowing();
+    try {
+      return isDue
+          ? CommittedEntry.lastIn(Objects.requireNonNull(group.node().division()))
+          : Optional.empty();
+    } catch (RaftLogIOException | IllegalStateException e) {
+      // Ratis can purge the segment or close the log at any time.
+      QuorumLogger.LOG.debug("The last committed entry is read again in the next round", e);
+      return Optional.empty();
+    }
+  }
+
+  /** The conflict and the ways out of it, if one was found. */
+  Optional<String> obstacle() {
+    return conflict.map(found ->
+        ("this node has committed metadata that the active controller, node %s, lacks (entry %s of"
+                + " epoch %s). A controller has probably returned with an older copy of its data."
+                + " Do not empty or remove this node. To keep its metadata and records, stop all"
+                + " nodes, run \"barnabas cluster recover\" here, and start this node first: that"
+                + " loses what the others have changed and acknowledged without it. To keep theirs"
+                + " instead, stop this node, run \"barnabas restore\" with its data directories,"
+                + " and start it: that loses the topics, settings and acknowledged records that"
+                + " only this node has")
+            .formatted(found.leaderId(), found.entry().index(), found.entry().term()));
+  }
+}
