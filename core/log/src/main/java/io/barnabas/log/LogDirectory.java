@@ -506,9 +506,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * The readable batches of a log, whether it is open or not; empty if it has no folder here.
    *
    * @param leaderEpoch of the partition
+   * @param isInSync whether the replica is in the ISR or the ELR. Otherwise it may be copying its
+   *     log again, and also offers the files that it has set aside for that
    */
-  public Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
-    return logs.batchesOf(id, leaderEpoch);
+  public Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
+      throws IOException {
+    return logs.batchesOf(id, leaderEpoch, isInSync);
   }
 
   /** Notes that the metadata had a log here before this start, and no folder of it was found. */

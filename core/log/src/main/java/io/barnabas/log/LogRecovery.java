@@ -5,7 +5,9 @@ import io.barnabas.log.directory.DirectoryServices;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogLoader;
+import io.barnabas.log.recovery.BatchSource;
 import io.barnabas.log.recovery.CheckpointedOffsets;
+import io.barnabas.log.recovery.FolderBatches;
 import io.barnabas.log.recovery.FolderListing;
 import io.barnabas.log.recovery.KnownBatches;
 import io.barnabas.log.recovery.LogRepair;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
@@ -187,6 +190,48 @@ final class LogRecovery {
     checkOwner(folder, id);
     return new LogRepair(
         directory.disk(), folder, tidied(folder, id), known, suspect, leastEndOffset);
+  }
+
+  /** An open log knows the epochs of all its batches, and the files only of the older ones. */
+  KnownBatches knownBatches(
+      TopicIdPartition id, int leaderEpoch, boolean isCompacted, Optional<PartitionLog> open)
+      throws IOException {
+    KnownBatches stored =
+        KnownBatches.read(
+            files.disk(), files.folders().of(id), evidenceOf(id), leaderEpoch, isCompacted);
+    if (open.isEmpty()) {
+      return stored;
+    }
+    // The end is read first, so that the epochs cover it even while batches are appended.
+    long endOffset = open.get().view().logEndOffset();
+    return stored.withEpochs(open.get().parts().epochs().byStart(), endOffset);
+  }
+
+  /** As {@link LogDirectory#batchesOf}. A log that is not open may be a compacted one. */
+  BatchSource batchesOf(
+      TopicIdPartition id, int leaderEpoch, boolean isInSync, Optional<PartitionLog> open)
+      throws IOException {
+    boolean mayBeCompacted = open.map(log -> log.config().compacted()).orElse(true);
+    BatchSource live =
+        new FolderBatches(
+            files.disk(),
+            files.folders().of(id),
+            knownBatches(id, leaderEpoch, mayBeCompacted, open),
+            open.map(PartitionLog::recoveredHighWatermark)
+                .orElseGet(() -> files.watermarks().of(id)),
+            false);
+    Optional<Path> old = isInSync ? Optional.empty() : directory.damaged().newestLogOf(id);
+    if (old.isEmpty()) {
+      return live;
+    }
+    var unknown = new CheckpointedOffsets(0, false, 0, 0, CheckpointedOffsets.Source.CHECKPOINT);
+    return live.orElse(
+        new FolderBatches(
+            files.disk(),
+            old.get(),
+            KnownBatches.read(files.disk(), old.get(), unknown, leaderEpoch, mayBeCompacted),
+            0,
+            true));
   }
 
   /** Lists a folder. A corrupt file of an interrupted compaction is set aside. */

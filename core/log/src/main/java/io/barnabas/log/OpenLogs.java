@@ -9,7 +9,6 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.recovery.BatchSource;
-import io.barnabas.log.recovery.FolderBatches;
 import io.barnabas.log.recovery.KnownBatches;
 import io.barnabas.log.recovery.LogRepair;
 import io.barnabas.log.recovery.OffsetRange;
@@ -17,6 +16,7 @@ import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.world.Randomness;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
@@ -225,7 +225,7 @@ final class OpenLogs {
   void dropFuture(TopicIdPartition id) throws IOException {
     alone(() -> {
       Path folder = files.folders().future(id);
-      Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
+      Path gone = files.folders().renamed(files.folders().of(id), "." + drawn() + DELETED);
       if (files.disk().exists(folder)) {
         close(id);
         takeAway(id, folder, gone);
@@ -287,7 +287,7 @@ final class OpenLogs {
         lock.writeLock(),
         () -> {
           checkUsable();
-          KnownBatches known = knownBatches(id, leaderEpoch, config.compacted());
+          KnownBatches known = recovery.knownBatches(id, leaderEpoch, config.compacted(), find(id));
           close(id);
           return recovery.beginRepair(files.folders().of(id), id, known, suspect, leastEndOffset);
         });
@@ -308,44 +308,23 @@ final class OpenLogs {
         });
   }
 
-  /** An open log knows the epochs of all its batches, and the files only of the older ones. */
-  private KnownBatches knownBatches(TopicIdPartition id, int leaderEpoch, boolean isCompacted)
+  /** As {@link LogDirectory#batchesOf}. */
+  Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {
-    KnownBatches stored =
-        KnownBatches.read(
-            files.disk(),
-            files.folders().of(id),
-            recovery.evidenceOf(id),
-            leaderEpoch,
-            isCompacted);
-    PartitionLog log = logs.get(id);
-    if (log == null) {
-      return stored;
-    }
-    long endOffset = log.view().logEndOffset();
-    return stored.withEpochs(log.parts().epochs().byStart(), endOffset);
+    checkUsable();
+    return has(id)
+        ? Optional.of(recovery.batchesOf(id, leaderEpoch, isInSync, find(id)))
+        : Optional.empty();
   }
 
-  /** As {@link LogDirectory#batchesOf}. */
-  Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
-    checkUsable();
-    if (!has(id)) {
-      return Optional.empty();
-    }
-    PartitionLog log = logs.get(id);
-    return Optional.of(
-        new FolderBatches(
-            files.disk(),
-            files.folders().of(id),
-            knownBatches(id, leaderEpoch, log == null || log.config().compacted()),
-            log == null ? files.watermarks().of(id) : log.recoveredHighWatermark()));
+  private Optional<PartitionLog> find(TopicIdPartition id) {
+    return Optional.ofNullable(logs.get(id));
   }
 
   /** The offset up to which this directory knows that a log has had records. */
   long knownEndOffset(TopicIdPartition id) {
-    PartitionLog log = logs.get(id);
     long checkpointed = files.bounds().has(id) ? recovery.evidenceOf(id).endOffset() : 0;
-    return Math.max(checkpointed, log == null ? 0 : log.view().logEndOffset());
+    return Math.max(checkpointed, find(id).map(log -> log.view().logEndOffset()).orElse(0L));
   }
 
   private void checkUsable() {
@@ -380,7 +359,7 @@ final class OpenLogs {
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     String subject = files.folders().of(id).toString();
     try {
-      Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
+      Path gone = files.folders().renamed(files.folders().of(id), "." + drawn() + DELETED);
       if (takeAway(id, gone)) {
         directory.later(delayMs, () -> remove(gone));
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
@@ -492,13 +471,9 @@ final class OpenLogs {
     files.cleaned().forget(id.topicPartition());
   }
 
-  private String unique() {
-    return "." + drawn();
-  }
-
   private Uuid drawn() {
-    return new Uuid(
-        directory.world().randomness().nextLong(), directory.world().randomness().nextLong());
+    Randomness random = directory.world().randomness();
+    return new Uuid(random.nextLong(), random.nextLong());
   }
 
   /** As {@link LogDirectory#setAside}. */

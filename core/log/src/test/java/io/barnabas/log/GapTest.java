@@ -167,7 +167,9 @@ class GapTest {
   void endsTheLogWhereThereIsNoOtherCopy() throws IOException {
     tenBatches();
     disk.corrupt(log(0), 6 * BATCH_BYTES + 72, 1);
-    opens(config(), false, 6); opens(config(), false, 6);
+    opens(config(), false, 6);
+    // The log is intact from then on.
+    opens(config(), false, 6);
   }
 
   /**

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -98,7 +99,10 @@ class LogRepairTest {
       LogRepair repair =
           own.beginRepair(ID, CONFIG, LEADER_EPOCH, new OffsetRange(0, Long.MAX_VALUE), 0);
       repair.survey(() -> {});
-      boolean hasOthers = repair.fetchFrom(other.batchesOf(ID, LEADER_EPOCH).orElseThrow(), true);
+      // The other directory lists its set-aside folders in the background.
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      boolean hasOthers =
+          repair.fetchFrom(other.batchesOf(ID, LEADER_EPOCH, false).orElseThrow(), true);
       own.finishRepair(ID, CONFIG, repair, false);
       PartitionLog log = own.reopen(ID, CONFIG, LEADER_EPOCH, true);
       char[] epochs = "-".repeat((int) log.view().logEndOffset()).toCharArray();
@@ -163,6 +167,21 @@ class LogRepairTest {
       flipValue(OWN, 3);
       flipValue(OTHER, 2);
       assertThat(repair()).isEqualTo(new Repaired("11-222", false, true));
+    });
+  }
+
+  @Test
+  void aReplicaThatIsBeingCopiedAgainSuppliesFromItsOldFolder() {
+    run(() -> {
+      write(OWN, "111222", 6);
+      write(OTHER, "111222", 6);
+      try (LogDirectory other = open(OTHER)) {
+        other.setCorruptAside(ID, "It is copied again.");
+      }
+      write(OTHER, "11", 2);
+      flipValue(OWN, 1);
+      flipValue(OWN, 4);
+      assertThat(repair()).isEqualTo(new Repaired("111222", false, false));
     });
   }
 

@@ -329,7 +329,8 @@ class LostRecordsTest {
           assertThat(logs.damaged())
               .map(it -> it.reason())
               .containsExactlyInAnyOrder(
-                  "The offsets 1 to 1, 4 to 7 were skipped, because no available replica could read them.");
+                  "The offsets 1 to 1, 4 to 7 were skipped, because no available replica could read"
+                      + " them.");
         });
     assertThat(bytesSetAside()).isEqualTo(BATCH_BYTES);
   }

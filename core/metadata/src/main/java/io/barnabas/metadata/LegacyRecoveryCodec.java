@@ -111,9 +111,9 @@ public final class LegacyRecoveryCodec {
 
   /**
    * The health on which a broker must act. Without a generation the metadata cannot tell CORRUPT
-   * from SUPERSEDED, so the broker relies on what it has reported itself. And a controller of an
-   * earlier release leaves no mark when it elects a corrupt single replica: it only takes away the
-   * mark that was there.
+   * from SUPERSEDED, so after an unclean election the broker relies on what it has reported itself.
+   * And a controller of an earlier release leaves no mark when it elects a corrupt single replica:
+   * it only takes away the mark that was there.
    *
    * @param isOwnDamage whether the broker has found damage that the present state accounts for
    * @param wasMarked whether the broker has seen the metadata mark that damage
@@ -124,7 +124,7 @@ public final class LegacyRecoveryCodec {
     if (stored.generation() > 0) {
       return stored.health();
     } else if (stored.health() == ReplicaHealth.CORRUPT) {
-      return isOwnDamage || state.isr().contains(broker)
+      return isOwnDamage || state.isr().contains(broker) || !hasSkippedEpochs(state, 0)
           ? ReplicaHealth.CORRUPT
           : ReplicaHealth.SUPERSEDED;
     }

@@ -38,11 +38,11 @@ record PeerRepairs(NodeIdentity self, Supplier<ClusterImage> images, Peers peers
 
   @Override
   public CompletableFuture<ByteBuffer> read(
-      int broker, TopicIdPartition id, long segmentBaseOffset, int position, int sizeBytes) {
+      int broker, TopicIdPartition id, ReadableBatches batches, int skippedBytes, int sizeBytes) {
     return send(
             broker,
             new RepairRequests.SegmentBytesQuery(
-                id.topicId(), id.topic(), id.partition(), segmentBaseOffset, position, sizeBytes))
+                id.topicId(), id.topic(), id.partition(), batches, skippedBytes, sizeBytes))
         .thenApply(bytes -> ByteBuffer.wrap(Base64.getDecoder().decode(bytes.base64())));
   }
 

@@ -30,13 +30,13 @@ public final class RepairRequests {
   /** Has no batches if the replica can read none of the offsets. */
   public record FoundBatches(Optional<ReadableBatches> batches) {}
 
-  /** Asks for a part of a segment's file. */
+  /** Asks for a part of the batches that were found. */
   public record SegmentBytesQuery(
       Uuid topicId,
       String topic,
       int partition,
-      long segmentBaseOffset,
-      int position,
+      ReadableBatches batches,
+      int skippedBytes,
       int sizeBytes)
       implements Query<SegmentBytes> {}
 
@@ -61,8 +61,9 @@ public final class RepairRequests {
   }
 
   private static CompletableFuture<SegmentBytes> read(Replicas replicas, SegmentBytesQuery query) {
-    if (query.segmentBaseOffset() < 0
-        || query.position() < 0
+    if (query.batches().segmentBaseOffset() < 0
+        || query.batches().position() < 0
+        || query.skippedBytes() < 0
         || query.sizeBytes() < 0
         || query.sizeBytes() > MAX_READ_BYTES) {
       throw new InvalidRequestException(
@@ -73,8 +74,8 @@ public final class RepairRequests {
         .batches()
         .read(
             new TopicIdPartition(query.topicId(), query.partition(), query.topic()),
-            query.segmentBaseOffset(),
-            query.position(),
+            query.batches(),
+            query.skippedBytes(),
             query.sizeBytes())
         .thenApply(
             bytes -> new SegmentBytes(UTF_8.decode(Base64.getEncoder().encode(bytes)).toString()));

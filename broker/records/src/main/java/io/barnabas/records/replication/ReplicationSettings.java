@@ -31,10 +31,10 @@ public final class ReplicationSettings {
       DECLARE
           .ofBoolean("log.recovery.skip.lost.records", true)
           .doc(
-              "Whether a partition goes on by itself if no replica can read some of its records."
-                  + " It skips their offsets, and the status reports the loss until an operator"
-                  + " accepts it. If false, the partition stays offline until its files are put back"
-                  + " or an unclean election is run.");
+              "Whether a partition goes on by itself if no replica can read some of its records. It"
+                  + " skips their offsets, and the status reports the loss until an operator"
+                  + " accepts it. If false, the partition stays offline until its files are put"
+                  + " back or an unclean election is run.");
   static final Setting<Integer> FETCHERS =
       DECLARE
           .ofInt("num.replica.fetchers", 1, atLeast(1))

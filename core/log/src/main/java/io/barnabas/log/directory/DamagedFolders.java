@@ -117,6 +117,17 @@ public final class DamagedFolders {
         .toList();
   }
 
+  /** The newest folder that was the whole log of a partition, if one is left. */
+  public Optional<Path> newestLogOf(TopicIdPartition id) throws IOException {
+    for (Damaged each : all()) {
+      if (each.partition().filter(named -> named.partition() == id.partition()).isPresent()
+          && folders.isOf(each.folder(), id)) {
+        return Optional.of(each.folder());
+      }
+    }
+    return Optional.empty();
+  }
+
   /** A folder for a partition's files that does not exist yet. */
   public Path nextFolder(TopicIdPartition id) throws IOException {
     Path first = folders.damaged(id, id.topicId());

@@ -20,8 +20,10 @@ import java.util.OptionalInt;
  * receiver checks what it gets, because the files of an open log may change meanwhile.
  *
  * @param highWatermark of this replica
+ * @param isSetAside whether the replica has given up the folder to copy its log again
  */
-public record FolderBatches(Disk disk, Path folder, KnownBatches known, long highWatermark)
+public record FolderBatches(
+    Disk disk, Path folder, KnownBatches known, long highWatermark, boolean isSetAside)
     implements BatchSource {
   /** Limits the time of one search. */
   private static final int MAX_STRETCH_BYTES = 64 << 20;
@@ -43,11 +45,12 @@ public record FolderBatches(Disk disk, Path folder, KnownBatches known, long hig
   }
 
   @Override
-  public ByteBuffer read(long segmentBaseOffset, int position, int sizeBytes) throws IOException {
+  public ByteBuffer read(ReadableBatches batches, int skippedBytes, int sizeBytes)
+      throws IOException {
     try (DiskFile file =
-        disk.openForRead(folder.resolve(Segment.name(segmentBaseOffset, ".log")))) {
+        disk.openForRead(folder.resolve(Segment.name(batches.segmentBaseOffset(), ".log")))) {
       ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
-      file.read(bytes, position);
+      file.read(bytes, (long) batches.position() + skippedBytes);
       return bytes.flip();
     }
   }
@@ -85,6 +88,7 @@ public record FolderBatches(Disk disk, Path folder, KnownBatches known, long hig
                     batch.leaderEpoch(),
                     batch.lastOffset(),
                     epochBefore,
+                    isSetAside,
                     batch.lastOffset() < highWatermark));
       }
       return isWithin;
@@ -107,6 +111,7 @@ public record FolderBatches(Disk disk, Path folder, KnownBatches known, long hig
                   run.leaderEpoch(),
                   batch.lastOffset(),
                   run.epochBefore(),
+                  isSetAside,
                   run.isCommitted()));
       return true;
     }

@@ -238,9 +238,7 @@ public final class LogRepair {
       for (long done = 0; done < batches.sizeBytes(); done += READ_BYTES) {
         patch.append(
             source.read(
-                batches.segmentBaseOffset(),
-                Math.toIntExact(batches.position() + done),
-                (int) Math.min(READ_BYTES, batches.sizeBytes() - done)));
+                batches, (int) done, (int) Math.min(READ_BYTES, batches.sizeBytes() - done)));
       }
       patch.fsync();
     }

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
  * @param witnessOffset an offset at or behind the stretch's last batch at which the replica has a
  *     record of this leader epoch. Two logs that agree there agree on everything before it
  * @param epochBefore of the batch that ends at the first offset; empty if that one is not readable
+ * @param isSetAside whether the segment is in the folder that the replica has set aside
  * @param isCommitted whether the batches are below the replica's high watermark
  */
 public record ReadableBatches(
@@ -23,4 +24,5 @@ public record ReadableBatches(
     int leaderEpoch,
     long witnessOffset,
     OptionalInt epochBefore,
+    boolean isSetAside,
     boolean isCommitted) {}

@@ -147,12 +147,12 @@ final class SegmentScanner {
       boolean followsUnreadable)
       throws IOException {
     long end = batch.lastOffset() + 1;
-    if (batch.baseOffset() == expected || end == nextBaseOffset || known.isBatchEnd(end)) {
+    if (batch.baseOffset() == expected) {
       return true;
     }
     BatchCursor next = segment.cursor(batch.position() + batch.size());
     return next.advance() && next.isPlausible(expected)
         ? next.baseOffset() >= end
-        : followsUnreadable || !known.isDense();
+        : end == nextBaseOffset || known.isBatchEnd(end) || followsUnreadable || !known.isDense();
   }
 }

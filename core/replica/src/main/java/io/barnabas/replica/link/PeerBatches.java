@@ -19,7 +19,7 @@ public interface PeerBatches {
 
   /** As {@link io.barnabas.log.recovery.BatchSource#read}. */
   CompletableFuture<ByteBuffer> read(
-      int broker, TopicIdPartition id, long segmentBaseOffset, int position, int sizeBytes);
+      int broker, TopicIdPartition id, ReadableBatches batches, int skippedBytes, int sizeBytes);
 
   /** For a node without connections to others. */
   static PeerBatches none() {
@@ -32,7 +32,11 @@ public interface PeerBatches {
 
       @Override
       public CompletableFuture<ByteBuffer> read(
-          int broker, TopicIdPartition id, long segmentBaseOffset, int position, int sizeBytes) {
+          int broker,
+          TopicIdPartition id,
+          ReadableBatches batches,
+          int skippedBytes,
+          int sizeBytes) {
         return unreachable();
       }
     };

@@ -45,8 +45,8 @@ final class MissingReplicas {
             "{} partitions, {} the first, were in a data directory that is gone, and no other"
                 + " replica is known to have all of their records. Put it back, or stop the node"
                 + " and put their folders into another data directory. If they are lost for good,"
-                + " run 'barnabas cluster elect-unclean', which loses the records that the new leader"
-                + " lacks. A partition without another replica then begins empty",
+                + " run 'barnabas cluster elect-unclean', which loses the records that the new"
+                + " leader lacks. A partition without another replica then begins empty",
             unsaid.size(),
             unsaid.getFirst());
         gone.replaceAll((partition, isSaid) -> true);

@@ -132,6 +132,7 @@ final class ReplicaReconciler {
                     new BatchSupplier.Located(
                         directory,
                         known.leaderEpoch(),
+                        known.isReliedOn(node.self().nodeId()),
                         node.roles().replica(id).map(Replica::log))));
   }
 

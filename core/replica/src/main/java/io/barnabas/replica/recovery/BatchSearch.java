@@ -297,8 +297,9 @@ final class BatchSearch {
     }
 
     @Override
-    public ByteBuffer read(long segmentBaseOffset, int position, int sizeBytes) throws IOException {
-      return await(node.links().batches().read(broker, id, segmentBaseOffset, position, sizeBytes));
+    public ByteBuffer read(ReadableBatches batches, int skippedBytes, int sizeBytes)
+        throws IOException {
+      return await(node.links().batches().read(broker, id, batches, skippedBytes, sizeBytes));
     }
 
     private <T> T await(CompletableFuture<T> response) throws IOException {

@@ -27,7 +27,8 @@ public final class BatchSupplier {
    *
    * @param served its log, if that is in use
    */
-  public record Located(LogDirectory directory, int leaderEpoch, Optional<PartitionLog> served) {}
+  public record Located(
+      LogDirectory directory, int leaderEpoch, boolean isInSync, Optional<PartitionLog> served) {}
 
   private interface Reading<T> {
     T from(Located replica, Optional<BatchSource> files) throws IOException;
@@ -63,13 +64,13 @@ public final class BatchSupplier {
 
   /** As {@link BatchSource#read}. */
   public CompletableFuture<ByteBuffer> read(
-      TopicIdPartition id, long segmentBaseOffset, int position, int sizeBytes) {
+      TopicIdPartition id, ReadableBatches batches, int skippedBytes, int sizeBytes) {
     return submit(
         id,
         (_, files) ->
             files
                 .orElseThrow(() -> new IOException("its folder is gone"))
-                .read(segmentBaseOffset, position, sizeBytes));
+                .read(batches, skippedBytes, sizeBytes));
   }
 
   private <T> CompletableFuture<T> submit(TopicIdPartition id, Reading<T> reading) {
@@ -84,7 +85,9 @@ public final class BatchSupplier {
         replica.directory(),
         () -> {
           try {
-            return reading.from(replica, replica.directory().batchesOf(id, replica.leaderEpoch()));
+            return reading.from(
+                replica,
+                replica.directory().batchesOf(id, replica.leaderEpoch(), replica.isInSync()));
           } catch (IOException e) {
             throw new KafkaStorageException(
                 "%s cannot be read: %s".formatted(id.topicPartition(), e.getMessage()), e);
