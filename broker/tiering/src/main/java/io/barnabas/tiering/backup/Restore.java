@@ -200,10 +200,8 @@ final class Restore {
     PartitionImage first = metadata.image().partition(topic.id(), 0).orElseThrow();
     int wanted = first.replicas().size() - first.removingReplicas().size();
     Collection<BrokerImage> brokers = node.image().brokers().values();
-    if (brokers.stream().noneMatch(BrokerImage::isActive)
-        || brokers.stream()
-            .anyMatch(each -> each.inControlledShutdown() && brokers.size() <= wanted)) {
-      throw new IOException("too few brokers are running");
+    if (brokers.stream().noneMatch(BrokerImage::isActive)) {
+      throw new IOException("no broker is active");
     }
     if (brokers.size() < wanted) {
       notes.add("Topics have at most %s replicas, one for each broker.".formatted(brokers.size()));

@@ -14,9 +14,9 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * Says on which brokers new partitions go. Leaders go round all brokers; the replicas of one
  * partition go to as many racks as there are, and no rack has two more of them than another that
  * has space. Brokers without a rack are together in one. Each time round, followers move one broker
- * further, so that many brokers share the leaderships of a broker that fails. Brokers that are
- * about to stop, or whose log directories are all cordoned, get nothing. Brokers that are fenced,
- * or whose disk hangs, lead nothing, and get replicas only where there are too few others.
+ * further, so that many brokers share the leaderships of a broker that fails. Brokers whose log
+ * directories are all cordoned get nothing. Brokers that are fenced or stopping, or whose disk
+ * hangs, lead nothing, and get replicas only where there are too few others.
  */
 public final class ReplicaPlacer {
   /** All active brokers, one of each rack in turn, so that neighbours are in different racks. */
@@ -34,10 +34,7 @@ public final class ReplicaPlacer {
     spare =
         ring(
             brokers.stream()
-                .filter(broker ->
-                    !broker.isActive()
-                        && !broker.inControlledShutdown()
-                        && broker.hasOpenDirectory())
+                .filter(broker -> !broker.isActive() && broker.hasOpenDirectory())
                 .toList());
   }
 

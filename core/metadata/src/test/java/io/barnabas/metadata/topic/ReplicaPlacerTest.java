@@ -81,15 +81,16 @@ class ReplicaPlacerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"afas", "ahas"})
-  void brokersThatAreFencedOrHangLeadNothingAndTakeReplicasOnlyWhereThereAreTooFewOthers(
+  @ValueSource(strings = {"afaf", "ahaf", "asas", "afas"})
+  void brokersThatAreFencedStoppingOrHungLeadNothingAndTakeReplicasOnlyIfThereAreTooFewOthers(
       String brokers) {
     ClusterImage image = Partitions.cluster(brokers, "1 isr 1 led by 1", Map.of());
     ReplicaPlacer placer = new ReplicaPlacer(image.brokers().values());
     assertThat(placer.place(0, 0, 4, 2))
         .containsExactly(List.of(1, 3), List.of(3, 1), List.of(1, 3), List.of(3, 1));
-    assertThat(placer.place(0, 0, 2, 3)).containsExactly(List.of(1, 3, 2), List.of(3, 1, 2));
-    assertThatThrownBy(() -> placer.place(0, 0, 1, 4))
+    assertThat(placer.place(0, 0, 2, 3)).containsExactly(List.of(1, 3, 2), List.of(3, 1, 4));
+    assertThat(placer.place(0, 0, 1, 4)).containsExactly(List.of(1, 3, 2, 4));
+    assertThatThrownBy(() -> placer.place(0, 0, 1, 5))
         .isInstanceOf(InvalidReplicationFactorException.class);
     assertThat(new Elections(image).newPartition(List.of(2, 3, 1)).orElseThrow())
         .isEqualTo(new PartitionImage(List.of(2, 3, 1), List.of(3, 1), 3, 0, 0));
