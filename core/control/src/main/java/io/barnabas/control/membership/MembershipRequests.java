@@ -134,8 +134,8 @@ public final class MembershipRequests {
         && !before.topics().isEmpty()) {
       LOG.warn(
           "The cluster has {} brokers, so min.insync.replicas is {} from now on, also for topics"
-              + " that exist already. Topics with fewer replicas may need a lower value of their"
-              + " own",
+              + " that exist already. Those with two replicas keep 1 as a setting of their own:"
+              + " delete it when you give them a third replica",
           after.brokers().size(),
           minimum.get());
     }

@@ -2,10 +2,12 @@ package io.barnabas.metadata.cluster;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -20,6 +22,7 @@ public final class ClusterDefaults {
   private static final int ENOUGH_BROKERS = 3;
   private static final int REPLICATION_FACTOR = 3;
   private static final String MIN_INSYNC_REPLICAS = "2";
+  private static final String FORMER_MIN_INSYNC_REPLICAS = "1";
   private static final ConfigResource ALL_BROKERS =
       new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -48,9 +51,31 @@ public final class ClusterDefaults {
 
   /** The defaults that change because the cluster has enough brokers now. */
   public static List<MetadataRecord> ofBrokers(ClusterImage image) {
-    return hasEnoughBrokers(image) && !isSet(image)
-        ? List.of(changed(Elections.MIN_INSYNC_REPLICAS, MIN_INSYNC_REPLICAS))
-        : List.of();
+    if (!hasEnoughBrokers(image) || isSet(image)) {
+      return List.of();
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    for (String name : new TreeSet<>(image.topicIds().keySet())) {
+      ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+      if (keepsMinimum(image.topicByName(name).orElseThrow())
+          && !image.configsOf(topic).containsKey(Elections.MIN_INSYNC_REPLICAS)) {
+        records.add(
+            new MetadataRecord.ConfigChanged(
+                topic, Elections.MIN_INSYNC_REPLICAS, Optional.of(FORMER_MIN_INSYNC_REPLICAS)));
+      }
+    }
+    records.add(changed(Elections.MIN_INSYNC_REPLICAS, MIN_INSYNC_REPLICAS));
+    return records;
+  }
+
+  /**
+   * With the new minimum, a partition with two replicas would refuse acks=all during each restart.
+   * Internal topics take the new minimum, because the balancer gives them a third replica.
+   */
+  private static boolean keepsMinimum(TopicImage topic) {
+    return !TopicImage.isInternal(topic.name())
+        && topic.partitions().values().stream()
+            .anyMatch(each -> each.replicas().size() - each.removingReplicas().size() == 2);
   }
 
   private static boolean isSet(ClusterImage image) {

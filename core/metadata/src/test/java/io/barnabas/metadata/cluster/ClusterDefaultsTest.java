@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.Partitions;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,42 @@ class ClusterDefaultsTest {
     assertThat(minimum(cluster(3))).contains("2");
     assertThat(ClusterDefaults.replicationFactor(cluster(3))).isEqualTo(3);
     assertThat(ClusterDefaults.replicationFactor(cluster(4))).isEqualTo(3);
+  }
+
+  @Test
+  void existingTopicsWithTwoReplicasKeepTheirMinimum() {
+    ClusterImage two = cluster(2);
+    two = withTopic(two, "single", List.of(1));
+    two = withTopic(two, "pair", List.of(1, 2));
+    two = withTopic(two, "strict", List.of(1, 2));
+    two = withTopic(two, "__consumer_offsets", List.of(1, 2));
+    two =
+        two.apply(
+            List.of(
+                new MetadataRecord.ConfigChanged(
+                    topic("strict"), "min.insync.replicas", Optional.of("2"))));
+
+    ClusterImage three = with(two, 3);
+
+    assertThat(three.configsOf(topic("pair"))).isEqualTo(Map.of("min.insync.replicas", "1"));
+    assertThat(three.configsOf(topic("strict"))).isEqualTo(Map.of("min.insync.replicas", "2"));
+    assertThat(three.configsOf(topic("single"))).isEmpty();
+    assertThat(three.configsOf(topic("__consumer_offsets"))).isEmpty();
+    ClusterImage four = with(withTopic(three, "later", List.of(1, 2)), 4);
+    assertThat(four.configsOf(topic("later"))).isEmpty();
+  }
+
+  private static ConfigResource topic(String name) {
+    return new ConfigResource(ConfigResource.Type.TOPIC, name);
+  }
+
+  private static ClusterImage withTopic(ClusterImage image, String name, List<Integer> replicas) {
+    Uuid id = new Uuid(7, image.topics().size());
+    return image.apply(
+        List.of(
+            new MetadataRecord.TopicCreated(name, id),
+            new MetadataRecord.PartitionAdded(
+                id, 0, new PartitionImage(replicas, replicas, 1, 0, 0))));
   }
 
   @Test
