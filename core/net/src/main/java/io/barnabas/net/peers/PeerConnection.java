@@ -32,6 +32,7 @@ final class PeerConnection {
   private final InetSocketAddress address;
   private final String peer;
   private final PeerLimits limits;
+  private final ConnectTimeouts timeouts;
   private final Monitor monitor;
   private final CompletableFuture<PeerVersions> versions = new CompletableFuture<>();
 
@@ -45,7 +46,9 @@ final class PeerConnection {
   private long lastReplyNanos;
   private int lastCorrelationId;
 
-  PeerConnection(World world, InetSocketAddress address, PeerLimits limits) {
+  PeerConnection(
+      World world, InetSocketAddress address, PeerLimits limits, ConnectTimeouts timeouts) {
+    this.timeouts = timeouts;
     this.world = world;
     this.address = address;
     this.peer = address.getHostString() + ":" + address.getPort();
@@ -203,10 +206,7 @@ final class PeerConnection {
   // --- the writing thread
 
   private void run(String name) {
-    try (Connection open =
-        world
-            .network()
-            .connect(address, TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()))) {
+    try (Connection open = timeouts.connect(address)) {
       opened(open);
       PeerVersions served = askVersions(open, name);
       versions.complete(served);

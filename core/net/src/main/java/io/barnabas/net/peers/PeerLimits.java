@@ -5,7 +5,8 @@ package io.barnabas.net.peers;
  *
  * @param maxInFlight the most requests that wait to be sent or for their replies, including those
  *     that have timed out
- * @param connectTimeoutMs the time limit for opening the connection
+ * @param connectTimeoutMs the first time limit for opening the connection; it grows after a
+ *     handshake that took too long
  * @param maxIdleMs the connection is closed after this time without a request
  * @param maxSilenceMs once a reply is late, the connection is closed after this time without any
  *     reply, counted from the last reply or the late request, whichever is later

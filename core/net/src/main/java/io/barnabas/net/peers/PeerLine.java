@@ -53,7 +53,7 @@ public final class PeerLine implements AutoCloseable {
   private static final String GIVEN_UP = "the request was given up";
 
   private final World world;
-  private final Network network;
+  private final ConnectTimeouts timeouts;
   private final String purpose;
   private final PeerLimits limits;
   private final IntPredicate resize;
@@ -107,7 +107,7 @@ public final class PeerLine implements AutoCloseable {
       World world, Network network, String purpose, PeerLimits limits, IntPredicate resize) {
     this.resize = resize;
     this.world = world;
-    this.network = network;
+    timeouts = new ConnectTimeouts(world.clock(), network, limits);
     this.purpose = purpose;
     this.limits = limits;
   }
@@ -258,8 +258,7 @@ public final class PeerLine implements AutoCloseable {
     }
     end();
     long beganNanos = world.clock().nanoTime();
-    Connection opened =
-        network.connect(to, TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()));
+    Connection opened = timeouts.connect(to);
     address = to;
     versions = null;
     lock.lock();

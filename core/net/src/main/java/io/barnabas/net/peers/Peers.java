@@ -26,6 +26,7 @@ public final class Peers implements AutoCloseable {
   private final World world;
   private final String purpose;
   private final PeerLimits limits;
+  private final ConnectTimeouts timeouts;
   private final Monitor monitor;
   private volatile Runnable onConnectionEnd = () -> {};
 
@@ -46,6 +47,7 @@ public final class Peers implements AutoCloseable {
     this.world = world;
     this.purpose = purpose;
     this.limits = limits;
+    timeouts = new ConnectTimeouts(world.clock(), world.network(), limits);
     monitor = world.threads().newMonitor();
   }
 
@@ -93,7 +95,7 @@ public final class Peers implements AutoCloseable {
 
   /** Opens a connection. The caller holds the monitor. */
   private PeerConnection open(InetSocketAddress address) {
-    PeerConnection opened = new PeerConnection(world, address, limits);
+    PeerConnection opened = new PeerConnection(world, address, limits, timeouts);
     PeerConnection before = connections.put(address, opened);
     if (before != null) {
       replaced.add(before);
