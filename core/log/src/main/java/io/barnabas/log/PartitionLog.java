@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -309,6 +310,11 @@ public final class PartitionLog {
    */
   public void watchTieredEnd(Supplier<OptionalLong> end) {
     parts.retention().watchTieredEnd(end);
+  }
+
+  /** Each retention check tests the condition once, under the log's lock. It must not block. */
+  public void postponeRetentionIf(BooleanSupplier condition) {
+    parts.retention().postponeIf(condition);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.replica.isr.LogBounds;
+import io.barnabas.replica.isr.RetentionHold;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.remote.RemotePrefix;
 import io.barnabas.replica.throttle.MoveThrottle;
@@ -12,6 +13,7 @@ import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownLeaderEpochException;
 
 /** A leader's reads for its followers. They see only its local log. Thread-safe. */
@@ -21,7 +23,8 @@ record FollowerReads(
     ReplicationState replication,
     ReplicaReads reads,
     RemotePrefix prefix,
-    ReplicaThrottle sending) {
+    ReplicaThrottle sending,
+    RetentionHold retentionHold) {
   /** As {@link Replica#read(FetchSpec, FollowerFetch)}. */
   ReplicaRead read(Role.Leader leader, FetchSpec spec, FollowerFetch follower) {
     if (!leader.replicas().contains(follower.broker()) || follower.broker() == context.nodeId()) {
@@ -49,6 +52,11 @@ record FollowerReads(
         }
       }
       return held ? read.withoutRecords() : read;
+    } catch (OffsetOutOfRangeException e) {
+      if (spec.fetchOffset() < log.view().logStartOffset()) {
+        retentionHold.beginFor(follower.broker());
+      }
+      throw e;
     } catch (IOException e) {
       throw ReplicaErrors.storage(log.id(), e);
     }

@@ -10,6 +10,7 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.replica.isr.RetentionHold;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.manager.Replicas;
@@ -68,7 +69,9 @@ public final class Replica {
     tiering = new TieredReplica(log, replication, context.remoteLog());
     reads = new ReplicaReads(log, replication, tiering);
     tieredReads = new TieredReads(log, replication, reads, tiering);
-    followerReads = new FollowerReads(log, context, replication, reads, tiering, sending);
+    RetentionHold hold = new RetentionHold(context.clock());
+    log.postponeRetentionIf(() -> hold.postponesCheck(replication.role()));
+    followerReads = new FollowerReads(log, context, replication, reads, tiering, sending, hold);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
     log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));

@@ -7,6 +7,7 @@ import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
@@ -20,6 +21,7 @@ public final class LogRetention {
   private final LogFlushes flushes;
   private final LogMaintenance maintenance;
   private volatile Supplier<OptionalLong> tieredEnd = () -> OptionalLong.of(0);
+  private volatile BooleanSupplier isPostponed = () -> false;
 
   // Under the log's lock.
   private long lastSeenEnd = -1;
@@ -45,6 +47,11 @@ public final class LogRetention {
   /** As {@code PartitionLog.watchTieredEnd}. */
   public void watchTieredEnd(Supplier<OptionalLong> end) {
     tieredEnd = end;
+  }
+
+  /** As {@code PartitionLog.postponeRetentionIf}. */
+  public void postponeIf(BooleanSupplier condition) {
+    isPostponed = condition;
   }
 
   /** As {@code PartitionLog.raiseStart}. */
@@ -100,8 +107,10 @@ public final class LogRetention {
       if (rollsForUpload && isDueForUpload(nowMs)) {
         roll(nowMs);
       }
-      if (log.config().cleanupPolicy().contains("delete")
-          || log.config().localRetention().isPresent()) {
+      boolean hasRetention =
+          log.config().cleanupPolicy().contains("delete")
+              || log.config().localRetention().isPresent();
+      if (hasRetention && !isPostponed.getAsBoolean()) {
         long durable =
             Math.min(flushes.durableEnd(), segments.highWatermark().orElse(Long.MAX_VALUE));
         long from = retainedFrom(nowMs);

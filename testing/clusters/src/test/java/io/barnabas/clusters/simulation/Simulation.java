@@ -246,14 +246,7 @@ public final class Simulation extends ClusterRun {
     peaceNanos = now();
     each("heals", SimulatedFeature::heal);
     HealedClusterChecks cluster = new HealedClusterChecks(this, this::restoreTopics);
-    OutrunFollowers outrun = new OutrunFollowers(this);
-    await(
-        "the cluster is whole again",
-        () -> {
-          outrun.look();
-          return cluster.isWhole();
-        },
-        () -> cluster + " " + nodes());
+    await("the cluster is whole again", cluster::isWhole, () -> cluster + " " + nodes());
     tell("the cluster is whole");
     each("goes on", SimulatedFeature::awaitProgress);
     tell("the clients end");
