@@ -6,6 +6,7 @@ import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
@@ -299,7 +300,22 @@ final class FollowedPartition {
    * so may the producers' states: a transaction would stay open here for ever.
    */
   private boolean endsUncheckedAt(long leadersStart) {
-    return log.view().logEndOffset() == leadersStart && replica.highWatermark() < leadersStart;
+    return log.view().logEndOffset() == leadersStart
+        && (replica.highWatermark() < leadersStart || mayHaveLostHistory());
+  }
+
+  /**
+   * Whether an unclean election may have replaced even acknowledged records of this log. An
+   * operator's election skips leader epochs. An automatic one leaves no trace, so an open
+   * transaction is reason enough: its marker might never come.
+   */
+  private boolean mayHaveLostHistory() {
+    int lastEpoch = log.latestEpoch().value();
+    boolean isInSync = replica.isReadable();
+    return !isInSync
+        && lastEpoch >= 0
+        && (leaderEpoch - lastEpoch >= PartitionChange.SKIPPED_EPOCHS
+            || log.producers().stream().anyMatch(each -> each.currentTxnStartOffset() >= 0));
   }
 
   /** Records of one epoch are of one leader, and so match. */

@@ -30,13 +30,17 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where the followers of tiered and mirrored partitions go on. */
+/** Where followers go on if the leader no longer has, or cannot compare, their last records. */
 class FollowerStartTest extends FollowerFixture {
   private final CompletableFuture<Optional<TieredEnd>> end = new CompletableFuture<>();
 
@@ -150,6 +154,55 @@ class FollowerStartTest extends FollowerFixture {
       afterResponse(
           new Fetched(id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
       assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
+    });
+  }
+
+  /**
+   * The follower's only record is acknowledged, and a later leader's log starts right behind it.
+   * After an unclean election, that leader had another record there.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "true, 1, false, false",
+    "false, 1001, false, false",
+    "false, 1, false, true",
+    "true, 1, true, true"
+  })
+  void aFollowerThatEndsAtItsLeadersStartForgetsProducersOfALostHistory(
+      boolean isTransactional, int leaderEpoch, boolean isInSync, boolean keepsProducer) {
+    run((replicas, image) -> {
+      MemoryRecordsBuilder batch =
+          MemoryRecords.builder(
+              ByteBuffer.allocate(100),
+              RecordBatch.CURRENT_MAGIC_VALUE,
+              Compression.NONE,
+              TimestampType.CREATE_TIME,
+              0,
+              RecordBatch.NO_TIMESTAMP,
+              5,
+              (short) 0,
+              0,
+              isTransactional,
+              0);
+      batch.append(new SimpleRecord(world.clock().wallTimeMillis(), new byte[1]));
+      afterResponse(
+          new Fetched(id(0), Errors.NONE, batch.build().buffer(), 1, 0, Optional.empty(), -1));
+      assertThat(replicas.require(TOPIC, 0).highWatermark()).isOne();
+      List<Integer> isr = isInSync ? List.of(2, 1) : List.of(2);
+      PartitionImage later = new PartitionImage(List.of(2, 1), isr, 2, leaderEpoch, 1);
+      replicas
+          .reconcile(
+              image.apply(
+                  List.of(new MetadataRecord.PartitionChanged(TOPIC, 0, later, Causes.UNRECORDED))))
+          .join();
+      world.threads().sleep(SECOND_NANOS);
+
+      afterCheckpoint(new Fetched(id(0), Errors.NONE, NOTHING, 1, 1, Optional.empty(), -1));
+      afterResponse(record(0, 1, leaderEpoch));
+
+      PartitionLog log = replicas.require(TOPIC, 0).log();
+      assertThat(log.knowsProducer(5)).isEqualTo(keepsProducer);
+      assertThat(log.view()).isEqualTo(new LogView(1, 2, 2));
     });
   }
 }
