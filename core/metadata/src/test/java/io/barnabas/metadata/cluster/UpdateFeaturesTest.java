@@ -73,7 +73,7 @@ class UpdateFeaturesTest {
                 "transaction.version",
                 (short) 2,
                 Features.RELEASE,
-                (short) 3));
+                (short) 4));
     assertThat(Features.bootstrapping(bootstrapped)).isEmpty();
   }
 
