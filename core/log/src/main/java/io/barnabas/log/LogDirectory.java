@@ -592,6 +592,20 @@ public final class LogDirectory implements DataDirectory, Closeable {
     strays.added();
   }
 
+  /** As {@link #setAside}, but the folder is then among {@link StrayFolders#obsolete}. */
+  public void setAsideAsObsolete(StoredPartition stored) throws IOException {
+    logs.setAsideAsObsolete(stored);
+    strays.added();
+  }
+
+  public void deleteStray(StoredPartition stray) throws IOException {
+    logs.deleteStray(stray);
+  }
+
+  public StrayFolders strayFolders() {
+    return new StrayFolders(disk, path);
+  }
+
   /** The folders of partitions that the cluster does not have on this node. Never waits. */
   public StrayCount.Strays strays() {
     return strays.last();

@@ -482,6 +482,22 @@ final class OpenLogs {
     files.bounds().disown(stored.id());
   }
 
+  /** As {@link LogDirectory#setAsideAsObsolete}. */
+  void setAsideAsObsolete(StoredPartition stored) throws IOException {
+    rename(stored.folder(), files.folders().asideAsObsolete(stored.folder(), drawn()));
+    files.bounds().disown(stored.id());
+  }
+
+  /** As {@link LogDirectory#deleteStray}. After the rename, a restart finishes the deletion. */
+  void deleteStray(StoredPartition stray) throws IOException {
+    Path gone = files.folders().renamed(files.folders().of(stray.id()), unique() + DELETED);
+    // The operator may have deleted it.
+    if (files.disk().exists(stray.folder())) {
+      rename(stray.folder(), gone);
+      directory.later(0, () -> remove(gone));
+    }
+  }
+
   /** Removes the folders that were deleted before the directory was opened. */
   void removeDeletedFolders() throws IOException {
     for (Path name : files.disk().list(directory.path())) {

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions' folders in a data directory that no node uses: those in their places, and strays.
- * A node sets a folder aside as a stray if the cluster's metadata do not have the partition. For
- * one thread.
+ * The partitions' folders in a data directory that have no open log: those in their places, and
+ * strays. A node sets a folder aside as a stray if the cluster's metadata do not have the partition
+ * on it. For one thread.
  */
 public final class StrayFolders {
   private static final Logger LOG = LoggerFactory.getLogger(StrayFolders.class);
@@ -68,6 +68,19 @@ public final class StrayFolders {
       all.add(new StoredPartition(id, found.folder()));
     }
     return all;
+  }
+
+  /** The strays that the node is to delete. The names of their topics may be incomplete. */
+  public List<StoredPartition> obsolete() throws IOException {
+    return folders.setAside().stream()
+        .filter(stray -> PartitionFolders.isObsolete(stray.folder()))
+        .toList();
+  }
+
+  /** Durably renames an obsolete stray, so that the node never deletes it. */
+  public void keepAsRestored(StoredPartition obsolete) throws IOException {
+    disk.rename(obsolete.folder(), folders.asRestored(obsolete.folder()));
+    disk.fsyncDirectory(directory);
   }
 
   private static Optional<String> fullName(TopicIdPartition cut, OffsetCheckpoints checkpoints) {

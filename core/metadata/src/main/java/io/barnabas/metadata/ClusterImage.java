@@ -6,13 +6,17 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.pcollections.HashTreePMap;
+import org.pcollections.OrderedPSet;
 import org.pcollections.PMap;
+import org.pcollections.PSet;
 
 /**
  * All that the cluster has agreed on, at one version. Immutable, and cheap to change: a new image
  * shares its unchanged parts with the old one.
  *
  * @param version how many batches of metadata records were applied
+ * @param deletedTopics the IDs of the last {@link #MAX_DELETED_TOPICS} deleted topics, the oldest
+ *     first. They tell a returning broker that it may delete its replicas of them
  * @param lastBrokerEpoch the highest that any broker had, so that no epoch is given out twice
  * @param controllers the nodes that may decide
  * @param activeController which of them decided last
@@ -25,6 +29,7 @@ public record ClusterImage(
     String clusterId,
     PMap<String, Uuid> topicIds,
     PMap<Uuid, TopicImage> topics,
+    PSet<Uuid> deletedTopics,
     PMap<Integer, MetadataRecord.BrokerImage> brokers,
     long lastBrokerEpoch,
     PMap<Integer, MetadataRecord.ControllerImage> controllers,
@@ -48,6 +53,9 @@ public record ClusterImage(
     public static final ActiveController NONE = new ActiveController(-1, 0);
   }
 
+  /** All nodes must forget the same IDs, so a release cannot change this without a new level. */
+  static final int MAX_DELETED_TOPICS = 5_000;
+
   /** In which format {@link #digest} is; only digests of one format can be compared. */
   public static final byte DIGEST_FORMAT = ImageDigest.FORMAT;
 
@@ -59,6 +67,7 @@ public record ClusterImage(
             clusterId,
             HashTreePMap.empty(),
             HashTreePMap.empty(),
+            OrderedPSet.empty(),
             HashTreePMap.empty(),
             0,
             HashTreePMap.empty(),

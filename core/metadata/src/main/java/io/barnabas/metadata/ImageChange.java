@@ -6,12 +6,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
+import org.pcollections.PSet;
 
 /** An image on its way to the next version. For one use by one thread. */
 final class ImageChange {
   private final String clusterId;
   private PMap<String, Uuid> topicIds;
   private PMap<Uuid, TopicImage> topics;
+  private PSet<Uuid> deletedTopics;
   private PMap<Integer, MetadataRecord.BrokerImage> brokers;
   private long lastBrokerEpoch;
   private PMap<Integer, MetadataRecord.ControllerImage> controllers;
@@ -34,6 +36,7 @@ final class ImageChange {
     clusterId = before.clusterId();
     topicIds = before.topicIds();
     topics = before.topics();
+    deletedTopics = before.deletedTopics();
     brokers = before.brokers();
     lastBrokerEpoch = before.lastBrokerEpoch();
     controllers = before.controllers();
@@ -52,6 +55,7 @@ final class ImageChange {
         clusterId,
         topicIds,
         topics,
+        deletedTopics,
         brokers,
         lastBrokerEpoch,
         controllers,
@@ -72,6 +76,7 @@ final class ImageChange {
       case MetadataRecord.PartitionChanged changed -> change(changed);
       case MetadataRecord.LeadersChanged changed -> change(changed);
       case MetadataRecord.TopicDeleted deleted -> delete(deleted);
+      case MetadataRecord.DeletedTopicRemembered remembered -> remember(remembered);
       case MetadataRecord.ConfigChanged changed -> configure(changed);
       case MetadataRecord.BrokerRegistered registered -> register(registered.broker());
       case MetadataRecord.BrokerChanged changed -> change(changed);
@@ -290,6 +295,19 @@ final class ImageChange {
     topicIds = topicIds.minus(topic.name());
     topics = topics.minus(topic.id());
     configs = configs.minus(resource);
+  }
+
+  private void remember(MetadataRecord.DeletedTopicRemembered record) {
+    // A topic that was recovered with its ID can be deleted a second time.
+    if (!deletedTopics.contains(record.id())) {
+      digest.replace(null, record);
+      deletedTopics = deletedTopics.plus(record.id());
+    }
+    if (deletedTopics.size() > ClusterImage.MAX_DELETED_TOPICS) {
+      Uuid oldest = deletedTopics.iterator().next();
+      digest.replace(new MetadataRecord.DeletedTopicRemembered(oldest), null);
+      deletedTopics = deletedTopics.minus(oldest);
+    }
   }
 
   private void configure(MetadataRecord.ConfigChanged record) {

@@ -86,6 +86,7 @@ public final class ImageCodec {
           .forEach((number, state) ->
               records.add(new MetadataRecord.PartitionAdded(topic.getValue(), number, state)));
     }
+    image.deletedTopics().forEach(id -> records.add(new MetadataRecord.DeletedTopicRemembered(id)));
     addConfigs(image, records);
     addSecurity(image.security(), records);
     image.balancer().changes().forEach(change -> records.add(change.record()));

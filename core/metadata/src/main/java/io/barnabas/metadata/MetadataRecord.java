@@ -36,6 +36,9 @@ public sealed interface MetadataRecord {
   /** A topic, its partitions and its settings are gone. */
   record TopicDeleted(Uuid id) implements MetadataRecord {}
 
+  /** Adds a topic to {@link ClusterImage#deletedTopics}. */
+  record DeletedTopicRemembered(Uuid id) implements MetadataRecord {}
+
   /** A setting has this value, or its default again if empty. */
   record ConfigChanged(ConfigResource resource, String name, Optional<String> value)
       implements MetadataRecord {}

@@ -59,6 +59,7 @@ public final class RecordCodec {
   static final int BALANCER_CHANGED = 22;
   static final int MIRROR_CHANGED = 23;
   static final int BALANCER_REMEMBERED = 24;
+  static final int DELETED_TOPIC_REMEMBERED = 25;
 
   private RecordCodec() {}
 
@@ -156,10 +157,9 @@ public final class RecordCodec {
         }
         yield LEADERS_CHANGED;
       }
-      case MetadataRecord.TopicDeleted(Uuid id) -> {
-        body.uuid(id);
-        yield TOPIC_DELETED;
-      }
+      case MetadataRecord.TopicDeleted(Uuid id) -> writeId(body, id, TOPIC_DELETED);
+      case MetadataRecord.DeletedTopicRemembered(Uuid id) ->
+          writeId(body, id, DELETED_TOPIC_REMEMBERED);
       case MetadataRecord.ConfigChanged changed -> {
         writeResource(body, changed.resource());
         body.string(changed.name());
@@ -199,6 +199,11 @@ public final class RecordCodec {
           MetadataRecord.DelegationTokensUsed _ ->
           writeSecurity(body, record);
     };
+  }
+
+  private static int writeId(RecordOutput body, Uuid id, int kind) {
+    body.uuid(id);
+    return kind;
   }
 
   private static int writeNode(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {
@@ -316,6 +321,7 @@ public final class RecordCodec {
               in.list(each -> PartitionCodec.readLeaderAndIsr(each, layout > 1)),
               layout > 0 ? Causes.read(in) : Causes.UNRECORDED);
       case TOPIC_DELETED -> new MetadataRecord.TopicDeleted(in.uuid());
+      case DELETED_TOPIC_REMEMBERED -> new MetadataRecord.DeletedTopicRemembered(in.uuid());
       case CONFIG_CHANGED ->
           new MetadataRecord.ConfigChanged(readResource(in), in.string(), in.optionalString());
       case BROKER_REGISTERED ->

@@ -22,6 +22,9 @@ public final class ReleaseLevels {
   /** The level from which on the cluster has a {@link BalancerImage}. */
   public static final short BALANCER = 2;
 
+  /** The level from which on the cluster remembers the IDs of deleted topics. */
+  public static final short DELETED_TOPICS = 4;
+
   /** The level from which on a cluster may have share groups. */
   public static final short SHARE_GROUPS = 2;
 

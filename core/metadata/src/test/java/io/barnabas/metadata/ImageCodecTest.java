@@ -107,7 +107,8 @@ class ImageCodecTest {
     }
     return image.apply(
         List.of(
-            new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.BALANCER_MEMORY)));
+            new MetadataRecord.FeatureLevelSet(Features.RELEASE, Features.newestRelease()),
+            new MetadataRecord.DeletedTopicRemembered(new Uuid(9, random.nextLong()))));
   }
 
   private static BalancerChange randomBalancerChange(Random random, ClusterImage image) {
@@ -134,6 +135,26 @@ class ImageCodecTest {
         yield new BalancerChange.MoveChanged(id, Optional.of(move).filter(_ -> isSet));
       }
     };
+  }
+
+  @Test
+  void theOldestDeletedTopicIsForgottenFirstAlsoAfterASnapshot() {
+    List<MetadataRecord> records = new ArrayList<>();
+    for (int i = ClusterImage.MAX_DELETED_TOPICS; i > 0; i--) {
+      records.add(new MetadataRecord.DeletedTopicRemembered(new Uuid(7, i)));
+    }
+    records.add(records.getLast());
+    records.add(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.DELETED_TOPICS));
+    ClusterImage full =
+        ImageCodec.decode(ImageCodec.encode(ClusterImage.empty("c").apply(records)));
+
+    ClusterImage next =
+        full.apply(List.of(new MetadataRecord.DeletedTopicRemembered(new Uuid(8, 8))));
+
+    assertThat(next.deletedTopics()).hasSize(ClusterImage.MAX_DELETED_TOPICS);
+    assertThat(full.deletedTopics().minusAll(next.deletedTopics()))
+        .containsExactly(new Uuid(7, ClusterImage.MAX_DELETED_TOPICS));
+    assertThat(next.digest()).isEqualTo(ImageDigest.of(next));
   }
 
   @Test

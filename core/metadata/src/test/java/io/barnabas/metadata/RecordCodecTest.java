@@ -180,8 +180,11 @@ class RecordCodecTest {
                       .withNotes(List.of(new MirrorStatus.Note(MirrorStatus.Kind.USER, "u", "s"))))
               .record());
 
+  private static final MetadataRecord DELETED =
+      new MetadataRecord.DeletedTopicRemembered(new Uuid(1, 2));
+
   private static final List<MetadataRecord> ONE_OF_EACH =
-      Stream.of(OF_FIRST_RELEASE, OF_TOKENS, OF_BALANCER, OF_MIRRORS)
+      Stream.of(OF_FIRST_RELEASE, OF_TOKENS, OF_BALANCER, OF_MIRRORS, List.of(DELETED))
           .flatMap(List::stream)
           .toList();
 

@@ -31,6 +31,12 @@ public final class PartitionFolders {
   private static final String FUTURE = "-future";
   private static final String STRAY = "-stray";
 
+  /** Ends the name of a stray that the node deletes as soon as the metadata allows it. */
+  private static final String OBSOLETE = "-obsolete" + STRAY;
+
+  /** Replaces {@link #OBSOLETE} after a restore. It is as long, so {@link #isCut} still holds. */
+  private static final String RESTORED = "-restored" + STRAY;
+
   /** The limit of file systems. The names here are ASCII. */
   private static final int MAX_NAME_BYTES = 255;
 
@@ -39,7 +45,8 @@ public final class PartitionFolders {
       Pattern.compile("(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}" + FUTURE);
   private static final Pattern DAMAGED = Pattern.compile("(.+)\\.[A-Za-z0-9_-]{22}" + CORRUPT);
   private static final Pattern SET_ASIDE =
-      Pattern.compile("(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}" + STRAY);
+      Pattern.compile(
+          "(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}(?:%s|%s|%s)".formatted(STRAY, OBSOLETE, RESTORED));
 
   private final Disk disk;
   private final Path directory;
@@ -163,6 +170,22 @@ public final class PartitionFolders {
   /** The new name of a partition's folder that is in the way. */
   public Path aside(Path folder, Uuid unique) {
     return renamed(folder, "." + unique + STRAY);
+  }
+
+  /** The same for a folder that the node is to delete later. */
+  public Path asideAsObsolete(Path folder, Uuid unique) {
+    return renamed(folder, "." + unique + OBSOLETE);
+  }
+
+  /** Whether a stray has a name from {@link #asideAsObsolete}. */
+  public static boolean isObsolete(Path stray) {
+    return stray.toString().endsWith(OBSOLETE);
+  }
+
+  /** The name under which an obsolete stray is kept after all. */
+  public Path asRestored(Path obsolete) {
+    String name = obsolete.getFileName().toString();
+    return directory.resolve(name.substring(0, name.length() - OBSOLETE.length()) + RESTORED);
   }
 
   /**

@@ -4,7 +4,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.settings.SchemasProtection;
@@ -84,6 +86,9 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
         checkUnused(image, topic);
         quota.take(topic.partitions().size());
         records.add(new MetadataRecord.TopicDeleted(topic.id()));
+        if (Features.release(image) >= ReleaseLevels.DELETED_TOPICS) {
+          records.add(new MetadataRecord.DeletedTopicRemembered(topic.id()));
+        }
         results.add(new TopicResult(name, topic.id(), Errors.NONE, Optional.empty()));
       } catch (ApiException e) {
         results.add(refused(name, topic.id(), e));

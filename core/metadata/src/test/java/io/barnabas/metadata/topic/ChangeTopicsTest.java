@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -75,6 +76,17 @@ class ChangeTopicsTest {
     isRefused(decision, "maps to an ID that was already supplied");
     assertThat(decision.response().getFirst().name()).contains("a");
     assertThat(decision.response().getFirst().id()).isEqualTo(idOfA);
+  }
+
+  @Test
+  void aDeletedTopicIsRememberedFromLevelFourOn() {
+    DeleteTopics deletion = new DeleteTopics(List.of(Named.byName("a")));
+    for (short level : new short[] {3, 4}) {
+      ClusterImage before =
+          image.apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, level)));
+      assertThat(before.apply(deletion.decide(before, 0).records()).deletedTopics())
+          .containsExactlyElementsOf(level == 4 ? List.of(idOfA) : List.of());
+    }
   }
 
   private static void isRefused(Decision<List<TopicResult>> decision, String message) {

@@ -180,7 +180,8 @@ final class DirectoryReconciler {
     node.gone().warn();
     resumeMoves();
     diff.end(wanted);
-    return diff.isUnfinished();
+    TaskStatus deletions = status(BackgroundTask.REPLICA_DELETIONS);
+    return !node.strays().deleteNeedless(directory, wanted, deletions) || diff.isUnfinished();
   }
 
   private void resumeMoves() {

@@ -8,6 +8,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.replica.Worker;
 import io.barnabas.world.TooManyFilesException;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Compares the data directories with the first image, before any replica is opened. Notes the
  * directory of each replica. Sets aside partition folders that are in no image, or that are in
  * another data directory too. The latter come from an interrupted move, or from a directory that
- * was missing for a while. Thread-safe.
+ * was missing for a while. {@link ObsoleteStrays} deletes the needless ones. Thread-safe.
  */
 final class StrayReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(StrayReplicas.class);
@@ -43,6 +44,9 @@ final class StrayReplicas {
 
   /** The targets of moves that an earlier start has begun, until the moves are resumed. */
   private final Map<TopicIdPartition, LogDirectory> unfinishedMoves = new ConcurrentHashMap<>();
+
+  /** Filled during the comparison. Afterwards only its directory's worker uses a value. */
+  private final Map<LogDirectory, ObsoleteStrays> obsolete = new ConcurrentHashMap<>();
 
   /** Held during the comparison, so that all data directories wait for it. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -83,6 +87,7 @@ final class StrayReplicas {
       if (!done) {
         for (LogDirectory directory : directories.all()) {
           setAside(directory, first);
+          findObsolete(directory);
           findCopies(directory, first);
         }
         locations.search(first, isMember);
@@ -91,6 +96,24 @@ final class StrayReplicas {
     } finally {
       lock.unlock();
     }
+  }
+
+  private ObsoleteStrays obsoleteIn(LogDirectory directory) {
+    return obsolete.computeIfAbsent(directory, ObsoleteStrays::new);
+  }
+
+  private void findObsolete(LogDirectory directory) {
+    try {
+      obsoleteIn(directory).find();
+    } catch (IOException | KafkaStorageException e) {
+      repeatIfFilesRanOut(e);
+      LOG.error("The strays in {} cannot be read, so they stay", directory.path(), e);
+    }
+  }
+
+  /** As {@link ObsoleteStrays#deleteNeedless}. For the directory's worker, after the comparison. */
+  boolean deleteNeedless(LogDirectory directory, ClusterImage image, TaskStatus status) {
+    return obsoleteIn(directory).deleteNeedless(image, status);
   }
 
   /** The target of a replica's unfinished move, if there is one. Returns it only once for each. */
@@ -154,7 +177,10 @@ final class StrayReplicas {
             known);
       } else if (directory.failure().isEmpty()) {
         // A failed directory is never the home, although it may have the only copy.
-        setAside(directory, stored, "is in another data directory, too");
+        boolean isObsolete =
+            isInSyncElsewhere(stored.id(), wanted)
+                && obsoleteIn(directory).isObsolete(stored, wanted);
+        setAside(directory, stored, "is in another data directory, too", isObsolete);
       }
       return;
     }
@@ -164,7 +190,11 @@ final class StrayReplicas {
             : Optional.empty();
     if (moved.isPresent()) {
       String why = "has moved to the brokers " + moved.get().replicas();
-      setAside(directory, stored, directory.isRestoredCopy() ? why + MOVED_DURING_BACKUP : why);
+      setAside(
+          directory,
+          stored,
+          directory.isRestoredCopy() ? why + MOVED_DURING_BACKUP : why,
+          obsoleteIn(directory).isObsolete(stored, wanted));
       return;
     }
     // A misspelt folder is corrected when its partition is opened.
@@ -174,8 +204,17 @@ final class StrayReplicas {
             .filter(named -> stored.misspells(named.id()))
             .isPresent();
     if (!isMisspelt) {
-      setAside(directory, stored, "is not known to the cluster");
+      // A folder with the ID of another topic is never obsolete.
+      boolean isObsolete = topic == null && obsoleteIn(directory).isObsolete(stored, wanted);
+      String why = isObsolete ? "was deleted" : "is not known to the cluster";
+      setAside(directory, stored, why, isObsolete);
     }
+  }
+
+  /** Otherwise either of two copies on this node may have the only acknowledged records. */
+  private boolean isInSyncElsewhere(TopicIdPartition id, ClusterImage wanted) {
+    return wanted.partition(id.topicId(), id.partition()).orElseThrow().isr().stream()
+        .anyMatch(broker -> broker != nodeId);
   }
 
   private boolean isKnown(TopicIdPartition id, TopicImage topic) {
@@ -201,10 +240,16 @@ final class StrayReplicas {
         .isPresent();
   }
 
-  private static void setAside(LogDirectory directory, StoredPartition stored, String why) {
-    LOG.warn("{} {}; the files in {} are set aside", stored.id(), why, directory.path());
+  private static void setAside(
+      LogDirectory directory, StoredPartition stored, String why, boolean isObsolete) {
     try {
-      directory.setAside(stored);
+      if (isObsolete) {
+        LOG.info("{} {}; the files in {} are obsolete", stored.id(), why, directory.path());
+        directory.setAsideAsObsolete(stored);
+      } else {
+        LOG.warn("{} {}; the files in {} are set aside", stored.id(), why, directory.path());
+        directory.setAside(stored);
+      }
     } catch (IOException | RuntimeException e) {
       repeatIfFilesRanOut(e);
       LOG.error("{} cannot be set aside; a topic of its name cannot be opened", stored.folder(), e);

@@ -9,11 +9,8 @@ import io.barnabas.chaos.clients.Workload;
 import io.barnabas.chaos.clients.Writer;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Configs;
-import io.barnabas.harness.Directories;
 import io.barnabas.harness.Offsets;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -92,23 +89,6 @@ public final class Everything {
     group.start();
     clients.start(errands);
     clients.start(verdicts);
-  }
-
-  /**
-   * Deletes the folders of replicas that were moved while their node was away, as the manual tells
-   * an operator to. They would fill the small disks. No fault may be at work.
-   */
-  public void betweenRounds() throws IOException {
-    for (int node : cluster.ids()) {
-      for (String directory : bucket.around().logDirectories(node)) {
-        try (var strays = Files.newDirectoryStream(Path.of(directory), "*-stray")) {
-          for (Path stray : strays) {
-            Directories.delete(stray);
-            tally.add("operator: delete stray folder", 1);
-          }
-        }
-      }
-    }
   }
 
   /** A check that waits for the cluster, and fails by an exception. */

@@ -32,7 +32,7 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
 
   /**
    * These are true after the healing. They recall the faults for some minutes, or name what the run
-   * leaves: ended consumers, replicas that a node lost while it was away, and its small disks.
+   * leaves: ended consumers and its small disks.
    */
   private static final Set<String> LASTING =
       Set.of(
@@ -40,7 +40,6 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
           "CONTROLLER_FLAPPING",
           "KEEPS_REBALANCING",
           "NO_MEMBERS",
-          "STRAY_FOLDERS",
           "DISK_FILLING");
 
   @Override

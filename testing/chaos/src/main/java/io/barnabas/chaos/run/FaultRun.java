@@ -124,7 +124,7 @@ public final class FaultRun {
       long beginMs;
       try {
         everything.ifPresent(each -> each.start(clients));
-        beginMs = strikeAndHeal(nemesis, everything);
+        beginMs = strikeAndHeal(nemesis);
       } finally {
         clients.stop();
       }
@@ -194,8 +194,7 @@ public final class FaultRun {
   }
 
   /** Returns the time from which faults could strike. */
-  private long strikeAndHeal(Nemesis nemesis, Optional<Everything> everything)
-      throws IOException, InterruptedException {
+  private long strikeAndHeal(Nemesis nemesis) throws IOException, InterruptedException {
     nemesis.nurse(true);
     Thread.sleep(WARM_UP_MS);
     long beginMs = work.acks().nowMs();
@@ -203,9 +202,6 @@ public final class FaultRun {
     int done = 0;
     while (done < plan.leastRounds() || work.acks().nowMs() - beginMs < plan.seconds() * 1_000L) {
       nemesis.run(rounds.next());
-      if (everything.isPresent()) {
-        everything.get().betweenRounds();
-      }
       done++;
     }
     tell("healing");

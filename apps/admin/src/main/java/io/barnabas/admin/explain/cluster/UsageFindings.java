@@ -76,9 +76,12 @@ final class UsageFindings {
                         + " the metadata was lost.")
                 .details(strays.some())
                 .step(
-                    "If that was intended, delete the folders whose names end in -stray. The"
+                    "The node deletes folders that end in -obsolete-stray by itself, once all"
+                        + " replicas of their partitions are in sync.")
+                .step(
+                    "If the others are not needed, delete the folders that end in -stray. The"
                         + " node does not use them, and may go on running.")
-                .step("If not, 'barnabas strays --help' says how to get the topics back."));
+                .step("Otherwise 'barnabas strays --help' says how to get the topics back."));
   }
 
   static boolean fillsSoon(DiskReport disk) {

@@ -4,9 +4,11 @@ import io.barnabas.api.simulated.DirectoryCopy;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -50,8 +52,14 @@ public final class Leftovers {
   private final ClusterRun run;
   private final Nodes nodes;
 
-  /** The replicas that the cluster has taken from a node, or from its place there. */
+  /** The replicas that the cluster has taken from a node. */
   private final Set<String> taken = new HashSet<>();
+
+  /** The replicas that were begun anew, perhaps in another data directory. */
+  private final Set<String> lost = new HashSet<>();
+
+  /** The partitions whose metadata has not always proved that a moved replica is needless. */
+  private final Set<String> unproven = new HashSet<>();
 
   /** Before the nodes start. */
   public Leftovers(ClusterRun run) {
@@ -66,10 +74,20 @@ public final class Leftovers {
         .partitions()
         .forEach((number, state) -> {
           Optional<PartitionImage> next = after.partition(topic.id(), number);
+          String partition = topic.name() + "-" + number;
           for (int id : state.replicas()) {
-            if (next.filter(it -> it.replicas().contains(id) && !it.needsRepair(id)).isEmpty()) {
-              taken.add("%s:%s-%s".formatted(id, topic.name(), number));
+            if (next.filter(it -> it.replicas().contains(id)).isEmpty()) {
+              taken.add(id + ":" + partition);
+            } else if (next.orElseThrow().needsRepair(id)) {
+              lost.add(id + ":" + partition);
             }
+          }
+          PartitionImage last = next.orElse(state);
+          int skippedEpochs = last.leaderEpoch() - state.leaderEpoch();
+          if (last.replicas().size() == 1
+              || last.doubted()
+              || skippedEpochs >= PartitionChange.SKIPPED_EPOCHS) {
+            unproven.add(partition);
           }
         });
   }
@@ -102,13 +120,18 @@ public final class Leftovers {
   }
 
   /**
-   * Returns whether a folder may stay. A node that was away cannot know why the cluster lacks one
-   * of its replicas, and leaves that stray folder to the operator, as it does with damaged files.
+   * Returns whether a folder may stay. A node leaves a stray folder to the operator if it may have
+   * records that no replica has, or if it is a second copy in another data directory.
    */
   private boolean tidy(int id, Path folder) throws IOException {
     String name = folder.getFileName().toString();
+    String partition = name.replaceFirst("\\.[^.]*$", "");
+    boolean mayBeSecondCopy =
+        !PartitionFolders.isObsolete(folder)
+            && nodes.on(id).disk().exists(Path.of(Nodes.MORE_DATA));
     boolean mayBeSpare =
-        taken.contains(id + ":" + name.replaceFirst("\\.[^.]*$", ""))
+        (taken.contains(id + ":" + partition) && (unproven.contains(partition) || mayBeSecondCopy))
+            || lost.contains(id + ":" + partition)
             || nodes.hasInjected(id, Fault.DISK_MOVE);
     if (name.endsWith("-stray")
         && mayBeSpare

@@ -1,0 +1,124 @@
+package io.barnabas.replica.manager;
+
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.StrayFolders;
+import io.barnabas.log.directory.StoredPartition;
+import io.barnabas.log.segment.LeaderEpoch;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.partition.PartitionChange;
+import io.barnabas.world.tasks.TaskStatus;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicIdPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the strays of one data directory that are proven to be needless: the metadata remembers
+ * that their topic was deleted, or the replica has moved and all current replicas are in sync.
+ *
+ * <p>Whether a folder can become needless is decided when it is set aside, and is kept in its name.
+ * A later start could not tell that the directory was once restored. For one thread at a time.
+ */
+final class ObsoleteStrays {
+  private static final Logger LOG = LoggerFactory.getLogger(ObsoleteStrays.class);
+
+  /**
+   * Restores, quorum recoveries and an operator's unclean elections skip at least twice as many
+   * leader epochs. The margin is for a folder that is newer than the restored metadata.
+   */
+  private static final int MAX_ORDINARY_EPOCHS = PartitionChange.SKIPPED_EPOCHS / 2;
+
+  private record Stray(StoredPartition stored, int lastLeaderEpoch) {}
+
+  private final LogDirectory directory;
+  private final StrayFolders folders;
+  private final List<Stray> waiting = new ArrayList<>();
+
+  ObsoleteStrays(LogDirectory directory) {
+    this.directory = directory;
+    folders = directory.strayFolders();
+  }
+
+  /** Whether a folder that is about to be set aside is to be deleted later. */
+  boolean isObsolete(StoredPartition stored, ClusterImage image) throws IOException {
+    // Only a cluster's broker can miss a change. A standalone node's strays are from older copies.
+    boolean isOfBroker = directory.usedWithEpoch() > 0;
+    return isOfBroker
+        && !directory.isRestoredCopy()
+        && (isOfDeletedTopic(stored.id(), image)
+            || isContinued(new Stray(stored, folders.lastLeaderEpoch(stored)), image));
+  }
+
+  /** Finds the obsolete strays of this and earlier starts. A restored directory keeps them. */
+  void find() throws IOException {
+    waiting.clear();
+    for (StoredPartition stored : folders.obsolete()) {
+      if (directory.isRestoredCopy()) {
+        folders.keepAsRestored(stored);
+      } else {
+        waiting.add(new Stray(stored, folders.lastLeaderEpoch(stored)));
+      }
+    }
+  }
+
+  /** Deletes the strays that an image proves needless. Returns false if a deletion has failed. */
+  boolean deleteNeedless(ClusterImage image, TaskStatus status) {
+    boolean isDone = true;
+    for (Stray stray : List.copyOf(waiting)) {
+      TopicIdPartition id = stray.stored().id();
+      if (directory.failure().isEmpty()) {
+        if (isOfDeletedTopic(id, image)) {
+          isDone &= delete(stray, "its topic was deleted", status);
+        } else if (isContinued(stray, image) && isFullyReplicated(id, image)) {
+          isDone &= delete(stray, "the replica has moved, and all replicas are in sync", status);
+        }
+      }
+    }
+    return isDone;
+  }
+
+  private boolean delete(Stray stray, String reason, TaskStatus status) {
+    String folder = stray.stored().folder().toString();
+    try {
+      directory.deleteStray(stray.stored());
+    } catch (IOException e) {
+      status.failed(folder, e.toString());
+      return false;
+    }
+    LOG.info("{} is deleted: {}", folder, reason);
+    status.succeeded(folder);
+    waiting.remove(stray);
+    return true;
+  }
+
+  private static boolean isOfDeletedTopic(TopicIdPartition id, ClusterImage image) {
+    return image.deletedTopics().contains(id.topicId()) && image.topicById(id.topicId()).isEmpty();
+  }
+
+  /**
+   * Whether the partition has continued the stray's log through ordinary elections. A restore skips
+   * no epochs of a partition with one replica, so its epoch proves nothing.
+   */
+  private static boolean isContinued(Stray stray, ClusterImage image) {
+    TopicIdPartition id = stray.stored().id();
+    return image
+        .partition(id.topicId(), id.partition())
+        .filter(partition -> partition.replicas().size() > 1 && !partition.doubted())
+        .map(PartitionImage::leaderEpoch)
+        // A mirror's records have the source's epochs, which are of an earlier era.
+        .map(epoch -> epoch - Math.max(stray.lastLeaderEpoch(), LeaderEpoch.firstOfEra(epoch)))
+        .filter(epochs -> epochs >= 0 && epochs < MAX_ORDINARY_EPOCHS)
+        .isPresent();
+  }
+
+  private static boolean isFullyReplicated(TopicIdPartition id, ClusterImage image) {
+    return image
+        .partition(id.topicId(), id.partition())
+        .filter(partition -> partition.leader() != PartitionImage.NO_LEADER)
+        .filter(partition -> partition.isr().containsAll(partition.replicas()))
+        .isPresent();
+  }
+}
