@@ -155,13 +155,21 @@ class ReleasedDataTest {
     }
   }
 
-  @Test
-  void ofThreeKilledNodesWithATieredTopicAMirrorAndAQueue() throws Exception {
-    withATieredTopicAMirrorAndAQueue("d57331f8/three-nodes-killed", 3);
+  @ParameterizedTest
+  @ValueSource(strings = {"d57331f8", "43623d04"})
+  void ofThreeKilledNodesWithATieredTopicAMirrorAndAQueue(String release) throws Exception {
+    withATieredTopicAMirrorAndAQueue(release + "/three-nodes-killed", 3);
   }
 
   @ParameterizedTest
-  @CsvSource({"d57331f8/alone, 1", "d57331f8/alone-killed, 1", "d57331f8/three-nodes, 3"})
+  @CsvSource({
+    "d57331f8/alone, 1",
+    "d57331f8/alone-killed, 1",
+    "d57331f8/three-nodes, 3",
+    "43623d04/alone, 1",
+    "43623d04/alone-killed, 1",
+    "43623d04/three-nodes, 3"
+  })
   @Tag("soak")
   void withATieredTopicAMirrorAndAQueue(String name, int size) throws Exception {
     for (int id = 1; id <= size; id++) {

@@ -39,7 +39,7 @@ public final class UpgradeScenario extends Scenario {
       names = "--from",
       split = ",",
       paramLabel = "BUILD",
-      defaultValue = "3c26858,29b5937,d57331f8",
+      defaultValue = "3c26858,29b5937,d57331f8,43623d04",
       description = "Commits, or launchers of other checkouts (default: ${DEFAULT-VALUE}).")
   private List<String> releases = List.of();
 
