@@ -13,6 +13,7 @@ import io.barnabas.log.partition.LogLoader;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.partition.LogState;
 import io.barnabas.log.partition.OffsetAndTimestamp;
+import io.barnabas.log.partition.RetentionLimits;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.log.producer.IdleTransaction;
@@ -30,10 +31,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -304,17 +303,9 @@ public final class PartitionLog {
     return new LogUploads(parts);
   }
 
-  /**
-   * Sets the source of the offset below which local retention may remove a tiered log's records. It
-   * gives none if no records are tiered, so that the total retention applies. It must not block.
-   */
-  public void watchTieredEnd(Supplier<OptionalLong> end) {
-    parts.retention().watchTieredEnd(end);
-  }
-
-  /** Each retention check tests the condition once, under the log's lock. It must not block. */
-  public void postponeRetentionIf(BooleanSupplier condition) {
-    parts.retention().postponeIf(condition);
+  /** The log's retention, which a replica limits for tiering and for its followers. */
+  public RetentionLimits retentionLimits() {
+    return parts.retention();
   }
 
   /**

@@ -41,7 +41,7 @@ class TieredLogTest {
 
   private static long startAfterRetention(PartitionLog log, OptionalLong tieredEnd)
       throws IOException {
-    log.watchTieredEnd(() -> tieredEnd);
+    log.retentionLimits().watchTieredEnd(() -> tieredEnd);
     Samples.directory(log).clean();
     return log.view().logStartOffset();
   }

@@ -10,6 +10,7 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.isr.RetentionHold;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
@@ -70,7 +71,7 @@ public final class Replica {
     reads = new ReplicaReads(log, replication, tiering);
     tieredReads = new TieredReads(log, replication, reads, tiering);
     RetentionHold hold = new RetentionHold(context.clock());
-    log.postponeRetentionIf(() -> hold.postponesCheck(replication.role()));
+    log.retentionLimits().postponeIf(() -> hold.postponesCheck(replication.role()));
     followerReads = new FollowerReads(log, context, replication, reads, tiering, sending, hold);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
@@ -355,6 +356,11 @@ public final class Replica {
   public void checkAgainstFollower(
       int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
     followerReads.checkAgainst(follower, itsLastEpoch, divergesAt, itsHighWatermark);
+  }
+
+  /** The partition's state in this node's newest image. */
+  public Optional<PartitionImage> partition() {
+    return context.image().get().partition(id().topicId(), id().partition());
   }
 
   /** Counts the bytes of records in a response to a follower. */

@@ -206,13 +206,15 @@ public final class TieredReplica implements RemotePrefix {
 
   /** Connects the log's retention. The list of remote segments may also use the disk's reserve. */
   void watchLog() {
-    log.watchTieredEnd(this::endForRetention);
+    log.retentionLimits().watchTieredEnd(this::endForRetention);
     if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
       log.allowReserve();
     }
   }
 
-  /** As {@link PartitionLog#watchTieredEnd}. Followers take their local start from the leader. */
+  /**
+   * As {@code RetentionLimits.watchTieredEnd}. Followers take their local start from the leader.
+   */
   private OptionalLong endForRetention() {
     TieredLeadership known = replication.tiered();
     if (!known.isCurrent()) {

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /** Raises a log's start offset, on request or by retention, and removes the segments below it. */
-public final class LogRetention {
+public final class LogRetention implements RetentionLimits {
   private final LogContext log;
   private final LogSegments segments;
   private final LogLifecycle lifecycle;
@@ -44,12 +44,12 @@ public final class LogRetention {
     this.maintenance = maintenance;
   }
 
-  /** As {@code PartitionLog.watchTieredEnd}. */
+  @Override
   public void watchTieredEnd(Supplier<OptionalLong> end) {
     tieredEnd = end;
   }
 
-  /** As {@code PartitionLog.postponeRetentionIf}. */
+  @Override
   public void postponeIf(BooleanSupplier condition) {
     isPostponed = condition;
   }

@@ -6,7 +6,6 @@ import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
@@ -305,16 +304,16 @@ final class FollowedPartition {
   }
 
   /**
-   * Whether an unclean election may have replaced even acknowledged records of this log. An
-   * operator's election skips leader epochs. An automatic one leaves no trace, so an open
-   * transaction is reason enough: its marker might never come.
+   * Whether an unclean election may have replaced even acknowledged records of this log. Below
+   * level 4 an automatic one leaves no trace in the metadata, so an open transaction is reason
+   * enough: its marker might never come.
    */
   private boolean mayHaveLostHistory() {
     int lastEpoch = log.latestEpoch().value();
     boolean isInSync = replica.isReadable();
     return !isInSync
         && lastEpoch >= 0
-        && (leaderEpoch - lastEpoch >= PartitionChange.SKIPPED_EPOCHS
+        && (replica.partition().filter(state -> !state.isCleanSince(lastEpoch)).isPresent()
             || log.producers().stream().anyMatch(each -> each.currentTxnStartOffset() >= 0));
   }
 

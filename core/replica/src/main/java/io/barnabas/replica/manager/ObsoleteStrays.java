@@ -6,7 +6,6 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ final class ObsoleteStrays {
    * Restores, quorum recoveries and an operator's unclean elections skip at least twice as many
    * leader epochs. The margin is for a folder that is newer than the restored metadata.
    */
-  private static final int MAX_ORDINARY_EPOCHS = PartitionChange.SKIPPED_EPOCHS / 2;
+  private static final int MAX_ORDINARY_EPOCHS = PartitionImage.SKIPPED_EPOCHS / 2;
 
   private record Stray(StoredPartition stored, int lastLeaderEpoch) {}
 
@@ -104,14 +103,16 @@ final class ObsoleteStrays {
    */
   private static boolean isContinued(Stray stray, ClusterImage image) {
     TopicIdPartition id = stray.stored().id();
-    return image
-        .partition(id.topicId(), id.partition())
-        .filter(partition -> partition.replicas().size() > 1 && !partition.doubted())
-        .map(PartitionImage::leaderEpoch)
-        // A mirror's records have the source's epochs, which are of an earlier era.
-        .map(epoch -> epoch - Math.max(stray.lastLeaderEpoch(), LeaderEpoch.firstOfEra(epoch)))
-        .filter(epochs -> epochs >= 0 && epochs < MAX_ORDINARY_EPOCHS)
-        .isPresent();
+    PartitionImage partition = image.partition(id.topicId(), id.partition()).orElse(null);
+    if (partition == null
+        || partition.replicas().size() == 1
+        || partition.trust().mayHaveOlderFiles()) {
+      return false;
+    }
+    // A mirror's records have the source's epochs, which are of an earlier era.
+    int since = Math.max(stray.lastLeaderEpoch(), LeaderEpoch.firstOfEra(partition.leaderEpoch()));
+    int epochs = partition.leaderEpoch() - since;
+    return partition.isCleanSince(since) && epochs >= 0 && epochs < MAX_ORDINARY_EPOCHS;
   }
 
   private static boolean isFullyReplicated(TopicIdPartition id, ClusterImage image) {

@@ -12,7 +12,6 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.world.simulated.SimulatedMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -162,7 +161,7 @@ class ObsoleteStraysTest {
       absence.start(AWAY);
       absence.assertStrayStays();
       PartitionImage before = absence.partition();
-      int epoch = before.leaderEpoch() + PartitionChange.SKIPPED_EPOCHS;
+      int epoch = before.leaderEpoch() + PartitionImage.SKIPPED_EPOCHS;
       MetadataRecord skip =
           new MetadataRecord.LeadersChanged(
               absence.topic(), List.of(before.inEpoch(0, epoch)), Causes.UNRECORDED);

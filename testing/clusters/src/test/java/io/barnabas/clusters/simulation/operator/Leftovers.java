@@ -8,7 +8,6 @@ import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -85,8 +84,9 @@ public final class Leftovers {
           PartitionImage last = next.orElse(state);
           int skippedEpochs = last.leaderEpoch() - state.leaderEpoch();
           if (last.replicas().size() == 1
-              || last.doubted()
-              || skippedEpochs >= PartitionChange.SKIPPED_EPOCHS) {
+              || last.trust().mayHaveOlderFiles()
+              || last.trust().uncleanEpoch() > 0
+              || skippedEpochs >= PartitionImage.SKIPPED_EPOCHS) {
             unproven.add(partition);
           }
         });
