@@ -236,6 +236,7 @@ class ArchitectureTest {
           "log.partition.Appended",
           "log.partition.OffsetAndTimestamp",
           "log.partition.OffsetWaiters",
+          "log.partition.RetentionLimits",
           "log.partition.TransactionEnd",
           "log.producer.ActiveProducer",
           "log.producer.IdleTransaction",
