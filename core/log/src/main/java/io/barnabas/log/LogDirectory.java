@@ -212,7 +212,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     housekeeper.every(IDLE_FILE_MS, RETENTION, "idle files", opened::freeResources);
     // This comes first, because the node reports no unaccepted loss until it has run.
     housekeeper.later(0, opened::tidy);
-    housekeeper.later(0, opened.logs::removeDeletedFolders);
+    housekeeper.later(0, opened.logs.folders()::removeDeletedFolders);
     housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
@@ -345,7 +345,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   boolean has(TopicIdPartition id) {
     try {
-      return logs.has(id);
+      return logs.folders().has(id);
     } catch (IOException e) {
       throw failure.unseen(e);
     }
@@ -536,7 +536,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       files.watermarks().put(id, known.highWatermark());
       services.checkpointSoon();
     }
-    from.logs.forget(id);
+    from.logs.folders().forget(id);
   }
 
   /** Removes what was set aside of a topic that is deleted. A replica that moves away leaves it. */
@@ -588,18 +588,18 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   /** Takes a partition that is not open out of the way; its files stay, for people to decide. */
   public void setAside(StoredPartition stored) throws IOException {
-    logs.setAside(stored);
+    logs.folders().setAside(stored);
     strays.added();
   }
 
   /** As {@link #setAside}, but the folder is then among {@link StrayFolders#obsolete}. */
   public void setAsideAsObsolete(StoredPartition stored) throws IOException {
-    logs.setAsideAsObsolete(stored);
+    logs.folders().setAsideAsObsolete(stored);
     strays.added();
   }
 
   public void deleteStray(StoredPartition stray) throws IOException {
-    logs.deleteStray(stray);
+    logs.folders().deleteStray(stray);
   }
 
   public StrayFolders strayFolders() {

@@ -3,10 +3,8 @@ package io.barnabas.log;
 import io.barnabas.log.directory.CheckpointedLog;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
-import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.recovery.BatchSource;
 import io.barnabas.log.recovery.KnownBatches;
@@ -16,10 +14,7 @@ import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
-import io.barnabas.world.Randomness;
 import io.barnabas.world.TooManyFilesException;
-import io.barnabas.world.tasks.BackgroundTask;
-import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -50,7 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 final class OpenLogs {
   private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
-  private static final String DELETED = "-delete";
 
   /** The pause before a deletion is tried again, if too many files were open. */
   private static final long RETRY_MS = 1_000;
@@ -70,6 +64,7 @@ final class OpenLogs {
   private final Scrubber scrubber;
   private final LogRecovery recovery;
   private final DirectoryFiles files;
+  private final ClosedFolders folders;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentHashMap<>();
 
   /** Threads that open logs share this lock. All other work holds it alone. */
@@ -92,6 +87,12 @@ final class OpenLogs {
     this.directory = directory;
     this.scrubber = scrubber;
     files = directory.files();
+    folders = new ClosedFolders(directory, recovery);
+  }
+
+  /** For the work on folders that needs none of the locks here. */
+  ClosedFolders folders() {
+    return folders;
   }
 
   /** A live view of the open logs. */
@@ -205,30 +206,19 @@ final class OpenLogs {
       directory.checkpoint();
       logs.remove(id);
       recovery.forgetJournal(id, files.folders().of(id));
-      rename(files.folders().future(id), files.folders().of(id));
+      folders.rename(files.folders().future(id), files.folders().of(id));
       return log;
     });
-  }
-
-  /** Durably, or not at all if no file can be opened for that. */
-  private void rename(Path from, Path to) throws IOException {
-    files.disk().rename(from, to);
-    try {
-      files.disk().fsyncDirectory(directory.path());
-    } catch (TooManyFilesException e) {
-      files.disk().rename(to, from);
-      throw e;
-    }
   }
 
   /** As {@link LogDirectory#dropFuture}. */
   void dropFuture(TopicIdPartition id) throws IOException {
     alone(() -> {
       Path folder = files.folders().future(id);
-      Path gone = files.folders().renamed(files.folders().of(id), "." + drawn() + DELETED);
+      Path gone = folders.deletedName(id);
       if (files.disk().exists(folder)) {
         close(id);
-        takeAway(id, folder, gone);
+        folders.takeAway(id, folder, gone);
         directory.later(0, () -> files.folders().remove(gone));
       }
       return gone;
@@ -312,7 +302,7 @@ final class OpenLogs {
   Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {
     checkUsable();
-    return has(id)
+    return folders.has(id)
         ? Optional.of(recovery.batchesOf(id, leaderEpoch, isInSync, find(id)))
         : Optional.empty();
   }
@@ -359,22 +349,22 @@ final class OpenLogs {
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     String subject = files.folders().of(id).toString();
     try {
-      Path gone = files.folders().renamed(files.folders().of(id), "." + drawn() + DELETED);
-      if (takeAway(id, gone)) {
-        directory.later(delayMs, () -> remove(gone));
+      Path gone = folders.deletedName(id);
+      if (folders.takeAway(id, gone)) {
+        directory.later(delayMs, () -> folders.remove(gone));
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
           files.unflushed().forget(id.topicId());
         }
       } else {
         files.folders().removeIfUnfinished(id.topicPartition());
         if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
-          forget(id);
+          folders.forget(id);
         }
       }
-      deletions().succeeded(subject);
+      folders.deletions().succeeded(subject);
       return true;
     } catch (TooManyFilesException e) {
-      deletions().failed(subject, String.valueOf(e.getMessage()));
+      folders.deletions().failed(subject, String.valueOf(e.getMessage()));
       LOG.warn("{} is deleted later: {}", id, e.getMessage());
       directory.later(RETRY_MS, () -> alone(() -> deleteUnlessBack(id, delayMs)));
       return false;
@@ -383,25 +373,10 @@ final class OpenLogs {
 
   private boolean deleteUnlessBack(TopicIdPartition id, long delayMs) throws IOException {
     if (logs.containsKey(id)) {
-      deletions().isNotDue(files.folders().of(id).toString());
+      folders.deletions().isNotDue(files.folders().of(id).toString());
       return false;
     }
     return deleteClosed(id, delayMs);
-  }
-
-  /** The housekeeper repeats this if it fails for lack of files. */
-  private void remove(Path deleted) throws IOException {
-    try {
-      files.folders().remove(deleted);
-      deletions().succeeded(deleted.toString());
-    } catch (TooManyFilesException e) {
-      deletions().failed(deleted.toString(), String.valueOf(e.getMessage()));
-      throw e;
-    }
-  }
-
-  private TaskStatus deletions() {
-    return directory.world().tasks().of(BackgroundTask.REPLICA_DELETIONS);
   }
 
   /** As {@link LogDirectory#setCorruptAside}. */
@@ -414,10 +389,10 @@ final class OpenLogs {
           Path damaged = directory.damaged().nextFolder(id);
           Path folder = files.folders().of(id);
           if (!files.folders().mayBeOf(folder, id.topicId())) {
-            forget(id);
+            folders.forget(id);
             return Optional.empty();
           }
-          takeAway(id, folder, damaged);
+          folders.takeAway(id, folder, damaged);
           directory.damaged().renamed(damaged, reason);
           return Optional.of(damaged);
         });
@@ -431,80 +406,6 @@ final class OpenLogs {
       scrubber.remove(log);
     }
     return log != null;
-  }
-
-  /** Whether a partition has files here. A checkpoint can stand in for its partition.metadata. */
-  boolean has(TopicIdPartition id) throws IOException {
-    Path folder = files.folders().of(id);
-    return files.bounds().has(id)
-        ? files.folders().mayBeOf(folder, id.topicId())
-        : files.folders().isOf(folder, id);
-  }
-
-  /** Gives a partition's folder another name; whether it was there. */
-  private boolean takeAway(TopicIdPartition id, Path name) throws IOException {
-    Path folder = files.folders().of(id);
-    if (!has(id)) {
-      return false;
-    }
-    takeAway(id, folder, name);
-    return true;
-  }
-
-  private void takeAway(TopicIdPartition id, Path folder, Path name) throws IOException {
-    rename(folder, name);
-    JournalledLog gone = recovery.journalled(id, folder);
-    directory.journal().fsynced(gone, gone.newestEntry());
-    // The next folder of this name may be another topic's, and lose the file that says so.
-    directory.journal().forget(gone, Long.MAX_VALUE, 0);
-    directory.journal().close(gone);
-    forget(id);
-  }
-
-  /**
-   * Forgets a log that has left. The housekeeper writes the files that name it, for all that are
-   * gone by then, and when there is space; or they are written before a log of that name is made.
-   */
-  void forget(TopicIdPartition id) {
-    files.bounds().forget(id);
-    files.watermarks().forget(id.topicPartition());
-    files.cleaned().forget(id.topicPartition());
-  }
-
-  private Uuid drawn() {
-    Randomness random = directory.world().randomness();
-    return new Uuid(random.nextLong(), random.nextLong());
-  }
-
-  /** As {@link LogDirectory#setAside}. */
-  void setAside(StoredPartition stored) throws IOException {
-    rename(stored.folder(), files.folders().aside(stored.folder(), drawn()));
-    files.bounds().disown(stored.id());
-  }
-
-  /** As {@link LogDirectory#setAsideAsObsolete}. */
-  void setAsideAsObsolete(StoredPartition stored) throws IOException {
-    rename(stored.folder(), files.folders().asideAsObsolete(stored.folder(), drawn()));
-    files.bounds().disown(stored.id());
-  }
-
-  /** As {@link LogDirectory#deleteStray}. After the rename, a restart finishes the deletion. */
-  void deleteStray(StoredPartition stray) throws IOException {
-    Path gone = files.folders().renamed(files.folders().of(stray.id()), unique() + DELETED);
-    // The operator may have deleted it.
-    if (files.disk().exists(stray.folder())) {
-      rename(stray.folder(), gone);
-      directory.later(0, () -> remove(gone));
-    }
-  }
-
-  /** Removes the folders that were deleted before the directory was opened. */
-  void removeDeletedFolders() throws IOException {
-    for (Path name : files.disk().list(directory.path())) {
-      if (name.toString().endsWith(DELETED)) {
-        remove(directory.path().resolve(name));
-      }
-    }
   }
 
   /** Runs the task once, and opens no more logs afterwards. Other threads wait meanwhile. */

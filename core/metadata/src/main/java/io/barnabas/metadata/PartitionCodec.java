@@ -14,6 +14,25 @@ final class PartitionCodec {
 
   private PartitionCodec() {}
 
+  /** Layout 1 adds the causes, and layout 2 the explicit facts about recovery. */
+  static void write(RecordOutput out, MetadataRecord.PartitionChanged changed, int layout) {
+    out.uuid(changed.topicId());
+    out.int32(changed.partition());
+    write(out, changed.state(), layout > 1);
+    if (layout > 0) {
+      changed.causes().write(out);
+    }
+  }
+
+  /** Has the same layouts as a change of a whole partition. */
+  static void write(RecordOutput out, MetadataRecord.LeadersChanged changed, int layout) {
+    out.uuid(changed.topicId());
+    out.list(changed.partitions(), (each, state) -> writeLeaderAndIsr(each, state, layout > 1));
+    if (layout > 0) {
+      changed.causes().write(out);
+    }
+  }
+
   /**
    * Writes a whole partition.
    *
@@ -60,7 +79,7 @@ final class PartitionCodec {
         : state;
   }
 
-  static void writeLeaderAndIsr(RecordOutput out, LeaderAndIsr state, boolean isExplicit) {
+  private static void writeLeaderAndIsr(RecordOutput out, LeaderAndIsr state, boolean isExplicit) {
     out.count(state.partition());
     out.count(state.leader() + 1);
     writeBrokers(out, state.isr());

@@ -138,23 +138,11 @@ public final class RecordCodec {
         yield PARTITION_ADDED;
       }
       case MetadataRecord.PartitionChanged changed -> {
-        body.uuid(changed.topicId());
-        body.int32(changed.partition());
-        PartitionCodec.write(body, changed.state(), layouts.applyAsInt(PARTITION_CHANGED) > 1);
-        if (layouts.applyAsInt(PARTITION_CHANGED) > 0) {
-          changed.causes().write(body);
-        }
+        PartitionCodec.write(body, changed, layouts.applyAsInt(PARTITION_CHANGED));
         yield PARTITION_CHANGED;
       }
       case MetadataRecord.LeadersChanged changed -> {
-        body.uuid(changed.topicId());
-        boolean isExplicit = layouts.applyAsInt(LEADERS_CHANGED) > 1;
-        body.list(
-            changed.partitions(),
-            (out, each) -> PartitionCodec.writeLeaderAndIsr(out, each, isExplicit));
-        if (layouts.applyAsInt(LEADERS_CHANGED) > 0) {
-          changed.causes().write(body);
-        }
+        PartitionCodec.write(body, changed, layouts.applyAsInt(LEADERS_CHANGED));
         yield LEADERS_CHANGED;
       }
       case MetadataRecord.TopicDeleted(Uuid id) -> writeId(body, id, TOPIC_DELETED);
