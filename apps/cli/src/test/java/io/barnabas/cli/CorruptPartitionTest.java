@@ -11,6 +11,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,16 +41,79 @@ class CorruptPartitionTest {
     }
   }
 
+  private static ServedNode startWithoutSkipping(Path data) throws Exception {
+    return ServedNode.start(data, Map.of("log.recovery.skip.lost.records", "false"));
+  }
+
   @Test
-  void theElectionKeepsWhatCanBeReadAndTheRestIsShown() throws Exception {
+  void byDefaultTheNodeSkipsWhatIsUnreadableAndReportsTheLoss() throws Exception {
     writeAndCorrupt();
     try (ServedNode node = ServedNode.start(data, Map.of())) {
       Terminal terminal = node.terminal();
+      terminal.await(3, "cluster status", "accept-loss t:0", "accept-loss t:1");
+      terminal.await(3, "cluster status", "All partitions have a leader");
+      assertThat(terminal.run("explain topic t --json").output())
+          .contains("RECORDS_LOST")
+          .doesNotContain("elect-unclean");
+      assertThat(terminal.output("cluster elect-unclean t:0"))
+          .isEqualTo("t-0 has a leader already.\n");
+
+      terminal.output("cluster accept-loss t");
+      terminal.await(0, "cluster status", "All partitions have a leader");
+      assertThat(terminal.output("consume t --from beginning --max 4"))
+          .contains("first", "third")
+          .doesNotContainIgnoringCase("second");
+    }
+  }
+
+  @Test
+  void aMissingFolderWaitsForTheOperator() throws Exception {
+    writeAndCorrupt();
+    Utils.delete(data.resolve("t-1").toFile());
+    try (ServedNode node = ServedNode.start(data, Map.of())) {
+      Terminal terminal = node.terminal();
+      terminal.await(3, "cluster status", "1 partition without leader", "elect-unclean t:1");
+      assertThat(terminal.output("cluster elect-unclean t:1"))
+          .contains("All records may be lost.", "t-1 has a leader now: node 1.");
+      terminal.await("cluster status", it -> it.contains("All partitions have a leader"));
+    }
+  }
+
+  @Test
+  void thePreviewChangesNothingAndProgramsGetOneObjectForEachPartition() throws Exception {
+    writeAndCorrupt();
+    try (ServedNode node = startWithoutSkipping(data)) {
+      Terminal terminal = node.terminal();
+      String dryRun = "cluster elect-unclean t:0 --dry-run";
+      terminal.await(dryRun, it -> it.contains("log end offset is 3"));
+      assertThat(terminal.output(dryRun))
+          .isEqualTo(
+              """
+              t-0 is offline. Its newest known log end offset is 3.
+              NODE  STATE    ISR/ELR  LAST READABLE  UNREADABLE  WOULD LOSE
+                 1  corrupt  yes                  2           1           1
+              The election takes node 1, and loses at most 1 offset of the known log. \
+              It first copies what running replicas have.
+              Nothing was changed.
+              """);
+      assertThat(terminal.output(dryRun + " --json"))
+          .contains("\"waiting\":true,\"chosen\":1", "\"lostOffsets\":1")
+          .hasLineCount(1);
+      assertThat(terminal.output("cluster elect-unclean t:0 --json"))
+          .isEqualTo("{\"topic\":\"t\",\"partition\":0,\"elected\":true,\"leader\":1}\n");
+    }
+  }
+
+  @Test
+  void theElectionKeepsWhatCanBeReadAndTheRestIsShown() throws Exception {
+    writeAndCorrupt();
+    try (ServedNode node = startWithoutSkipping(data)) {
+      Terminal terminal = node.terminal();
       for (int partition = 0; partition < 2; partition++) {
         String elect = "cluster elect-unclean t:" + partition;
-        terminal.await(
-            "explain partition t " + partition, it -> it.contains("$ barnabas " + elect));
-        assertThat(terminal.output(elect)).contains("has a leader now");
+        terminal.await("explain topic t", it -> it.contains("$ barnabas " + elect));
+        assertThat(terminal.output(elect))
+            .containsSubsequence("WOULD LOSE", "takes node 1", "has a leader now: node 1.");
         terminal.await("explain partition t " + partition, it -> it.contains("has set aside"));
       }
       String one = terminal.run("explain partition t 0").output();

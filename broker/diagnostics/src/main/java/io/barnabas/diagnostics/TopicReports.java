@@ -3,11 +3,16 @@ package io.barnabas.diagnostics;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogView;
+import io.barnabas.log.recovery.ReplicaLog;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replica;
@@ -20,6 +25,7 @@ import io.barnabas.reports.node.Rates;
 import io.barnabas.reports.replicas.PartitionRetention;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.PartitionsReport;
+import io.barnabas.reports.replicas.RecoveryWait;
 import io.barnabas.reports.replicas.ReplicaReport;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.RetentionReport;
@@ -43,6 +49,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -195,7 +202,31 @@ record TopicReports(
         partition.removingReplicas(),
         replica(topic, selected.number()).map(replica -> report(replica, reason)),
         Optional.ofNullable(offline.get(new TopicPartition(topic.name(), selected.number())))
-            .map(reason));
+            .map(reason),
+        recoveryWait(new TopicPartition(topic.name(), selected.number()), partition));
+  }
+
+  private Optional<RecoveryWait> recoveryWait(TopicPartition name, PartitionImage partition) {
+    int self = settings.atStart().nodeId();
+    if (partition.needsRepair(self)) {
+      return Optional.empty();
+    }
+    List<Uuid> directories =
+        images.get().broker(self).map(BrokerImage::directories).orElse(List.of());
+    if (Elections.isGone(partition.directoryOf(self), directories)) {
+      return Optional.of(RecoveryWait.DIRECTORY_GONE);
+    }
+    Optional<LogCondition> unserved =
+        storage.replicas().unservedLog(name).map(ReplicaLog::condition);
+    if (unserved.equals(Optional.of(LogCondition.AMBIGUOUS_TAIL))
+        && partition.healthOf(self) == ReplicaHealth.INTACT) {
+      return Optional.of(RecoveryWait.AMBIGUOUS_TAIL);
+    }
+    return partition.leader() == PartitionImage.NO_LEADER
+            && partition.trust().crashed().contains(self)
+            && !partition.trust().mayHaveOlderFiles()
+        ? Optional.of(RecoveryWait.COMPARISON)
+        : Optional.empty();
   }
 
   /** Reads the lower offsets first, so that they are in order although the log grows. */

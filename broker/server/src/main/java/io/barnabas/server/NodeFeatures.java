@@ -14,6 +14,7 @@ import io.barnabas.balancer.BalancerFeature;
 import io.barnabas.balancer.report.BalancerReports;
 import io.barnabas.cluster.configs.ConfigsFeature;
 import io.barnabas.cluster.discovery.DiscoveryFeature;
+import io.barnabas.cluster.partitions.ElectionReports;
 import io.barnabas.cluster.partitions.LogDirsFeature;
 import io.barnabas.cluster.partitions.PartitionsFeature;
 import io.barnabas.cluster.quorum.QuorumFeature;
@@ -21,6 +22,7 @@ import io.barnabas.cluster.telemetry.TelemetryFeature;
 import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.MembershipRequests;
+import io.barnabas.control.membership.ReplicaEndOffsets;
 import io.barnabas.diagnostics.DiagnosticsFeature;
 import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.diagnostics.history.HistoryFeature;
@@ -108,8 +110,8 @@ record NodeFeatures(
             new RecordsFeature(world, images, replicas, quotas, verifier, limits, schemas),
             new DiscoveryFeature(settings, images, replicas, client, SharePartitionKey::canonical),
             new TopicsFeature(world.randomness(), live, images, writer, quotas),
-            new PartitionsFeature(
-                world, settings, controller, writer, members.map(MembershipRequests::replicas)),
+            new PartitionsFeature(world, settings, controller, writer, replicaEnds()),
+            new ElectionReports(nodeId, images, replicas, replicaEnds()),
             new LogDirsFeature(world.disk(), live, images, replicas, directories),
             new ConfigsFeature(live, images, writer, settings::hasTlsValue),
             new QuorumFeature(world, settings, controller, members),
@@ -147,6 +149,10 @@ record NodeFeatures(
             tiering.stats(),
             schemas.stats()));
     return new Started(features, queues);
+  }
+
+  private Optional<ReplicaEndOffsets> replicaEnds() {
+    return members.map(MembershipRequests::replicas);
   }
 
   private Optional<SchemaRegistry> registry(InternalClient client, Lifecycle lifecycle)

@@ -3,10 +3,17 @@ package io.barnabas.admin.balance;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.replicas.ElectionPreviewQuery;
+import io.barnabas.reports.replicas.ElectionPreviewReport;
+import io.barnabas.reports.replicas.PartitionsQuery;
+import io.barnabas.reports.replicas.PartitionsReport;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,8 +44,13 @@ public final class LeaderElections {
   public record Refusal(
       @Json.Inline TopicPartition id, String reason, @Json.OmitEmpty OptionalInt preferredLeader) {}
 
-  /** The outcome of an unclean election. None is elected where a leader exists. */
-  public record Unclean(@Json.Inline TopicPartition id, boolean isElected) {}
+  /**
+   * The outcome of an unclean election. None is elected where a leader serves the partition.
+   *
+   * @param leader the elected node; empty if none was elected, or no broker reports which
+   */
+  public record Unclean(
+      @Json.Inline TopicPartition id, boolean isElected, @Json.OmitEmpty OptionalInt leader) {}
 
   public static Preferred preferred(Admin admin) {
     // Without a set of partitions, the request is for all.
@@ -51,24 +63,79 @@ public final class LeaderElections {
   }
 
   /**
+   * What {@link #unclean} would do now, by topic and partition.
+   *
+   * @throws RuntimeException as {@link Responses#orThrow}, if no broker gives a preview. Apache
+   *     Kafka and earlier releases give none
+   */
+  public static List<ElectionPreviewReport.Partition> previewUnclean(
+      Reports reports, Set<TopicPartition> partitions) {
+    List<TopicPartition> all = partitions.stream().sorted(PartitionOffsets.ORDER).toList();
+    List<ElectionPreviewReport.Partition> previews = new ArrayList<>();
+    while (previews.size() < all.size()) {
+      int end = Math.min(all.size(), previews.size() + ElectionPreviewQuery.MAX_PARTITIONS);
+      var query = new ElectionPreviewQuery(all.subList(previews.size(), end));
+      if (!previews.addAll(reports.askAny(query).orThrow().partitions())) {
+        throw new AdminException("The broker has sent an empty preview.");
+      }
+    }
+    return previews;
+  }
+
+  /**
    * Lets replicas outside the ISR lead partitions that have no leader.
    *
    * @param done takes each partition that has a leader afterwards
    * @throws AdminException at the end, with a line for each other partition
    */
-  public static void unclean(Admin admin, Set<TopicPartition> partitions, Consumer<Unclean> done) {
+  public static void unclean(
+      Admin admin, Reports reports, Set<TopicPartition> partitions, Consumer<Unclean> done) {
     Map<TopicPartition, Optional<Throwable>> results = new TreeMap<>(PartitionOffsets.ORDER);
     results.putAll(
         Blocking.await(admin.electLeaders(ElectionType.UNCLEAN, partitions).partitions()));
     Map<TopicPartition, Throwable> failures = failures(results);
     results.keySet().removeAll(failures.keySet());
-    results.forEach((id, needless) -> done.accept(new Unclean(id, needless.isEmpty())));
+    Map<TopicPartition, OptionalInt> leaders = new HashMap<>();
+    results.forEach((id, needless) -> {
+      if (needless.isEmpty() && !leaders.containsKey(id)) {
+        leaders.putAll(leadersFrom(reports, id));
+      }
+      OptionalInt none = OptionalInt.empty();
+      OptionalInt leader = needless.isEmpty() ? leaders.getOrDefault(id, none) : none;
+      done.accept(new Unclean(id, needless.isEmpty(), leader));
+    });
     if (!failures.isEmpty()) {
       throw new AdminException(
           failures.entrySet().stream()
               .map(each -> each.getKey() + ": " + ErrorMessages.of(each.getValue()))
               .collect(Collectors.joining("\n")));
     }
+  }
+
+  /**
+   * The leaders of a page of a topic's partitions, which the election's response does not name. All
+   * brokers are asked, because some may not know of the election yet.
+   */
+  private static Map<TopicPartition, OptionalInt> leadersFrom(
+      Reports reports, TopicPartition first) {
+    var query =
+        new PartitionsQuery(
+            Optional.of(first.topic()), false, first.partition(), PartitionsQuery.MAX_LIMIT);
+    Map<TopicPartition, OptionalInt> leaders = new HashMap<>();
+    for (int i = 0; i < query.limit(); i++) {
+      leaders.put(new TopicPartition(first.topic(), first.partition() + i), OptionalInt.empty());
+    }
+    try {
+      reports
+          .askAll(query)
+          .highest(PartitionsReport::metadataVersion)
+          .getValue()
+          .partitions()
+          .forEach(it -> leaders.put(new TopicPartition(it.topic(), it.partition()), it.leader()));
+    } catch (AdminException | ApiException e) {
+      // Apache Kafka has no reports. The election has happened anyway, so it must not fail now.
+    }
+    return leaders;
   }
 
   /** The failures by topic and partition. An election that was not needed is none. */

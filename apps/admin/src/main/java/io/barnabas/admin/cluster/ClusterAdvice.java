@@ -8,6 +8,7 @@ import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
+import io.barnabas.admin.explain.UncleanElectionAdvice;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
@@ -82,6 +83,7 @@ public final class ClusterAdvice {
                 .flatMap(finding -> finding.steps().stream())
                 .map(Step::text),
             view.members().stream().flatMap(ClusterAdvice::aboutHungDisks),
+            aboutOffline(view),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()),
             view.losses().toDo().stream(),
@@ -92,6 +94,19 @@ public final class ClusterAdvice {
         .flatMap(sentences -> sentences)
         .distinct()
         .toList();
+  }
+
+  /** The status does not know why a partition waits, and some waits end by themselves. */
+  private static Stream<String> aboutOffline(ClusterView view) {
+    List<Step> elections = UncleanElectionAdvice.steps(view.electable());
+    if (elections.isEmpty() || view.activeController().isEmpty()) {
+      return Stream.empty();
+    }
+    return Stream.concat(
+        Stream.of(
+            "'barnabas explain cluster' shows what the offline partitions wait for. After a crash,"
+                + " they return by themselves once their replicas are compared."),
+        elections.stream().map(Step::sentences));
   }
 
   private static Stream<String> aboutHungDisks(Member member) {

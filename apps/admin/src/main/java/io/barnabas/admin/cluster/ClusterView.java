@@ -1,5 +1,6 @@
 package io.barnabas.admin.cluster;
 
+import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.topics.TopicSummary;
 import java.util.ArrayList;
@@ -52,6 +53,23 @@ public record ClusterView(
   record Topic(String name, boolean isInternal, List<TopicPartitionInfo> partitions) {
     Topic {
       partitions = List.copyOf(partitions);
+    }
+
+    private TopicPartition id(TopicPartitionInfo partition) {
+      return new TopicPartition(name, partition.partition());
+    }
+
+    /** For clients, a leader that does not serve its partition is as good as none. */
+    private Topic withoutLeadersOf(Set<TopicPartition> unserved) {
+      return new Topic(
+          name,
+          isInternal,
+          partitions.stream()
+              .map(it ->
+                  unserved.contains(id(it))
+                      ? new TopicPartitionInfo(it.partition(), null, it.replicas(), it.isr())
+                      : it)
+              .toList());
     }
   }
 
@@ -126,6 +144,11 @@ public record ClusterView(
     Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
     List<Node> responding =
         brokers.values().stream().filter(it -> disks.containsKey(it.id())).toList();
+    // A leader waits only for a replica outside the ISR.
+    if (TopicSummary.underReplicated(partitions(topics)) > 0) {
+      Set<TopicPartition> unserved = node.withWaitingLeader(responding);
+      topics.replaceAll(topic -> topic.withoutLeadersOf(unserved));
+    }
     return new ClusterView(
         cluster.clusterId(),
         topics,
@@ -242,6 +265,20 @@ public record ClusterView(
 
   public long withoutLeader() {
     return TopicSummary.withoutLeader(partitions());
+  }
+
+  /** The partitions without a leader that have a replica on a running node, by name. */
+  List<TopicPartition> electable() {
+    List<Integer> running =
+        members(Member.State.OK).stream().filter(Member::isBroker).map(Member::id).toList();
+    return topics.stream()
+        .flatMap(topic ->
+            topic.partitions().stream()
+                .filter(it -> it.leader() == null)
+                .filter(it -> it.replicas().stream().map(Node::id).anyMatch(running::contains))
+                .map(topic::id))
+        .sorted(PartitionOffsets.ORDER)
+        .toList();
   }
 
   /** As in Kafka, a new replica that is being copied does not count. */

@@ -14,6 +14,7 @@ import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.TasksQuery;
 import io.barnabas.reports.replicas.SetAsideQuery;
+import io.barnabas.reports.replicas.WaitingLeadersQuery;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
@@ -246,6 +247,13 @@ public final class NodeProbe implements Closeable {
 
   RecordLosses losses(Collection<Node> brokers) {
     return RecordLosses.in(reports(brokers, SetAsideQuery.ALL));
+  }
+
+  /** The partitions that these brokers lead, but do not serve. */
+  Set<TopicPartition> withWaitingLeader(Collection<Node> brokers) {
+    Set<TopicPartition> all = new HashSet<>();
+    reports(brokers, new WaitingLeadersQuery()).values().forEach(it -> all.addAll(it.partitions()));
+    return all;
   }
 
   /** Those of the brokers for which a wait has run out, or that broke off before a report. */

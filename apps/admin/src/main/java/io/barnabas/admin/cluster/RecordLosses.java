@@ -119,7 +119,7 @@ public record RecordLosses(List<OnNode> listed, long unlisted) {
   List<String> toDo() {
     return findings().stream()
         .flatMap(finding -> finding.steps().stream())
-        .map(step -> step.text() + step.command().map(" Run '%s'."::formatted).orElse(""))
+        .map(Step::sentences)
         .toList();
   }
 

@@ -24,4 +24,9 @@ public record Step(
   public static Step onNode(String text, ShellCommand command) {
     return new Step(text, Optional.of(command.toString()), Optional.empty());
   }
+
+  /** The text and the command on one line. */
+  public String sentences() {
+    return text + command.map(" Run '%s'."::formatted).orElse("");
+  }
 }

@@ -25,6 +25,8 @@ public enum TopicCause implements Cause {
   /** The replica is outside the ISR, and no report says what keeps it there. */
   REPLICA_OUT_OF_SYNC(WARNING),
   NO_ELIGIBLE_REPLICA(ERROR),
+  /** After a crash, the controller compares the replicas' logs before it elects one. */
+  COMPARING_REPLICAS(ERROR),
   /** The ISR is below its minimum, and the leader has records above the high watermark. */
   HIGH_WATERMARK_STOPPED(ERROR),
   /** Only in the list of topics, which does not look for the cause. */

@@ -2,8 +2,10 @@ package io.barnabas.admin.topics;
 
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.json.Json;
 import io.barnabas.reports.node.DiskState;
 import io.barnabas.reports.replicas.PartitionsReport;
+import io.barnabas.reports.replicas.RecoveryWait;
 import io.barnabas.reports.replicas.ReplicaReport;
 import java.util.Comparator;
 import java.util.List;
@@ -67,8 +69,13 @@ public record PartitionView(
       boolean isThrottled,
       Optional<DiskState> disk,
       Optional<String> offlineReason,
+      @Json.OmitEmpty Optional<RecoveryWait> recoveryWait,
       Optional<String> fetchError,
-      Optional<Event> outOfSyncEvent) {}
+      Optional<Event> outOfSyncEvent) {
+    public boolean waitsFor(RecoveryWait wait) {
+      return recoveryWait.equals(Optional.of(wait));
+    }
+  }
 
   /**
    * Merges the nodes' reports.
@@ -145,6 +152,7 @@ public record PartitionView(
         own.filter(ReplicaReport::isThrottled).isPresent(),
         own.map(ReplicaReport::disk),
         ofNode.flatMap(PartitionsReport.Partition::offlineReason),
+        ofNode.flatMap(PartitionsReport.Partition::recoveryWait),
         own.flatMap(ReplicaReport::fetchError),
         latest(events, each -> !isInSync && tellsAbsence(each, node)));
   }

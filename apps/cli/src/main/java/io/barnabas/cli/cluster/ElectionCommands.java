@@ -1,16 +1,23 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.balance.LeaderElections;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
+import io.barnabas.reports.replicas.ElectionPreviewReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The subcommands of {@code barnabas cluster} that elect the leaders of partitions. */
@@ -65,39 +72,72 @@ final class ElectionCommands {
   @Command(
       name = "elect-unclean",
       description = {
-        "Run an unclean election: a replica outside the ISR leads an offline partition.",
-        "If only corrupt replicas run, one of them leads with the records that it can read, and"
-            + " sets the corrupt bytes aside. All others, stopped ones too, set their files aside"
-            + " and copy its log.",
+        "Run an unclean election: the running replica with the newest records leads an offline"
+            + " partition. It first shows what each replica would lose.",
+        "A corrupt replica copies what it lacks from the running replicas, and skips the rest. One"
+            + " whose data directory is gone begins empty. All others, stopped ones too, then set"
+            + " their files aside and copy its log.",
         "Acknowledged records that the new leader lacks or cannot read are lost."
       })
-  static final class Unclean extends ClientCommand.WithAdmin {
+  static final class Unclean extends ClientCommand.WithReports {
     @Parameters(
         arity = "1..*",
         paramLabel = "TOPIC[:PARTITIONS]",
-        description = "The partitions, such as words:0,3. Those with a leader stay as they are.")
+        description = "The partitions, such as words:0,3. Those that are served stay as they are.")
     private List<String> choices = new ArrayList<>();
+
+    @Option(names = "--dry-run", description = "Only show what would be lost.")
+    private boolean isDryRun;
 
     @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
-    protected void run(Admin admin, Output out) {
-      var chosen = PartitionChoice.read(admin, choices);
+    protected void run(Admin admin, Reports reports, Output out) {
+      Set<TopicPartition> chosen = PartitionChoice.read(admin, choices);
+      if (isDryRun) {
+        dryRun(LeaderElections.previewUnclean(reports, chosen), out);
+        return;
+      }
+      // Programs expect exactly one object for each partition.
+      if (!out.isJson()) {
+        preview(reports, chosen, out);
+      }
       confirmation.askIfNeeded(
           out,
-          "Each of these partitions that has no leader loses the acknowledged records that its new"
+          "Each of these partitions that is offline loses the acknowledged records that its new"
               + " leader lacks.");
-      LeaderElections.unclean(
-          admin,
-          chosen,
-          each ->
-              out.show(
-                  each,
-                  each.id()
-                      + (each.isElected()
-                          ? " has a leader now. Records that this replica lacks or cannot read are"
-                              + " lost."
-                          : " has a leader already.")));
+      LeaderElections.unclean(admin, reports, chosen, each -> out.show(each, result(each)));
+    }
+
+    private static void dryRun(List<ElectionPreviewReport.Partition> previews, Output out) {
+      for (ElectionPreviewReport.Partition each : previews) {
+        if (each.isWaiting()) {
+          out.show(each, () -> ElectionPreviewText.print(out, each));
+        } else {
+          out.show(each, "%s-%s has a leader already.".formatted(each.topic(), each.partition()));
+        }
+      }
+      out.progress("Nothing was changed.");
+    }
+
+    private static void preview(Reports reports, Set<TopicPartition> chosen, Output out) {
+      try {
+        LeaderElections.previewUnclean(reports, chosen).stream()
+            .filter(ElectionPreviewReport.Partition::isWaiting)
+            .forEach(each -> ElectionPreviewText.print(out, each));
+        out.flush();
+      } catch (AdminException | ApiException e) {
+        out.warn("There is no preview of what would be lost. " + e.getMessage());
+      }
+    }
+
+    private static String result(LeaderElections.Unclean outcome) {
+      if (!outcome.isElected()) {
+        return outcome.id() + " has a leader already.";
+      }
+      String node = outcome.leader().isPresent() ? ": node " + outcome.leader().getAsInt() : "";
+      return "%s has a leader now%s. Records that this replica lacks or cannot read are lost."
+          .formatted(outcome.id(), node);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.reports.replicas;
 
+import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,6 +27,7 @@ public record PartitionsReport(
    * @param adding the replicas that a reassignment adds
    * @param log this node's replica, if it is open
    * @param offlineReason why this node cannot open its replica
+   * @param recoveryWait what keeps this node's replica from leading
    */
   public record Partition(
       String topic,
@@ -40,5 +42,6 @@ public record PartitionsReport(
       List<Integer> adding,
       List<Integer> removing,
       Optional<ReplicaReport> log,
-      Optional<String> offlineReason) {}
+      Optional<String> offlineReason,
+      @Json.OmitEmpty Optional<RecoveryWait> recoveryWait) {}
 }

@@ -10,6 +10,7 @@ import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
+import io.barnabas.admin.explain.UncleanElectionAdvice;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.events.Event;
@@ -72,7 +73,12 @@ record HealthFindings(
                 .map(Finding::severity)
                 .min(Comparator.naturalOrder())
                 .orElseThrow())
-        .details(effects.stream().map(Finding::what).toList());
+        .details(effects.stream().map(Finding::what).toList())
+        .steps(
+            effects.stream()
+                .flatMap(effect -> effect.steps().stream())
+                .filter(UncleanElectionAdvice::includes)
+                .toList());
   }
 
   private Finding fenced(int node) {

@@ -8,6 +8,7 @@ import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.node.DiskState;
+import io.barnabas.reports.replicas.RecoveryWait;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
                   ShellCommand.of("cluster remove-broker", node))));
     }
     return ofDisk(node, replica.disk().orElse(DiskState.UNKNOWN))
-        .or(() -> replica.offlineReason().map(reason -> ofOffline(node, reason)))
+        .or(() -> replica.offlineReason().map(reason -> ofOffline(replica, reason)))
         .or(() -> brokers.isFenced(node) ? Optional.of(ofFenced(node, brokers)) : Optional.empty());
   }
 
@@ -63,11 +64,31 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
     };
   }
 
-  private static Diagnosis ofOffline(int node, String reason) {
+  private static Diagnosis ofOffline(ReplicaPosition replica, String reason) {
+    int node = replica.node();
     return new Diagnosis(
         TopicCause.REPLICA_OFFLINE,
         "The replica on node %s is offline: %s".formatted(node, ErrorMessages.sentence(reason)),
-        Step.of("See the node's log output, and check its disks.", explain(node)));
+        Step.of(
+            replica.waitsFor(RecoveryWait.DIRECTORY_GONE)
+                ? "Check the node's disks. If the data directory still exists, put it back and"
+                    + " restart the node."
+                : "See the node's log output, and check its disks.",
+            explain(node)));
+  }
+
+  /** Why a working replica of a partition without a leader is not elected yet. */
+  static Optional<Diagnosis> ofCandidate(ReplicaPosition replica) {
+    return replica.waitsFor(RecoveryWait.COMPARISON)
+        ? Optional.of(
+            new Diagnosis(
+                TopicCause.COMPARING_REPLICAS,
+                "Node %s may have crashed, so the controller first compares the replicas' logs."
+                    .formatted(replica.node()),
+                Step.of(
+                    "Wait a few seconds. replica.comparison.wait.ms limits the wait for replicas"
+                        + " that are not running.")))
+        : Optional.empty();
   }
 
   private static Diagnosis ofFenced(int node, BrokerStates brokers) {

@@ -3,9 +3,9 @@ package io.barnabas.admin.explain.topic;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
-import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
+import io.barnabas.admin.explain.UncleanElectionAdvice;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
@@ -13,6 +13,7 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.replicas.RecoveryWait;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,13 +26,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Why partitions are offline or under-replicated. Partitions with the same symptom, node and cause
- * share a finding, which has the numbers of the first.
+ * share a finding, which has the numbers of the first, and a command for each that is offline.
  */
 public final class ReplicaFindings {
 
   /** Worst first. */
   private enum Symptom {
     OFFLINE,
+    LEADER_WAITS,
     LEADER_REFUSES,
     UNDER_MIN_ISR,
     LEADER_SILENT,
@@ -40,7 +42,8 @@ public final class ReplicaFindings {
     REASSIGNING
   }
 
-  private record Key(Symptom symptom, OptionalInt node, TopicCause cause) {}
+  private record Key(
+      Symptom symptom, OptionalInt node, TopicCause cause, Optional<RecoveryWait> recoveryWait) {}
 
   private record Case(
       Key key, PartitionView partition, Diagnosis diagnosis, Optional<Event> since) {
@@ -57,26 +60,38 @@ public final class ReplicaFindings {
         page.missing().stream().filter(MissingNode::isSilent).map(MissingNode::node).toList();
     Map<Key, List<Case>> alike = new LinkedHashMap<>();
     page.partitions().stream()
-        .flatMap(
-            each -> each.leader().isEmpty() ? offline(each, brokers) : led(each, brokers, silent))
+        .flatMap(each -> cases(each, brokers, silent))
         .sorted(
             Comparator.comparing((Case each) -> each.key().symptom())
                 .thenComparing(each -> TopicImage.isInternal(each.id().topic())))
         .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
     return Stream.concat(
-            alike.values().stream().map(ReplicaFindings::finding),
+            alike.values().stream().map(cases -> finding(cases, brokers)),
             HighWatermarkFindings.of(page.partitions()).stream())
         .toList();
   }
 
+  private static Stream<Case> cases(
+      PartitionView partition, BrokerStates brokers, List<Integer> silent) {
+    if (partition.leader().isEmpty()) {
+      return offline(Symptom.OFFLINE, partition, brokers);
+    }
+    return partition.replicas().stream()
+            .anyMatch(it -> it.isLeader() && it.waitsFor(RecoveryWait.AMBIGUOUS_TAIL))
+        ? offline(Symptom.LEADER_WAITS, partition, brokers)
+        : led(partition, brokers, silent);
+  }
+
   /** Only the replicas that could lead are causes. If the metadata names none, any may be one. */
-  private static Stream<Case> offline(PartitionView partition, BrokerStates brokers) {
+  private static Stream<Case> offline(
+      Symptom symptom, PartitionView partition, BrokerStates brokers) {
     boolean namesNone = partition.isr().isEmpty() && partition.elr().isEmpty();
     List<Case> cases = new ArrayList<>();
     for (ReplicaPosition replica : partition.replicas()) {
       if (namesNone || mayLead(partition, replica)) {
         Diagnosis.ofNode(replica, brokers)
-            .map(it -> at(Symptom.OFFLINE, partition, replica, it, partition.leaderEvent()))
+            .or(() -> Diagnosis.ofCandidate(replica))
+            .map(it -> at(symptom, partition, replica, it, partition.leaderEvent()))
             .ifPresent(cases::add);
       }
     }
@@ -86,7 +101,7 @@ public final class ReplicaFindings {
               TopicCause.NO_ELIGIBLE_REPLICA,
               "No replica that is known to have all acknowledged records can lead.",
               List.of(Step.of("See the log output of the active controller.")));
-      Key key = new Key(Symptom.OFFLINE, OptionalInt.empty(), diagnosis.cause());
+      Key key = new Key(symptom, OptionalInt.empty(), diagnosis.cause(), Optional.empty());
       cases.add(new Case(key, partition, diagnosis, partition.leaderEvent()));
     }
     return cases.stream();
@@ -133,11 +148,12 @@ public final class ReplicaFindings {
       ReplicaPosition replica,
       Diagnosis diagnosis,
       Optional<Event> since) {
-    Key key = new Key(symptom, OptionalInt.of(replica.node()), diagnosis.cause());
+    Key key =
+        new Key(symptom, OptionalInt.of(replica.node()), diagnosis.cause(), replica.recoveryWait());
     return new Case(key, partition, diagnosis, since);
   }
 
-  private static Finding finding(List<Case> cases) {
+  private static Finding finding(List<Case> cases, BrokerStates brokers) {
     Case first = cases.getFirst();
     Key key = first.key();
     PartitionNames names = new PartitionNames(cases.stream().map(Case::id).toList());
@@ -151,7 +167,9 @@ public final class ReplicaFindings {
                     .min())
             .because(first.diagnosis().why())
             .steps(first.diagnosis().steps());
-    return withEvidence(finding, first).at(key.node());
+    boolean isOffline = key.symptom() == Symptom.OFFLINE || key.symptom() == Symptom.LEADER_WAITS;
+    return (isOffline ? withWaysOut(finding, cases, brokers) : withEvidence(finding, first))
+        .at(key.node());
   }
 
   private static String what(Key key, PartitionNames names) {
@@ -159,6 +177,7 @@ public final class ReplicaFindings {
     int node = key.node().orElse(-1);
     return switch (key.symptom()) {
       case OFFLINE -> subject + " offline: there is no leader.";
+      case LEADER_WAITS -> subject + " offline: the leader waits to compare the end of its log.";
       case LEADER_REFUSES -> "%s led by node %s, which cannot write.".formatted(subject, node);
       case UNDER_MIN_ISR ->
           "%s below min.insync.replicas, and acks=all is refused: node %s is not in the ISR."
@@ -175,58 +194,87 @@ public final class ReplicaFindings {
 
   private static Severity severity(Symptom symptom) {
     return switch (symptom) {
-      case OFFLINE, LEADER_REFUSES, UNDER_MIN_ISR -> Severity.ERROR;
+      case OFFLINE, LEADER_WAITS, LEADER_REFUSES, UNDER_MIN_ISR -> Severity.ERROR;
       case LEADER_SILENT, UNDER_REPLICATED, DELAYED -> Severity.WARNING;
       case REASSIGNING -> Severity.NOTE;
     };
   }
 
+  /** The cause at the time of the event may differ from the present one, as after a restart. */
   private static Finding withEvidence(Finding finding, Case first) {
-    if (first.key().symptom() != Symptom.OFFLINE) {
-      // The cause at that time may differ from the present one, as after a restart.
-      return finding.details(
-          first
-              .since()
-              .filter(event -> event.kind() == EventKind.ISR_SHRANK)
-              .filter(_ -> first.key().cause() != TopicCause.BROKER_FENCED)
-              .stream()
-              .map(event ->
-                  "The replica left the ISR of %s because %s."
-                      .formatted(first.id(), event.reason()))
-              .toList());
-    }
-    return withLastResort(finding, first);
+    return finding.details(
+        first
+            .since()
+            .filter(event -> event.kind() == EventKind.ISR_SHRANK)
+            .filter(_ -> first.key().cause() != TopicCause.BROKER_FENCED)
+            .stream()
+            .map(event ->
+                "The replica left the ISR of %s because %s.".formatted(first.id(), event.reason()))
+            .toList());
   }
 
-  /** An unclean election takes a corrupt replica only if no other one runs. */
-  private static Finding withLastResort(Finding finding, Case first) {
-    PartitionView partition = first.partition();
-    ShellCommand elect =
-        ShellCommand.of("cluster elect-unclean", partition.topic() + ":" + partition.partition());
-    List<Integer> running =
-        partition.replicas().stream()
-            .filter(each -> each.source() == PartitionView.Source.OWN && !mayLead(partition, each))
+  /** Adds the steps that lose nothing, and then the unclean election of each partition. */
+  private static Finding withWaysOut(Finding finding, List<Case> cases, BrokerStates brokers) {
+    Case first = cases.getFirst();
+    List<Integer> behind =
+        first.partition().replicas().stream()
+            .filter(
+                it -> it.source() == PartitionView.Source.OWN && !mayLead(first.partition(), it))
             .map(ReplicaPosition::node)
             .toList();
-    if (running.isEmpty()
-        && partition.replicas().stream()
-            .anyMatch(each -> each.isCorrupt() && each.offlineReason().isPresent())) {
-      return finding
-          .step("If you have a copy of the files, stop the node, put them back, and start it.")
-          .step(
-              "As a last resort, elect the corrupt replica. It keeps the records that can be read;"
-                  + " the others are lost.",
-              elect);
+    List<String> details =
+        behind.isEmpty()
+            ? List.of()
+            : List.of(
+                "%s also has a replica on %s, which may lack acknowledged records."
+                    .formatted(first.id(), Amounts.nodes(behind)));
+    List<TopicPartition> electable =
+        cases.stream().filter(it -> isElectable(it.partition(), brokers)).map(Case::id).toList();
+    return finding
+        .details(details)
+        .steps(repairSteps(cases, brokers))
+        .steps(UncleanElectionAdvice.steps(electable));
+  }
+
+  /** A corrupt replica is repaired from any other one, even from one that is behind. */
+  private static List<Step> repairSteps(List<Case> cases, BrokerStates brokers) {
+    List<PartitionView> corrupt =
+        cases.stream()
+            .map(Case::partition)
+            .filter(partition ->
+                partition.replicas().stream()
+                    .anyMatch(it -> it.isCorrupt() && it.offlineReason().isPresent()))
+            .toList();
+    List<Integer> stopped =
+        corrupt.stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .map(ReplicaPosition::node)
+            .filter(brokers::isFenced)
+            .distinct()
+            .sorted()
+            .toList();
+    List<Step> steps = new ArrayList<>();
+    if (!stopped.isEmpty()) {
+      steps.add(
+          Step.of(
+              "Start %s, from which the corrupt replica may be repaired."
+                  .formatted(Amounts.nodes(stopped))));
     }
-    return running.isEmpty()
-        ? finding
-        : finding
-            .details(
-                List.of(
-                    "%s also has a replica on %s, which may lack acknowledged records."
-                        .formatted(first.id(), Amounts.nodes(running))))
-            .step(
-                "As a last resort, elect such a replica. The records that it lacks are lost.",
-                elect);
+    if (!corrupt.isEmpty()) {
+      steps.add(
+          Step.of("If you have a copy of the files, stop the node, put them back, and start it."));
+    }
+    return steps;
+  }
+
+  /**
+   * An unclean election can take any replica on a running node, even a corrupt one or one without
+   * its directory. It replaces a waiting leader only while an eligible replica is away.
+   */
+  private static boolean isElectable(PartitionView partition, BrokerStates brokers) {
+    return (partition.leader().isEmpty() || !partition.elr().isEmpty())
+        && partition.replicas().stream()
+            .filter(it -> it.source() == PartitionView.Source.OWN || it.offlineReason().isPresent())
+            .anyMatch(it -> !brokers.isFenced(it.node()));
   }
 }

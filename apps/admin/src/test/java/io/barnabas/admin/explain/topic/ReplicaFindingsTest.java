@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
+import io.barnabas.admin.explain.UncleanElectionAdvice;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.reports.json.Json;
@@ -95,15 +97,43 @@ class ReplicaFindingsTest {
       quoteCharacter = '"',
       value = {
         "'node':1,'corrupt':true,'offlineReason':'hidden' | true",
-        "'node':1,'offlineReason':'no space' | false",
+        "'node':1,'offlineReason':'hidden','recoveryWait':'DIRECTORY_GONE' | true",
+        "'node':1,'offlineReason':'hidden','recoveryWait':'AMBIGUOUS_TAIL' | true",
+        "'node':3,'corrupt':true,'offlineReason':'hidden' | false",
         "'node':3,'corrupt':true | false"
       })
-  void aCorruptReplicaOnARunningNodeIsTheLastResort(String replica, boolean canBeElected) {
+  void anyReplicaOnARunningNodeIsTheLastResort(String replica, boolean canBeElected) {
     PartitionView partition = partition(7, "'isr':[1,3]", "{'source':'NONE'," + replica + "}");
     assertThat(findings(List.of(), partition).getFirst().steps())
         .filteredOn(
             step -> step.command().equals(Optional.of("barnabas cluster elect-unclean t:7")))
         .hasSize(canBeElected ? 1 : 0);
+  }
+
+  @Test
+  void anElectionIsNotAdvisedForALeaderThatItWouldNotReplace() {
+    String leader = "{'node':1,'source':'NONE','leader':true,'inSync':true,'offlineReason':'full'}";
+    assertThat(findings(List.of(), partition(0, "'leader':1,'isr':[1]", leader)).getFirst().steps())
+        .noneMatch(UncleanElectionAdvice::includes);
+  }
+
+  @Test
+  void theFirstOfflinePartitionsGetTheirOwnCommandsAndTheOthersAreCounted() {
+    String replica = "{'node':1,'source':'NONE','corrupt':true,'offlineReason':'hidden'}";
+    PartitionView[] partitions =
+        IntStream.range(0, 12)
+            .mapToObj(number -> partition(number, "'isr':[1]", replica))
+            .toArray(PartitionView[]::new);
+    List<Step> steps =
+        findings(List.of(), partitions).getFirst().steps().stream()
+            .filter(UncleanElectionAdvice::includes)
+            .toList();
+    assertThat(steps.stream().flatMap(step -> step.command().stream()))
+        .containsExactlyElementsOf(
+            IntStream.range(0, 10)
+                .mapToObj(it -> "barnabas cluster elect-unclean t:" + it)
+                .toList());
+    assertThat(steps.getLast().text()).contains("2 further partitions");
   }
 
   @Test

@@ -129,6 +129,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
       case REPLICA_CORRUPT -> faults.hit(node, POWER_LOSS, DISK_ERROR, Fault.DAMAGE);
+      case OLD_FILES -> faults.hit(node, Fault.NEW_DISK);
       case UNREGISTERED -> faults.hit(node, Fault.REMOVAL);
       case UNCLEAN_REQUESTED -> faults.hit(OPERATOR, Fault.UNCLEAN_ELECTION);
       // The event that fenced it was checked.

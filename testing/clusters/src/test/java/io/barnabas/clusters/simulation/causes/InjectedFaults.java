@@ -31,6 +31,8 @@ public final class InjectedFaults {
     DISK_ERROR,
     /** To the files of a stopped node. */
     DAMAGE,
+    /** A stopped node gets an empty disk. */
+    NEW_DISK,
     DISK_MOVE,
     /** Of all disks, for the whole run. Nobody injects it: it is noted for the operator. */
     SLOW_FSYNCS,

@@ -1,0 +1,37 @@
+package io.barnabas.admin.explain;
+
+import io.barnabas.admin.units.Amounts;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/** The steps that end the waits of offline partitions, for {@code explain} and the status. */
+public final class UncleanElectionAdvice {
+  private static final String COMMAND = "cluster elect-unclean";
+  private static final int MAX_PARTITIONS = 10;
+
+  private UncleanElectionAdvice() {}
+
+  /** One step for each of the first partitions. Each must have a replica on a running node. */
+  public static List<Step> steps(List<TopicPartition> partitions) {
+    List<Step> steps = new ArrayList<>();
+    for (TopicPartition id : partitions.stream().limit(MAX_PARTITIONS).toList()) {
+      String text =
+          "As a last resort, end the wait of %s with an unclean election.".formatted(id)
+              + " With --dry-run, it only shows what would be lost.";
+      if (steps.size() == MAX_PARTITIONS - 1 && partitions.size() > MAX_PARTITIONS) {
+        text +=
+            " Name other partitions in the same way: %s offline too."
+                .formatted(
+                    Amounts.countIs(partitions.size() - MAX_PARTITIONS, "further partition"));
+      }
+      steps.add(Step.of(text, ShellCommand.of(COMMAND, id.topic() + ":" + id.partition())));
+    }
+    return steps;
+  }
+
+  /** Whether a step is one of {@link #steps}. */
+  public static boolean includes(Step step) {
+    return step.words().filter(command -> command.name().equals(COMMAND)).isPresent();
+  }
+}
