@@ -102,6 +102,12 @@ public final class LegacyRecoveryCodec {
     return state.leaderEpoch() - sinceLeaderEpoch > PartitionImage.SKIPPED_EPOCHS;
   }
 
+  /** The same with a margin for an epoch from which restored metadata has not begun its skip. */
+  static boolean mayHaveSkippedEpochs(PartitionImage state, int sinceLeaderEpoch) {
+    int epochs = state.leaderEpoch() - sinceLeaderEpoch;
+    return epochs < 0 || epochs >= PartitionImage.SKIPPED_EPOCHS / 2;
+  }
+
   /** Whether a replica without a generation may have been marked again since a version. */
   static boolean mayBeMarkedAgain(PartitionImage state, int broker, ReplicaVersion since) {
     return state.stateOf(broker).generation() == 0

@@ -191,6 +191,14 @@ public record PartitionImage(
     return epoch >= trust.uncleanEpoch() && !LegacyRecoveryCodec.hasSkippedEpochs(this, epoch);
   }
 
+  /**
+   * As {@link #isCleanSince}, for a decision that deletes files. The epoch is that of a log, which
+   * may be newer than restored metadata.
+   */
+  public boolean isCertainlyCleanSince(int epoch) {
+    return isCleanSince(epoch) && !LegacyRecoveryCodec.mayHaveSkippedEpochs(this, epoch);
+  }
+
   /** Whether the change from an earlier state has elected a replica that is known to be damaged. */
   public boolean acceptsLossOf(PartitionImage before) {
     return healthOf(leader) == ReplicaHealth.LOSS_ACCEPTED

@@ -24,12 +24,6 @@ import org.slf4j.LoggerFactory;
 final class ObsoleteStrays {
   private static final Logger LOG = LoggerFactory.getLogger(ObsoleteStrays.class);
 
-  /**
-   * Restores, quorum recoveries and an operator's unclean elections skip at least twice as many
-   * leader epochs. The margin is for a folder that is newer than the restored metadata.
-   */
-  private static final int MAX_ORDINARY_EPOCHS = PartitionImage.SKIPPED_EPOCHS / 2;
-
   private record Stray(StoredPartition stored, int lastLeaderEpoch) {}
 
   private final LogDirectory directory;
@@ -111,8 +105,7 @@ final class ObsoleteStrays {
     }
     // A mirror's records have the source's epochs, which are of an earlier era.
     int since = Math.max(stray.lastLeaderEpoch(), LeaderEpoch.firstOfEra(partition.leaderEpoch()));
-    int epochs = partition.leaderEpoch() - since;
-    return partition.isCleanSince(since) && epochs >= 0 && epochs < MAX_ORDINARY_EPOCHS;
+    return partition.isCertainlyCleanSince(since);
   }
 
   private static boolean isFullyReplicated(TopicIdPartition id, ClusterImage image) {

@@ -300,10 +300,12 @@ public final class ReplicaRecovery {
     } else if (health == ReplicaHealth.INTACT
         && replica.inspection().condition() == LogCondition.AMBIGUOUS_TAIL
         && reliance(known) == Reliance.SHARED) {
-      return "its end may be torn, and not all of the nodes %s have reported their log end offsets. %s ends the wait. %s"
+      return ("its end may be torn, and not all of the nodes %s have reported their log end"
+              + " offsets. %s ends the wait. %s")
           .formatted(completeCopies(known), command, replica.describe());
     } else if (reliance(known) == Reliance.SOLE) {
-      return "its data is corrupt, and no other replica is known to have all of it. %s accepts the loss. %s"
+      return ("its data is corrupt, and no other replica is known to have all of it. %s accepts"
+              + " the loss. %s")
           .formatted(command, replica.describe());
     }
     return "its data is corrupt, and will be copied from the leader: " + replica.describe();

@@ -108,10 +108,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
               // An only voter names this for each of its new terms.
               || (event.kind() == Kind.CONTROLLER_CHANGED && before.controllers().size() <= 1);
       case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
-      case LOGS_COMPARED, CRASH_SUSPECTED ->
-          ((ClusterEvent.OfPartition) event)
-              .transition().before().replicas().stream()
-                  .anyMatch(each -> faults.hit(each, CRASH, DISK_ERROR, FULL_DISK, Fault.DAMAGE));
+      case LOGS_COMPARED, CRASH_SUSPECTED -> mayAnyHaveLostRecords(event);
       // Only proof that a process has ended shortens its session.
       case CONNECTION_REFUSED, CONNECTION_LOST ->
           faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);
@@ -171,6 +168,12 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       // No run does what leads to the others, such as a restore of the metadata.
       default -> false;
     };
+  }
+
+  private boolean mayAnyHaveLostRecords(ClusterEvent event) {
+    return ((ClusterEvent.OfPartition) event)
+        .transition().before().replicas().stream()
+            .anyMatch(each -> faults.hit(each, CRASH, DISK_ERROR, FULL_DISK, Fault.DAMAGE));
   }
 
   private static int leader(ClusterEvent event) {
