@@ -90,7 +90,7 @@ class AcceptedLossTest {
     SimulatedCluster.run(
         1,
         5,
-        Map.of("log.journal.max.bytes", "0"),
+        Map.of("log.journal.max.bytes", "0", "log.recovery.skip.lost.records", "false"),
         cluster -> {
           Pair it = Pair.on(cluster, Map.of());
           it.write(4);
@@ -106,7 +106,6 @@ class AcceptedLossTest {
           int leader = it.partition().leader();
           cluster.kill(leader);
           it.start(leader);
-          assertThat(it.electUncleanly()).isIn(Errors.NONE, Errors.ELECTION_NOT_NEEDED);
           it.awaitBothInSync();
           assertThat(it.electUncleanly()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
 
@@ -115,7 +114,7 @@ class AcceptedLossTest {
         });
   }
 
-  /** Why the follower cannot be elected. */
+  /** Why the follower can neither be elected nor supply the batch that the leader lacks. */
   enum Follower {
     STOPPED,
     CUT_OFF,
@@ -158,15 +157,19 @@ class AcceptedLossTest {
           it.settle();
           cluster.stop(1);
           it.corruptMiddleRecord(1);
-          it.start(1);
           if (follower == Follower.LOST_ITS_END) {
             it.start(2);
+            assertThat(it.partition().needsRepair(2)).isTrue();
+            cluster.stop(2);
           }
+          it.start(1);
           byte[] had = it.disk(2).content(FOLDER.resolve(FIRST_SEGMENT));
 
           assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
+          it.settle();
+          assertThat(it.offsets()).containsExactly(0L, 2L, 3L);
           cluster.heal(2);
-          if (follower == Follower.STOPPED) {
+          if (follower == Follower.STOPPED || follower == Follower.LOST_ITS_END) {
             it.start(2);
           }
           it.write(1);
@@ -206,7 +209,6 @@ class AcceptedLossTest {
           it.start(1);
           it.start(2);
 
-          assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
           it.awaitBothInSync();
           assertThat(it.offsets()).hasSize(400).doesNotContain(199L);
         });

@@ -10,7 +10,6 @@ import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.server.Node;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -153,6 +153,7 @@ final class ClusterDamageRun extends DamageRun {
       List<Fetched> read = read(node, history).orElseThrow();
       assertThat(read).as("node %s", node).containsSubsequence(history.expected());
       assertThat(read.getFirst()).as("node %s", node).isEqualTo(history.expected().getFirst());
+      assertThat(FileDamage.lossMarkers(disk(node))).as("node %s", node).isEmpty();
       assertThat(read).extracting(Fetched::value).doesNotContain("aborted").doesNotHaveDuplicates();
       assertThat(
               batches(node, read.getFirst().offset())
@@ -180,11 +181,7 @@ final class ClusterDamageRun extends DamageRun {
 
   /** A replica's bytes from the batch with an offset on. */
   private ByteBuffer batches(int node, long offset) throws IOException {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    FileDamage.read(disk(node), DATA.resolve("t-0")).entrySet().stream()
-        .filter(file -> file.getKey().toString().endsWith(".log"))
-        .forEach(file -> all.writeBytes(file.getValue()));
-    ByteBuffer bytes = ByteBuffer.wrap(all.toByteArray());
+    ByteBuffer bytes = ByteBuffer.wrap(FileDamage.segmentBytes(disk(node), DATA.resolve("t-0")));
     while (bytes.getLong(bytes.position()) < offset) {
       bytes.position(bytes.position() + 12 + bytes.getInt(bytes.position() + 8));
     }
@@ -194,7 +191,9 @@ final class ClusterDamageRun extends DamageRun {
   private void awaitInSync() throws Exception {
     await(
         "all replicas are in sync",
-        () -> partition("t").isr().size() == 3 && partition("table").isr().size() == 3);
+        () ->
+            Stream.of(partition("t"), partition("table"))
+                .allMatch(it -> it.leader() != PartitionImage.NO_LEADER && it.isr().size() == 3));
   }
 
   private PartitionImage partition(String topic) {

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.corruption;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.Requests;
@@ -33,12 +34,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bits flip in one copy of a partition. That copy must not lead, and is replaced by a new one. */
+/**
+ * Bits flip in one copy of a partition. That copy must not lead, and is repaired from the others.
+ */
 class DamagedReplicaTest {
   private static final int NODES = 5;
   private static final int LIMIT_MS = 30_000;
   private static final Path DATA = Path.of("/data");
-  private static final Path LOG = DATA.resolve("t-0").resolve("00000000000000000000.log");
+  private static final Path FOLDER = DATA.resolve("t-0");
+  private static final Path LOG = FOLDER.resolve("00000000000000000000.log");
 
   /** Else a start would bring back from there what a test damages. */
   private static final Map<String, String> WITHOUT_JOURNAL = Map.of("log.journal.max.bytes", "0");
@@ -138,6 +142,19 @@ class DamagedReplicaTest {
       }
     }
 
+    /** Whether the partition has a leader, and that acknowledges a producer's first record. */
+    boolean takesRecord(long producer) {
+      int leader = partition().leader();
+      if (leader == PartitionImage.NO_LEADER) {
+        return false;
+      }
+      try (TestClient client = cluster.client(leader)) {
+        return append(client, producer, 0, "?") == Errors.NONE;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
     private Errors append(TestClient client, long producer, int sequence, String value) {
       try {
         var response = Requests.produce(client, topic, 0, producer, sequence, List.of(value));
@@ -152,7 +169,8 @@ class DamagedReplicaTest {
           "in sync are " + List.of(ids),
           LIMIT_MS,
           () ->
-              partition().isr().size() == ids.length
+              partition().leader() != PartitionImage.NO_LEADER
+                  && partition().isr().size() == ids.length
                   && partition().isr().containsAll(List.of(ids)));
     }
 
@@ -171,14 +189,19 @@ class DamagedReplicaTest {
     }
 
     /**
-     * Checks that all copies are equal and have all acknowledged records, and that the damaged copy
-     * was kept.
+     * Checks that all copies are equal and have all acknowledged records, and that the damaged
+     * replica has set aside parts of its log with these sizes.
      */
-    void check(int damaged) throws Exception {
+    void check(int damaged, Integer... setAsideBytes) throws Exception {
       checkCopies();
       for (int id : brokers) {
-        assertThat(aside(id)).hasSize(id == damaged ? 1 : 0);
+        if (id != damaged) {
+          assertThat(aside(id)).isEmpty();
+        }
       }
+      assertThat(aside(damaged))
+          .map(folder -> batches(damaged, folder).length)
+          .containsExactlyInAnyOrder(setAsideBytes);
       checkWhatIsRead();
     }
 
@@ -186,8 +209,13 @@ class DamagedReplicaTest {
       awaitIsr(brokers.toArray(Integer[]::new));
       for (int id : brokers) {
         assertThat(partition().needsRepair(id)).isFalse();
-        assertThat(disk(id).content(LOG)).isEqualTo(disk(brokers.getFirst()).content(LOG));
+        assertThat(batches(id, FOLDER)).isEqualTo(batches(brokers.getFirst(), FOLDER));
       }
+    }
+
+    /** The bytes of all segments in a folder. A repair may have divided them differently. */
+    private byte[] batches(int id, Path folder) throws IOException {
+      return FileDamage.segmentBytes(disk(id), DATA.resolve(folder));
     }
 
     /** Checks that all copies are equal and none was copied from its beginning. */
@@ -195,7 +223,7 @@ class DamagedReplicaTest {
       checkCopies();
       for (int id : brokers) {
         for (Path folder : aside(id)) {
-          assertThat(disk(id).exists(DATA.resolve(folder).resolve(LOG.getFileName()))).isFalse();
+          assertThat(new String(batches(id, folder), ISO_8859_1)).doesNotContain("value 0");
         }
       }
     }
@@ -249,7 +277,7 @@ class DamagedReplicaTest {
       it.start(victim);
       it.awaitDamage(victim);
       it.produce();
-      it.check(victim);
+      it.check(victim, BATCH_BYTES);
     });
   }
 
@@ -306,6 +334,7 @@ class DamagedReplicaTest {
       it.leaveGap(it.brokers.get(1), second);
       it.leaveGap(it.brokers.get(2), third);
       it.cluster.startAll();
+      world.threads().sleep(10_000_000_000L);
       it.checkThatNoneBeganAnew();
       it.checkWhatIsReadFirst();
     });
@@ -328,9 +357,9 @@ class DamagedReplicaTest {
           .forEach(CompletableFuture::join);
       it.cluster.await("the other does not", LIMIT_MS, () -> it.cluster.isFenced(away));
       world.threads().sleep(20_000_000_000L);
-      try (TestClient client = it.cluster.client(it.partition().leader())) {
+      try (TestClient client = it.cluster.client(it.cluster.controller())) {
         long producer = Requests.newProducerId(client);
-        assertThat(it.append(client, producer, 0, "?")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(it.takesRecord(producer)).isFalse();
         var response =
             client.call(
                 ApiKeys.UNREGISTER_BROKER,
@@ -338,8 +367,7 @@ class DamagedReplicaTest {
                 new UnregisterBrokerRequestData().setBrokerId(away),
                 UnregisterBrokerResponseData.class);
         assertThat(response.errorCode()).isZero();
-        it.cluster.await(
-            "it is served", LIMIT_MS, () -> it.append(client, producer, 0, "?") == Errors.NONE);
+        it.cluster.await("it is served", LIMIT_MS, () -> it.takesRecord(producer));
       }
       it.checkWhatIsReadFirst();
     });
@@ -359,15 +387,37 @@ class DamagedReplicaTest {
       it.start(late);
       it.awaitDamage(leader);
       assertThat(it.partition().leader()).isEqualTo(it.brokers.get(1));
-      it.check(leader);
+      it.check(leader, BATCH_BYTES);
     });
   }
 
-  /** It is the last in-sync replica, so it leads again only when its files are good. */
+  @Test
+  void theOnlyOneInSyncIsRepairedFromOneThatIsBehind() {
+    run(() -> {
+      Cluster it = new Cluster(2, 1);
+      int victim = it.brokers.getFirst();
+      int other = it.brokers.getLast();
+      it.produce();
+      it.kill(other);
+      it.produce();
+      world.threads().sleep(NOTED_NANOS);
+      it.kill(victim);
+      it.flip(victim);
+      it.start(victim);
+      it.awaitDamage(victim);
+      world.threads().sleep(20_000_000_000L);
+      assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
+      it.start(other);
+      it.check(victim, BATCH_BYTES);
+    });
+  }
+
+  /** It may not skip the record, so it leads again only when its files are good. */
   @Test
   void theOnlyOneInSyncWaitsForGoodFiles() {
     run(() -> {
       Cluster it = new Cluster(2, 1);
+      it.cluster.change("log.recovery.skip.lost.records", "false");
       int victim = it.brokers.getFirst();
       int other = it.brokers.getLast();
       it.kill(other);
@@ -409,12 +459,15 @@ class DamagedReplicaTest {
       it.flip(victim);
       it.start(victim);
       it.awaitDamage(victim);
+      it.kill(victim);
       it.start(other);
       electUncleanly(it.cluster);
       acknowledged.clear();
       acknowledged.addAll(before);
       it.produce();
-      it.check(victim);
+      it.start(victim);
+      // It repairs the corrupt batch, and then truncates the ten records that the leader lacks.
+      it.check(victim, BATCH_BYTES, 10 * (BATCH_BYTES + 1));
     });
   }
 

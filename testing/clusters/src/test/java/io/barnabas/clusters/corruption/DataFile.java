@@ -63,6 +63,14 @@ enum DataFile {
     };
   }
 
+  /** Whether damage to such a file or folder can make records unreadable. */
+  boolean hasRecords() {
+    return switch (this) {
+      case FIRST_SEGMENT, MIDDLE_SEGMENT, LAST_SEGMENT, PARTITION_FOLDER, DATA_DIRECTORY -> true;
+      default -> false;
+    };
+  }
+
   /** Whether a file is of a kind here, is on its way to or from being one, or is another log's. */
   static boolean covers(Path file) {
     String name = DATA.relativize(file).toString();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.barnabas.api.simulated.DirectoryCopy;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -40,6 +41,27 @@ enum FileDamage {
       }
     }
     return files;
+  }
+
+  /** The bytes of all segments in a folder, in the order of their offsets. */
+  static byte[] segmentBytes(Disk disk, Path folder) throws IOException {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    read(disk, folder).entrySet().stream()
+        .filter(file -> file.getKey().toString().endsWith(".log"))
+        .forEach(file -> all.writeBytes(file.getValue()));
+    return all.toByteArray();
+  }
+
+  /** The files that mark a node's losses of records as not accepted yet. */
+  static List<Path> lossMarkers(Disk disk) throws IOException {
+    List<Path> markers = new ArrayList<>();
+    for (Path name : disk.list(DataFile.DATA)) {
+      Path marker = DataFile.DATA.resolve(name).resolve("unaccepted-loss");
+      if (name.toString().endsWith("-damaged") && disk.exists(marker)) {
+        markers.add(marker);
+      }
+    }
+    return markers;
   }
 
   /** Empty if a running node has renamed or deleted the file since its folder was listed. */

@@ -8,6 +8,8 @@ import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.Requests.Fetched;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.reports.replicas.AcceptLossRequest;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.simulated.SimulatedMachine;
@@ -16,25 +18,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A standalone node is damaged. It must serve every acknowledged record, or else name the file,
- * delete nothing, and use no offset twice after the loss was accepted.
+ * A standalone node is damaged. It must serve every acknowledged record, or else report the loss
+ * and serve all other records. If it may not skip records, it names the file and deletes nothing
+ * until an operator accepts the loss. It never uses an offset twice.
  */
 final class StandaloneDamageRun extends DamageRun {
   private static final String MACHINE = SimulatedCluster.machine(1);
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
+  private final boolean skipsLostRecords;
+
   StandaloneDamageRun(Cell cell, long seed) {
     super(cell, seed);
+    skipsLostRecords = random.nextBoolean();
+    settings.put("log.recovery.skip.lost.records", Boolean.toString(skipsLostRecords));
     settings.put("node.id", "1");
     settings.put("log.dirs", DATA.toString());
     settings.put("listeners", "PLAINTEXT://:9092");
@@ -86,22 +95,57 @@ final class StandaloneDamageRun extends DamageRun {
       return;
     }
     try (TestClient client = client(1)) {
+      // The read makes the node check its older batches, and the pause lets it recover.
       await(
-          "t-0 is served or offline",
+          "t-0 is served, or its damage is known",
           () ->
               history.read(client, 0).isPresent()
-                  || node.offlinePartitions().containsKey(PARTITION));
-      Optional<List<Fetched>> read = history.read(client, 0);
-      if (read.isPresent()) {
-        assertThat(read.get()).isEqualTo(history.expected());
+                  || node.offlinePartitions().containsKey(PARTITION)
+                  || isLossReported());
+      sleepMs(CHECKPOINT_MS);
+      if (node.offlinePartitions().containsKey(PARTITION)) {
+        checkOffline(String.valueOf(node.offlinePartitions().get(PARTITION)), damaged);
+        assertThat(Requests.electUncleanly(client, "t")).isEqualTo(Errors.NONE);
+        checkWhatIsLeft(client, history, damaged);
+      } else if (isLossReported()) {
+        assertThat(skipsLostRecords).as("whether the node may skip records").isTrue();
+        acceptLoss(client);
+        checkWhatIsLeft(client, history, damaged);
       } else {
-        sleepMs(CHECKPOINT_MS);
-        assertNamesTarget(String.valueOf(node.offlinePartitions().get(PARTITION)));
-        assertKeepsSegments(damaged);
-        acceptLoss(node, client, history, damaged);
+        assertThat(history.read(client, 0)).contains(history.expected());
       }
       assertThat(history.tryToWrite(client, 10)).isEqualTo(Errors.NONE);
     }
+  }
+
+  private boolean isLossReported() throws IOException {
+    return !FileDamage.lossMarkers(disk(1)).isEmpty();
+  }
+
+  /** A node that may skip records waits only for a folder, which an operator may put back. */
+  private void checkOffline(String reason, Map<Path, byte[]> damaged) throws IOException {
+    if (skipsLostRecords) {
+      assertThat(cell.file())
+          .as(reason)
+          .isIn(DataFile.PARTITION_FOLDER, DataFile.PARTITION_METADATA);
+    }
+    assertNamesTarget(reason);
+    assertThat(reason).contains("cluster elect-unclean t:0");
+    assertKeepsSegments(damaged);
+  }
+
+  private void acceptLoss(TestClient client) throws IOException {
+    AcceptLossRequest request =
+        new AcceptLossRequest("t", List.of(0), OptionalLong.of(world.clock().wallTimeMillis()));
+    DescribeClusterResponseData response =
+        client.call(
+            ApiKeys.DESCRIBE_CLUSTER,
+            2,
+            OperationFields.carrying(request),
+            DescribeClusterResponseData.class);
+    assertThat(OperationFields.response(response, request).orElseThrow().partitions())
+        .containsExactly(0);
+    assertThat(isLossReported()).isFalse();
   }
 
   /** The journal may have added to a segment, or repaired it. */
@@ -116,14 +160,14 @@ final class StandaloneDamageRun extends DamageRun {
     });
   }
 
-  /** Every record whose key is still in a segment must be served then, but the damaged one. */
-  private void acceptLoss(
-      Node node, TestClient client, RecordHistory history, Map<Path, byte[]> damaged)
+  /** Every record whose key is still in a segment must be served, but the damaged one. */
+  private void checkWhatIsLeft(TestClient client, RecordHistory history, Map<Path, byte[]> damaged)
       throws Exception {
-    assertThat(node.offlinePartitions().get(PARTITION)).contains("cluster elect-unclean t:0");
-    assertThat(Requests.electUncleanly(client, "t")).isEqualTo(Errors.NONE);
     await("t-0 is served again", () -> history.read(client, 0).isPresent());
     List<Fetched> left = new ArrayList<>(history.read(client, 0).orElseThrow());
+    if (!cell.file().hasRecords()) {
+      assertThat(left).isEqualTo(history.expected());
+    }
     // With its marker, the abort of a transaction may be lost.
     left.removeIf(each -> each.value().equals("aborted"));
     assertThat(history.expected()).containsAll(left);

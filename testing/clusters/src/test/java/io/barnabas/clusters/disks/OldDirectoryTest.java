@@ -12,6 +12,7 @@ import io.barnabas.world.simulated.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -72,6 +73,12 @@ class OldDirectoryTest {
     return cluster.image(cluster.controller()).partition(topic, 0).orElseThrow();
   }
 
+  /** The pause is longer than the controller's wait before it elects a crashed replica. */
+  private static void assertStaysWithoutLeader(SimulatedCluster cluster, Uuid topic) {
+    cluster.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(LIMIT_MS));
+    assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
+  }
+
   private static void end(SimulatedCluster cluster, int id, End how) {
     if (how == End.IN_GOOD_ORDER) {
       cluster.stop(id);
@@ -109,7 +116,7 @@ class OldDirectoryTest {
       end(cluster, other, end);
       old.restore(cluster.world().machine(SimulatedCluster.machine(broker)).disk());
       start(cluster, broker);
-      assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
+      assertStaysWithoutLeader(cluster, topic);
       start(cluster, other);
       cluster.await(
           "the one that has everything leads",
@@ -134,10 +141,10 @@ class OldDirectoryTest {
           old.restore(cluster.world().machine(SimulatedCluster.machine(broker)).disk());
           start(cluster, broker);
           start(cluster, other);
-          assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
+          assertStaysWithoutLeader(cluster, topic);
           end(cluster, broker, end);
           start(cluster, broker);
-          assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
+          assertStaysWithoutLeader(cluster, topic);
           electUncleanly(cluster);
           cluster.await(
               "both are in sync again",
@@ -159,7 +166,7 @@ class OldDirectoryTest {
           unregister(cluster, broker);
           old.restore(cluster.world().machine(SimulatedCluster.machine(broker)).disk());
           start(cluster, broker);
-          assertThat(partition(cluster, topic).leader()).isEqualTo(PartitionImage.NO_LEADER);
+          assertStaysWithoutLeader(cluster, topic);
           start(cluster, other);
           electUncleanly(cluster);
           assertThat(partition(cluster, topic).leader()).as("the last in sync").isEqualTo(broker);
@@ -202,7 +209,7 @@ class OldDirectoryTest {
       end(cluster, broker, end);
       end(cluster, other, end);
       start(cluster, broker);
-      assertThat(partition(cluster, topic).leader()).isEqualTo(broker);
+      cluster.await("it leads", LIMIT_MS, () -> partition(cluster, topic).leader() == broker);
     });
   }
 
@@ -228,7 +235,7 @@ class OldDirectoryTest {
             disk.heal();
           }
           start(cluster, broker);
-          assertThat(partition(cluster, topic).leader()).isEqualTo(broker);
+          cluster.await("it leads", LIMIT_MS, () -> partition(cluster, topic).leader() == broker);
         });
   }
 
