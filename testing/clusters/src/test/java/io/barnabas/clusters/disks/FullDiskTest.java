@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
+import io.barnabas.clusters.fixtures.ClusterVersion;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -52,10 +55,15 @@ class FullDiskTest {
   }
 
   private void run(long seed, Body body) {
+    run(seed, ClusterVersion.NEWEST, body);
+  }
+
+  private void run(long seed, ClusterVersion version, Body body) {
     SimulatedCluster.run(
         seed,
         NODES,
         cluster -> {
+          version.applyTo(cluster);
           Uuid topic;
           try (TestClient client = cluster.client(cluster.controller())) {
             topic = Requests.createTopicOn(client, "t", List.of(leader, 2, victim));
@@ -121,6 +129,33 @@ class FullDiskTest {
           resize(cluster, victim, AMPLE_BYTES);
           cluster.await("all are in sync", BACK_MS, () -> inSync(cluster, topic).size() == NODES);
           produceWithin(USUAL_MS, cluster, topic);
+        });
+  }
+
+  /** Its broker cannot create the log, so it would not fetch until it is removed for its lag. */
+  @ParameterizedTest
+  @EnumSource
+  void aNewReplicaWithoutSpaceDoesNotHoldUpTheFirstRecord(ClusterVersion version) {
+    run(
+        1,
+        version,
+        (cluster, earlier) -> {
+          resize(cluster, victim, 0);
+          produceWithin(NOTICED_MS, cluster, earlier);
+          cluster.await(
+              "the metadata has the disk as full",
+              BACK_MS,
+              () -> {
+                var broker = cluster.newest().broker(victim).orElseThrow();
+                return !broker.hasSpaceIn(broker.directories().getFirst());
+              });
+          Uuid topic =
+              cluster.createTopic(Requests.topicOn("new", List.of(leader, 2, victim), Map.of()));
+          cluster.world().threads().sleep(USUAL_MS * MILLISECOND_NANOS);
+          produceWithin(USUAL_MS, cluster, topic);
+          assertThat(inSync(cluster, topic)).containsExactly(leader, 2);
+          resize(cluster, victim, AMPLE_BYTES);
+          cluster.await("all are in sync", BACK_MS, () -> inSync(cluster, topic).size() == NODES);
         });
   }
 

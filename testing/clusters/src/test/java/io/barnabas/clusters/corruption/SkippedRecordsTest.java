@@ -1,0 +1,81 @@
+package io.barnabas.clusters.corruption;
+
+import static io.barnabas.clusters.corruption.ScriptedPartition.SETTLE_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.clusters.corruption.ScriptedPartition.Read;
+import io.barnabas.clusters.corruption.ScriptedPartition.Setup;
+import io.barnabas.clusters.fixtures.ClusterVersion;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** No replica can read some records. The partition reports that, and goes on without a command. */
+class SkippedRecordsTest {
+  /** The scrub finds the damage, although no consumer has asked for that record. */
+  @ParameterizedTest
+  @CsvSource({"NEWEST, 0", "NEWEST, 14", "LEVEL_3, 0", "LEVEL_3, 14"})
+  void oneFlippedBitOfASingleReplicaFailsOnlyTheReadsOfItsBatch(
+      ClusterVersion version, long offset) {
+    Setup.of(version, 1, 1)
+        .run(it -> {
+          it.writeSegments(3, 10);
+          it.cluster().stop(1);
+          it.flipBit(1, offset);
+          it.start(1);
+          it.sleepMs(2 * SETTLE_MS);
+          checkOnlyFails(it, offset);
+
+          it.cluster().kill(1);
+          it.start(1);
+          checkOnlyFails(it, offset);
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aBatchThatIsCorruptOnAllReplicasFailsOnlyItsReads(ClusterVersion version) {
+    Setup.of(version, 3, 2)
+        .run(it -> {
+          it.writeSegments(3, 5);
+          for (int node : List.of(2, 1)) {
+            it.cluster().stop(node);
+            it.flipBit(node, 7);
+          }
+          it.start(1, 2);
+          it.sleepMs(3 * SETTLE_MS);
+          it.awaitInSync();
+          checkOnlyFails(it, 7);
+          it.await(
+              "the follower has the same records",
+              () -> it.read(2).records().equals(it.acknowledgedExcept(7)));
+        });
+  }
+
+  private static void checkOnlyFails(ScriptedPartition it, long offset) throws Exception {
+    it.write(1);
+    assertThat(it.read(it.state().leader()))
+        .isEqualTo(new Read(it.acknowledgedExcept(offset), List.of(offset), Errors.NONE));
+    assertThat(it.lossMarkers(1)).hasSize(1);
+  }
+
+  /** A disk that ignores fsync keeps the checkpoint, but not the end of the segment. */
+  @ParameterizedTest
+  @CsvSource({"NEWEST, 0", "NEWEST, 80", "LEVEL_3, 0", "LEVEL_3, 80"})
+  void aSingleReplicaGoesOnBehindItsLostEnd(ClusterVersion version, int bytesOfNextBatch) {
+    Setup.of(version, 1, 1)
+        .run(it -> {
+          it.write(8);
+          it.sleepMs(SETTLE_MS);
+          it.cluster().crash(1);
+          it.truncate(1, 5, bytesOfNextBatch);
+          it.start(1);
+
+          it.write(1);
+          it.awaitServes(1, it.acknowledgedExcept(5, 6, 7));
+          assertThat(it.lossMarkers(1)).hasSize(1);
+        });
+  }
+}
