@@ -137,6 +137,11 @@ public final class LogRepair {
         && made.scanned().values().stream().allMatch(it -> it.unreadable().isEmpty());
   }
 
+  /** Whether the unreadable records are intact in a format that only Kafka reads. */
+  public boolean hasOldFormat() {
+    return survey.orElseThrow().hasOldFormat();
+  }
+
   /**
    * Copies the batches that another replica has in the holes, as far as they are provably the ones
    * that this log has lost.

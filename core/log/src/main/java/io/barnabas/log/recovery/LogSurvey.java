@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param scanned by their base offsets
  * @param holes in the order of their offsets
  * @param readableEnd behind the last readable batch
+ * @param hasOldFormat whether the log has records in the format v0 or v1, which only Kafka reads
  */
 record LogSurvey(
     KnownBatches known,
@@ -32,7 +33,8 @@ record LogSurvey(
     NavigableSet<Long> baseOffsets,
     Map<Long, ScannedSegment> scanned,
     List<Hole> holes,
-    EpochEnd readableEnd) {
+    EpochEnd readableEnd,
+    boolean hasOldFormat) {
   /**
    * Scans a log that is not open.
    *
@@ -84,7 +86,13 @@ record LogSurvey(
       holes.found.add(new Hole(end.endOffset(), Long.MAX_VALUE, holes.epoch, OptionalInt.empty()));
     }
     return new LogSurvey(
-        known, firstOffset, files.navigableKeySet(), scanned, List.copyOf(holes.found), end);
+        known,
+        firstOffset,
+        files.navigableKeySet(),
+        scanned,
+        List.copyOf(holes.found),
+        end,
+        scanner.hasOldFormat());
   }
 
   private static long firstOffset(

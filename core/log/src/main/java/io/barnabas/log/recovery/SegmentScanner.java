@@ -38,6 +38,7 @@ final class SegmentScanner {
   private long endOffset = -1;
   private int epoch = -1;
 
+  private boolean hasOldFormat;
   private int epochMismatches;
   private boolean hasUnnotedEpoch;
 
@@ -63,6 +64,7 @@ final class SegmentScanner {
         } else if (bad.getAsInt() == segment.size()) {
           return true;
         }
+        hasOldFormat |= OldFormat.isAt(opened, bad.getAsInt());
         position =
             ValidBatchSearch.behind(
                     segment, bad.getAsInt(), Math.max(endOffset, Math.max(1, baseOffset)))
@@ -104,6 +106,11 @@ final class SegmentScanner {
       }
     }
     return OptionalInt.of(position);
+  }
+
+  /** Whether any unreadable bytes were records in the format v0 or v1. */
+  boolean hasOldFormat() {
+    return hasOldFormat;
   }
 
   /**

@@ -238,6 +238,9 @@ final class BatchSearch {
       return brokers.isEmpty() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
     }
     List<String> awaited = new ArrayList<>();
+    if (repair().hasOldFormat()) {
+      awaited.add("Kafka can read them from these files");
+    }
     boolean hasFailed = false;
     for (BrokerImage broker : brokers) {
       try {
@@ -256,7 +259,7 @@ final class BatchSearch {
         Optional.of(awaited)
             .filter(it -> !it.isEmpty())
             .map(it -> "The records may exist elsewhere: " + String.join("; ", it));
-    if (repair().missing().isEmpty()) {
+    if (repair().missing().isEmpty() && !repair().hasOldFormat()) {
       return OtherLogs.HAVE_THEM;
     } else if (hasFailed
         && health == ReplicaHealth.LOSS_ACCEPTED
