@@ -8,6 +8,7 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.replica.isr.FollowerPosition;
 import io.barnabas.replica.isr.LogBounds;
+import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.remote.TieredRange;
@@ -276,6 +277,39 @@ class LeadershipTest extends LeaderFixture {
       sleep(100);
       replica.changeRole(leader(0, 1, 1), 1, TopicMode.ORDINARY);
       assertThat(waiting).containsExactly(Errors.NONE);
+    });
+  }
+
+  /** Waiting fetches would otherwise miss records or an error until their time limit. */
+  @Test
+  void waitingReadersAreWokenByAnythingThatChangesTheirResult() {
+    run(replica -> {
+      change(replica, follower(1));
+      AtomicInteger wakeUps = new AtomicInteger();
+      replica.onHighWatermark(wakeUps::incrementAndGet);
+      change(replica, new Role.Follower(2, 1, 2, true));
+      assertThat(wakeUps).hasValue(0);
+      change(replica, new Role.Follower(2, 1, 3, false));
+      assertThat(wakeUps).hasValue(1);
+      replica.replication().wakeListeners();
+      assertThat(wakeUps).hasValue(2);
+      replica.changeRole(leader(2, 4, 1, 2), MIN_IN_SYNC, TIERED);
+      replica.replication().takeRange(2, TieredRange.NONE);
+      wakeUps.set(0);
+      replica.replication().takeRange(2, TieredRange.NONE);
+      assertThat(wakeUps).hasValue(1);
+    });
+  }
+
+  @Test
+  void aTieredLeaderThatIsAloneInSyncServesAllItsRecordsAtOnce() {
+    run(replica -> {
+      append(replica);
+      sleep(100);
+      change(replica, follower(1));
+      replica.changeRole(leader(2, 2, 1), 1, TIERED);
+      replica.replication().takeRange(2, TieredRange.NONE);
+      assertThat(replica.highWatermark()).isOne();
     });
   }
 }

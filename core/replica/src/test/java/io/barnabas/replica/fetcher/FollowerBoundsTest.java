@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.LogView;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.Causes;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.replica.manager.Replicas;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
@@ -118,6 +121,53 @@ class FollowerBoundsTest extends FollowerFixture {
       response.put(second.limit(second.limit() - 1)).flip().position(3);
       afterResponse(good(response, 2, 0));
       assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
+    });
+  }
+
+  @Test
+  void theLagIsWhatTheLogLacksBelowTheLeadersHighWatermark() {
+    run((replicas, _) -> {
+      withTwoRecords(replicas);
+      afterResponse(good(NOTHING, 9, 0));
+      assertThat(replicas.following().maxLagRecords()).isEqualTo(7);
+      afterResponse(good(NOTHING, 0, 0));
+      assertThat(replicas.following().maxLagRecords()).isZero();
+    });
+  }
+
+  /** Without it, the follower would keep its tombstones and markers for ever. */
+  @Test
+  void theFollowerLearnsHowFarTheOtherReplicasAreCompacted() {
+    run((replicas, _) -> {
+      Replica replica = withTwoRecords(replicas);
+      afterResponse(new Fetched(id(0), Errors.NONE, NOTHING, 2, 0, Optional.empty(), 1));
+      assertThat(replica.compactedEnds().ofOthers(1)).isOne();
+    });
+  }
+
+  @Test
+  void theErrorOfAnEarlierLeaderEpochIsForgotten() {
+    run((replicas, image) -> {
+      Replica replica = withTwoRecords(replicas);
+      afterResponse(outOfRange(0));
+      MetadataRecord elected =
+          new MetadataRecord.PartitionChanged(TOPIC, 0, ledBy(2, 1), Causes.UNRECORDED);
+      replicas.reconcile(image.apply(List.of(elected))).join();
+      world.threads().sleep(SECOND_NANOS);
+      assertThat(replica.replication().fetchError()).isEmpty();
+    });
+  }
+
+  @Test
+  void thePauseAfterAFailedFetchDoubles() {
+    run((replicas, _) -> {
+      FollowedPartition followed = new FollowedPartition(withTwoRecords(replicas), 0, 0);
+      followed.take(outOfRange(0), 0);
+      long firstPauseNanos = followed.notBeforeNanos();
+      followed.take(outOfRange(0), 0);
+      assertThat(followed.notBeforeNanos()).isPositive().isEqualTo(2 * firstPauseNanos);
+      assertThat(followed.failure()).contains("The leader does not have");
+      assertThat(followed.raiseStart()).isFalse();
     });
   }
 }

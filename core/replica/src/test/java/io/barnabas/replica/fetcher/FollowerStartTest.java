@@ -132,6 +132,7 @@ class FollowerStartTest extends FollowerFixture {
       afterResponse(response);
       assertThat(log.view()).isEqualTo(new LogView(80, 80, 80));
       assertThat(log.knowsProducer(5)).isTrue();
+      assertThat(replicas.require(TOPIC, 0).highWatermark()).isEqualTo(80);
     });
   }
 

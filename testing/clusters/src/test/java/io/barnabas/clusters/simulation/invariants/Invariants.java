@@ -195,7 +195,7 @@ public final class Invariants implements SimulatedFeature {
     image
         .partition(id.topicId(), id.partition())
         .ifPresent(state -> {
-          if (change.transition().unclean() && change.kind() == ClusterEvent.Kind.LEADER_CHANGED) {
+          if (change.transition().unclean()) {
             partition.mayLoseRecordsIn(state.leaderEpoch());
           }
           WatchedNode node = byId.get(change.node());
