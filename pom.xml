@@ -548,6 +548,46 @@
         <test.timeout.seconds>3000</test.timeout.seconds>
       </properties>
     </profile>
+    <!-- Mutation testing of replication's core with PIT, on each module's own quick tests. CONTRIBUTING.md has the command. -->
+    <profile>
+      <id>pit</id>
+      <properties>
+        <pit.classes>ReplicationState|IsrProposer|LeaderState|FollowerProgress|PartitionChange|Elections|AlterPartition|ElectLeaders|LogTruncation|EpochCache|FollowedPartition|Producer|ProducerStates|UnstableTransactions|TransactionIndex</pit.classes>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <targetClasses>~io\.barnabas\..*\.(${pit.classes})(\$.*)?</targetClasses>
+              <targetTests>io.barnabas.*Test</targetTests>
+              <excludedTestClasses>*MutationsTest</excludedTestClasses>
+              <excludedGroups>slow,seeded,soak</excludedGroups>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <argLine>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1500m -Dseeds.scale=0.02 -Dorg.slf4j.simpleLogger.defaultLogLevel=off</argLine>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Tests that are named with -Dtest run whatever their tags and modules are. -->
     <profile>
       <id>named-tests</id>
