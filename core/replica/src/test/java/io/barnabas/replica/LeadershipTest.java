@@ -3,6 +3,7 @@ package io.barnabas.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.metadata.MirrorTopic;
@@ -124,6 +125,8 @@ class LeadershipTest extends LeaderFixture {
   void aWaitingProducerGetsAStorageErrorWhenTheLogFails() {
     run(replica -> {
       List<Errors> waiting = outcomeOf(append(replica));
+      // Recovery would close the replica, which may come first and gives another error.
+      ((LogDirectory) replica.log().directory()).onCorruption((_, _) -> {});
       var _ = replica.log().foundShort(0, 1, "lacks a record");
       replica.replication().advance();
       assertThat(waiting).containsExactly(Errors.KAFKA_STORAGE_ERROR);
