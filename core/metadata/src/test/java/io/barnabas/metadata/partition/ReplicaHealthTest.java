@@ -2,6 +2,8 @@ package io.barnabas.metadata.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ImageCodec;
@@ -193,5 +195,27 @@ class ReplicaHealthTest {
     restart(2, Set.of());
     unfence(2);
     assertThat(partition().leader()).isEqualTo(2);
+  }
+
+  @Test
+  void theWaitForAllReplicasLastsThroughOtherChanges() {
+    begin(4, "faaa", "12 isr 1 led by -");
+    apply(RestoredMetadata.records(image));
+    restart(2, Set.of());
+    unfence(2);
+    assertThat(partition().trust().comparison()).isEqualTo(IsrTrust.Comparison.ALL_REPLICAS);
+    assertThat(partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
+  }
+
+  @Test
+  void aCorruptReplicaIsElectedBeforeOneWhoseDirectoryIsGone() {
+    begin(4, "aaaa", "12 isr 1 led by 1");
+    report(1, REPAIRED, partition().versionOf(1));
+    report(2, CORRUPT, partition().versionOf(2));
+    var withNewDisk = image.broker(1).orElseThrow().in(List.of(new Uuid(8, 2)), List.of());
+    apply(List.of(new MetadataRecord.BrokerRegistered(withNewDisk)));
+    apply(new Elections(image).after(1, Causes.of(Cause.Type.DISK_FAILED, 1)));
+    electUncleanly();
+    assertThat(Partitions.show(image)).isEqualTo("12 isr 2 led by 2");
   }
 }

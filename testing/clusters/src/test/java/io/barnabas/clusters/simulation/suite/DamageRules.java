@@ -36,6 +36,28 @@ public final class DamageRules {
             "No leader appends behind a batch of a later epoch",
             "flip a bit of an epoch",
             believedEpoch()),
+        ofDamage(
+            "Crashed replicas are compared before one of them leads",
+            "lose the end of a log",
+            Mutation.call(
+                "io.barnabas.metadata.partition.Elections",
+                "afterRestart",
+                ClassDesc.of("io.barnabas.metadata.ReleaseLevels"),
+                "hasReplicaHealth",
+                code -> code.pop().iconst_0())),
+        SimulatedBugs.rule(
+            "The last in-sync replica takes what it cannot read from the others",
+            SafetyRules.LOSS + "|" + SafetyRules.ANY,
+            Mutation.body(
+                "io.barnabas.replica.recovery.BatchSearch",
+                "fetchFrom",
+                code -> code.iconst_0().ireturn()),
+            "!features",
+            "!verdict",
+            "damage",
+            Damage.ON_SEVERAL_NODES,
+            "no journal",
+            "flip bits of old records"),
         SimulatedBugs.rule(
             "A broker that closes a connection after a late response is not taken for dead",
             "wrong cause: .*lost its connection",

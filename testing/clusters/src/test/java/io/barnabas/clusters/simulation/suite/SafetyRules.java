@@ -291,8 +291,8 @@ final class SafetyRules {
             "aNodeThatWasNotRestoredIsComparedToo",
             "to contain exactly",
             Mutation.call(
-                "io.barnabas.control.membership.ReplicaEndOffsets$Partition",
-                "newest",
+                "io.barnabas.control.membership.LogComparison",
+                "withNewestRecord",
                 stream,
                 "max",
                 code ->
