@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All replicas lose power, and a disk comes back without records or with a torn end. */
 class PowerLossTest {
   /** The default of replica.comparison.wait.ms. */
-  private static final int COMPARISON_WAIT_MS = 5_000;
+  private static final long COMPARISON_WAIT_MS = 5_000;
 
   private static void crashAll(ScriptedPartition it, int nodes) {
     IntStream.rangeClosed(1, nodes).forEach(it.cluster()::crash);
@@ -96,10 +96,12 @@ class PowerLossTest {
         .run(it -> {
           it.write(5);
           crashAll(it, 3);
+          long beginNanos = it.cluster().world().clock().nanoTime();
           it.start(survivor, 3);
-          it.cluster().await("it has no leader", SETTLE_MS, () -> !it.hasLeader());
-          long waitedMs = it.cluster().await("it has a leader", 2 * SETTLE_MS, it::hasLeader);
-          assertThat(waitedMs).isBetween(COMPARISON_WAIT_MS - 10L, COMPARISON_WAIT_MS + 2_000L);
+          it.await("it has no leader", () -> !it.hasLeader());
+          it.await("it has a leader", it::hasLeader);
+          long waitedMs = (it.cluster().world().clock().nanoTime() - beginNanos) / 1_000_000;
+          assertThat(waitedMs).isBetween(COMPARISON_WAIT_MS, 2 * COMPARISON_WAIT_MS);
           assertThat(it.state().leader()).isEqualTo(survivor);
           it.awaitServes(survivor, it.acknowledged());
           it.write(1);

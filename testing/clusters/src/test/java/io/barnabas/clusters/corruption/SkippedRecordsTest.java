@@ -36,22 +36,29 @@ class SkippedRecordsTest {
 
   @ParameterizedTest
   @EnumSource
-  void aBatchThatIsCorruptOnAllReplicasFailsOnlyItsReads(ClusterVersion version) {
+  void aBatchThatIsCorruptOnAllReplicasIsSkippedAndReported(ClusterVersion version) {
     Setup.of(version, 3, 2)
         .run(it -> {
-          it.writeSegments(3, 5);
-          for (int node : List.of(2, 1)) {
-            it.cluster().stop(node);
-            it.flipBit(node, 7);
+          corruptOnBoth(it, 7);
+          it.write(1);
+          for (int node : List.of(1, 2)) {
+            it.await(
+                "it has all other records",
+                () -> it.read(node).records().equals(it.acknowledgedExcept(7)));
           }
-          it.start(1, 2);
-          it.sleepMs(3 * SETTLE_MS);
-          it.awaitInSync();
-          checkOnlyFails(it, 7);
-          it.await(
-              "the follower has the same records",
-              () -> it.read(2).records().equals(it.acknowledgedExcept(7)));
+          assertThat(it.lossMarkers(1).size() + it.lossMarkers(2).size()).isPositive();
         });
+  }
+
+  private static void corruptOnBoth(ScriptedPartition it, long offset) throws Exception {
+    it.writeSegments(3, 5);
+    for (int node : List.of(2, 1)) {
+      it.cluster().stop(node);
+      it.flipBit(node, offset);
+    }
+    it.start(1, 2);
+    it.sleepMs(3 * SETTLE_MS);
+    it.awaitInSync();
   }
 
   private static void checkOnlyFails(ScriptedPartition it, long offset) throws Exception {
