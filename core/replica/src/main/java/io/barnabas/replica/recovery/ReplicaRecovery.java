@@ -246,7 +246,9 @@ public final class ReplicaRecovery {
     PartitionLog log =
         replica.directory().finishRepair(replica.id(), config, repair, isLossAccepted);
     if (repair.missing().isEmpty()) {
-      LOG.info("{} is repaired, and has all of its records", replica.id().topicPartition());
+      LOG.info(
+          "{} is repaired, and lacks nothing that the other replicas have",
+          replica.id().topicPartition());
     } else {
       LOG.warn(
           "{} has lost records. It serves the others, and goes on at offset {}",

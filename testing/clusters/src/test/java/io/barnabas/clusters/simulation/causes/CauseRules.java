@@ -138,6 +138,25 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       case REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT, Fault.BALANCER);
       case BROKER_LOST, VOTER_LOST, TARGET_LOST -> faults.isDisturbed(node);
       case DISK_LOST, DISK_USAGE -> faults.hit(node, DISK_ERROR, FULL_DISK, Fault.DAMAGE);
+
+      case REASSIGNMENT_CANCELLED -> faults.hit(OPERATOR, CANCELLATION);
+      case PREFERRED_REQUESTED -> faults.hit(OPERATOR, PREFERRED_ELECTION);
+      case CONFIG_CHANGED -> faults.hit(OPERATOR, CONFIG_CHANGE);
+      // These need no fault. The simulated quorum loses messages by itself.
+      case CREATED,
+          HEARTBEAT,
+          REPLICA_RETURNED,
+          FOLLOWER_CAUGHT_UP,
+          PREFERRED_AUTOMATIC,
+          QUORUM_ELECTION ->
+          true;
+      // No run does what leads to the others, such as a restore of the metadata.
+      default -> isOfBalancer(event.cause()) && faults.hit(OPERATOR, Fault.BALANCER);
+    };
+  }
+
+  private static boolean isOfBalancer(Cause cause) {
+    return switch (cause.type()) {
       case TOO_FEW_REPLICAS,
           RACK_SPREAD,
           BROKER_FILL,
@@ -153,19 +172,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           NO_TARGET,
           NO_DISK_SPACE,
           STALL_ENDED ->
-          faults.hit(OPERATOR, Fault.BALANCER);
-      case REASSIGNMENT_CANCELLED -> faults.hit(OPERATOR, CANCELLATION);
-      case PREFERRED_REQUESTED -> faults.hit(OPERATOR, PREFERRED_ELECTION);
-      case CONFIG_CHANGED -> faults.hit(OPERATOR, CONFIG_CHANGE);
-      // These need no fault. The simulated quorum loses messages by itself.
-      case CREATED,
-          HEARTBEAT,
-          REPLICA_RETURNED,
-          FOLLOWER_CAUGHT_UP,
-          PREFERRED_AUTOMATIC,
-          QUORUM_ELECTION ->
           true;
-      // No run does what leads to the others, such as a restore of the metadata.
       default -> false;
     };
   }
