@@ -472,6 +472,15 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
+   * Checks that a log's folder is still there.
+   *
+   * @throws CorruptLogException if it is gone
+   */
+  public void checkFolder(TopicIdPartition id) throws IOException {
+    logs.checkFolder(id);
+  }
+
+  /**
    * Closes a damaged log for a repair, whose slow steps need no lock of this directory.
    *
    * @param leaderEpoch of the partition

@@ -15,6 +15,7 @@ import io.barnabas.log.recovery.OffsetRange;
 import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.LogCondition;
 import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -208,30 +209,52 @@ final class LogRecovery {
   }
 
   /** As {@link LogDirectory#batchesOf}. A log that is not open may be a compacted one. */
-  BatchSource batchesOf(
-      TopicIdPartition id, int leaderEpoch, boolean isInSync, Optional<PartitionLog> open)
+  BatchSource batchesOf(TopicIdPartition id, int leaderEpoch, Optional<PartitionLog> open)
       throws IOException {
     boolean mayBeCompacted = open.map(log -> log.config().compacted()).orElse(true);
-    BatchSource live =
-        new FolderBatches(
-            files.disk(),
-            files.folders().of(id),
-            knownBatches(id, leaderEpoch, mayBeCompacted, open),
-            open.map(PartitionLog::recoveredHighWatermark)
-                .orElseGet(() -> files.watermarks().of(id)),
-            false);
-    Optional<Path> old = isInSync ? Optional.empty() : directory.damaged().newestLogOf(id);
+    return new FolderBatches(
+        files.disk(),
+        files.folders().of(id),
+        knownBatches(id, leaderEpoch, mayBeCompacted, open),
+        open.map(PartitionLog::recoveredHighWatermark).orElseGet(() -> files.watermarks().of(id)),
+        false);
+  }
+
+  /** The batches in the newest folder that was a replica's whole log, if one is left. */
+  Optional<BatchSource> setAsideBatchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
+    Optional<Path> old = directory.damaged().newestLogOf(id);
     if (old.isEmpty()) {
-      return live;
+      return Optional.empty();
     }
     var unknown = new CheckpointedOffsets(0, false, 0, 0, CheckpointedOffsets.Source.CHECKPOINT);
-    return live.orElse(
-        new FolderBatches(
-            files.disk(),
-            old.get(),
-            KnownBatches.read(files.disk(), old.get(), unknown, leaderEpoch, mayBeCompacted),
-            0,
-            true));
+    KnownBatches known = KnownBatches.read(files.disk(), old.get(), unknown, leaderEpoch, true);
+    return Optional.of(new FolderBatches(files.disk(), old.get(), known, 0, true));
+  }
+
+  /**
+   * Checkpoints the high watermark of a log that was closed for a repair, so that a restart during
+   * the wait still knows which records are missing. A follower's proof raises it, unless the log
+   * has uncommitted records that would then pass for committed ones.
+   */
+  void keepHighWatermark(PartitionLog closed) throws IOException {
+    long proved =
+        closed
+            .parts()
+            .lifecycle()
+            .corruption()
+            .filter(finding ->
+                finding.condition() == LogCondition.OUTDATED
+                    && finding.firstOffset() == closed.view().logEndOffset())
+            .map(finding -> finding.lastOffset() + 1)
+            .orElse(0L);
+    files
+        .watermarks()
+        .put(
+            closed.id(),
+            Math.max(
+                proved,
+                Math.max(closed.recoveredHighWatermark(), files.watermarks().of(closed.id()))));
+    files.watermarks().write(List.of());
   }
 
   /** Lists a folder. A corrupt file of an interrupted compaction is set aside. */

@@ -250,18 +250,21 @@ final class OpenLogs {
   /** As {@link LogDirectory#reopen}. */
   PartitionLog reopen(TopicIdPartition id, LogConfig config, int leaderEpoch, boolean readAll)
       throws IOException {
+    alone(() -> close(id));
+    checkFolder(id);
+    Opening strict = new Opening(Opening.Tail.KEEP, leaderEpoch, Reliance.SHARED, true);
     return opened(
         id,
-        lock.writeLock(),
-        () -> {
-          close(id);
-          Path folder = files.folders().of(id);
-          if (!files.folders().mayBeOf(folder, id.topicId())) {
-            throw recovery.gone(folder, id);
-          }
-          Opening strict = new Opening(Opening.Tail.KEEP, leaderEpoch, Reliance.SHARED, true);
-          return lookedAfter(open(folder, id, config, strict, readAll));
-        });
+        lock.readLock(),
+        () -> lookedAfter(open(files.folders().of(id), id, config, strict, readAll)));
+  }
+
+  /** As {@link LogDirectory#checkFolder}. */
+  void checkFolder(TopicIdPartition id) throws IOException {
+    Path folder = files.folders().of(id);
+    if (!opened(id, lock.readLock(), () -> files.folders().mayBeOf(folder, id.topicId()))) {
+      throw recovery.gone(folder, id);
+    }
   }
 
   /** As {@link LogDirectory#beginRepair}. */
@@ -278,7 +281,11 @@ final class OpenLogs {
         () -> {
           checkUsable();
           KnownBatches known = recovery.knownBatches(id, leaderEpoch, config.compacted(), find(id));
+          Optional<PartitionLog> open = find(id);
           close(id);
+          if (open.isPresent()) {
+            recovery.keepHighWatermark(open.get());
+          }
           return recovery.beginRepair(files.folders().of(id), id, known, suspect, leastEndOffset);
         });
   }
@@ -302,9 +309,13 @@ final class OpenLogs {
   Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {
     checkUsable();
-    return folders.has(id)
-        ? Optional.of(recovery.batchesOf(id, leaderEpoch, isInSync, find(id)))
-        : Optional.empty();
+    Optional<BatchSource> setAside =
+        isInSync ? Optional.empty() : recovery.setAsideBatchesOf(id, leaderEpoch);
+    if (!folders.has(id)) {
+      return setAside;
+    }
+    BatchSource live = recovery.batchesOf(id, leaderEpoch, find(id));
+    return Optional.of(setAside.map(live::orElse).orElse(live));
   }
 
   private Optional<PartitionLog> find(TopicIdPartition id) {

@@ -2,6 +2,7 @@ package io.barnabas.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.directory.DamagedFolders;
@@ -9,6 +10,7 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.recovery.LogRepair;
 import io.barnabas.log.recovery.OffsetRange;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
@@ -43,7 +45,8 @@ class LogRepairTest {
   private static final int BATCH_BYTES = 72;
   private static final int LEADER_EPOCH = 9;
   private static final LogConfig CONFIG =
-      LogConfig.of(Map.of("segment.bytes", Integer.toString(4 * BATCH_BYTES)));
+      LogConfig.of(
+          Map.of("segment.bytes", Integer.toString(4 * BATCH_BYTES), "index.interval.bytes", "1"));
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
 
@@ -68,12 +71,16 @@ class LogRepairTest {
         if (epoch > log.latestEpoch().value()) {
           log.assignEpochStart(epoch);
         }
-        byte[] value = "%s@%02x".formatted(epoch, offset).getBytes(UTF_8);
-        log.append(
-            MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, value)).buffer(),
-            new AppendContext(epoch, Origin.CLIENT));
+        append(log, epoch, offset);
       }
     }
+  }
+
+  private static void append(PartitionLog log, int epoch, int offset) throws IOException {
+    byte[] value = "%s@%02x".formatted(epoch, offset).getBytes(UTF_8);
+    log.append(
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, value)).buffer(),
+        new AppendContext(epoch, Origin.CLIENT));
   }
 
   private static Path segment(Path directory, long baseOffset) {
@@ -206,6 +213,39 @@ class LogRepairTest {
       world.disk().delete(segment(OWN, 4));
       flipValue(OWN, 3);
       assertThat(repair().epochs()).isEqualTo(expected);
+    });
+  }
+
+  /** The last batch is above every checkpoint when the open log finds it corrupt. */
+  @Test
+  void aRestartDuringTheWaitDoesNotForgetALostEnd() {
+    run(() -> {
+      write(OWN, "11", 2);
+      try (LogDirectory own = open(OWN)) {
+        PartitionLog log = own.openOrCreate(ID, CONFIG);
+        log.watchHighWatermark(() -> 3);
+        append(log, 1, 2);
+        flipValue(OWN, 2);
+        assertThatThrownBy(() -> log.verify(2, 1)).isInstanceOf(CorruptLogException.class);
+        own.beginRepair(ID, CONFIG, LEADER_EPOCH, new OffsetRange(2, 3), 3);
+      }
+      write(OTHER, "11", 2);
+      assertThat(repair()).isEqualTo(new Repaired("11-", false, true));
+    });
+  }
+
+  @Test
+  void aRestartDoesNotForgetWhatAFollowerHasProved() {
+    run(() -> {
+      write(OWN, "11", 2);
+      try (LogDirectory own = open(OWN)) {
+        var _ = own.openOrCreate(ID, CONFIG).foundShort(2, 5, "is short");
+        own.beginRepair(ID, CONFIG, LEADER_EPOCH, new OffsetRange(2, 5), 5);
+      }
+      try (LogDirectory own = open(OWN)) {
+        assertThatThrownBy(() -> own.reopen(ID, CONFIG, LEADER_EPOCH, true))
+            .hasMessageContaining("offsets 2 to 4");
+      }
     });
   }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -101,6 +102,15 @@ public final class ReleaseLevels {
   /** Whether the cluster is at {@link #REPLICA_HEALTH}. */
   public static boolean hasReplicaHealth(ClusterImage image) {
     return Features.release(image) >= REPLICA_HEALTH;
+  }
+
+  /** Whether the active controller is of a release that can elect a follower by its log. */
+  public static boolean comparesLogs(ClusterImage image) {
+    return hasReplicaHealth(image)
+        || Stream.ofNullable(image.controllers().get(image.activeController().id()))
+            .flatMap(controller -> controller.features().stream())
+            .anyMatch(range ->
+                range.name().equals(Features.RELEASE) && range.maxLevel() >= REPLICA_HEALTH);
   }
 
   /** Leaves out the settings of a topic that the cluster does not store yet. */

@@ -2,6 +2,7 @@ package io.barnabas.replica;
 
 import io.barnabas.log.PartitionLog;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.replica.isr.LogBounds;
@@ -76,6 +77,9 @@ record FollowerReads(
         image
             .partition(log.id().topicId(), log.id().partition())
             .filter(known -> known.isCleanSince(itsLastEpoch))
+            // A controller of an earlier release elects only members of the ISR and the ELR.
+            .filter(known ->
+                known.isr().size() + known.elr().size() > 1 || ReleaseLevels.comparesLogs(image))
             .isPresent();
     if (mayGiveWay
         && replication.highWatermark() <= divergesAt

@@ -45,6 +45,11 @@ public final class LogLifecycle {
     return !closed && corruption.get().isEmpty() && log.directory.failure().isEmpty();
   }
 
+  /** What has taken the log out of use, if it is corrupt. */
+  public Optional<CorruptLogException> corruption() {
+    return corruption.get();
+  }
+
   /** Whether the files can be fsynced. That includes a corrupt log, which may be read again. */
   boolean isOpen() {
     return !closed && log.directory.failure().isEmpty();

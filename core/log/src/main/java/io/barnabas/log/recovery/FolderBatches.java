@@ -37,11 +37,40 @@ public record FolderBatches(
     for (Map.Entry<Long, Path> file : files.tailMap(first, true).entrySet()) {
       Search search = new Search(file.getKey(), offsets);
       long next = Objects.requireNonNullElse(files.higherKey(file.getKey()), Long.MAX_VALUE);
-      if (!scanner.scan(file.getValue(), file.getKey(), next, search) || search.found.isPresent()) {
+      int position = positionBefore(file.getKey(), offsets.fromOffset());
+      if (!scanner.scan(file.getValue(), file.getKey(), position, next, search)
+          || search.found.isPresent()) {
         return search.found;
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * The position of a batch that ends below an offset, by the segment's index. A scan from the
+   * beginning could take longer than a request may. The index may be missing or wrong, so its entry
+   * is compared with the batch.
+   */
+  private int positionBefore(long baseOffset, long offset) throws IOException {
+    Path indexFile = folder.resolve(Segment.name(baseOffset, ".index"));
+    if (offset <= baseOffset || !disk.exists(indexFile)) {
+      return 0;
+    }
+    int position = 0;
+    long lastOffset = -1;
+    ByteBuffer entries = Disk.read(disk, indexFile);
+    while (entries.remaining() >= 2 * Integer.BYTES) {
+      long indexedOffset = baseOffset + entries.getInt();
+      int indexedPosition = entries.getInt();
+      if (indexedOffset < offset && indexedPosition > position) {
+        position = indexedPosition;
+        lastOffset = indexedOffset;
+      }
+    }
+    try (DiskFile file = disk.openForRead(folder.resolve(Segment.name(baseOffset, ".log")))) {
+      BatchCursor batch = new BatchCursor(file, position, Math.toIntExact(file.size()));
+      return batch.advance() && batch.lastOffset() == lastOffset && batch.crcHolds() ? position : 0;
+    }
   }
 
   @Override

@@ -280,6 +280,8 @@ public final class LogRepair {
    */
   public long rewrite(SetAsideFiles.Keeper notes, SetAsideFiles.Keeper losses, long nowMs)
       throws IOException {
+    // If the scan has failed in the background, its error now reaches the data directory.
+    survey(() -> {});
     LogRewrite rewrite = new LogRewrite(disk, folder, survey.orElseThrow(), patches, nowMs);
     rewrite.setAside(missing(), notes, losses);
     return rewrite.run(listing, knownEndOffset);

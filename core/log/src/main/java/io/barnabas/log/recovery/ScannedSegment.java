@@ -27,6 +27,7 @@ record ScannedSegment(long baseOffset, List<BatchRun> runs, List<Range> unreadab
     scanner.scan(
         file,
         baseOffset,
+        0,
         nextBaseOffset,
         new SegmentScanner.Visitor() {
           @Override

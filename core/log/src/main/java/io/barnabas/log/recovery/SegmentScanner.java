@@ -50,13 +50,14 @@ final class SegmentScanner {
   /**
    * Scans the next segment, and returns false if the visitor has ended the scan.
    *
+   * @param fromPosition where a batch begins
    * @param nextBaseOffset of the following segment; {@link Long#MAX_VALUE} if there is none
    */
-  boolean scan(Path file, long baseOffset, long nextBaseOffset, Visitor visitor)
+  boolean scan(Path file, long baseOffset, int fromPosition, long nextBaseOffset, Visitor visitor)
       throws IOException {
     try (DiskFile opened = disk.openForRead(file)) {
       var segment = new SegmentBytes(opened, baseOffset, Math.toIntExact(opened.size()));
-      int position = 0;
+      int position = fromPosition;
       while (position < segment.size()) {
         OptionalInt bad = visitReadable(segment, position, nextBaseOffset, visitor);
         if (bad.isEmpty()) {

@@ -13,6 +13,7 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.replica.link.RecoveryLinks;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -78,6 +79,7 @@ final class BatchSearch {
 
   private volatile Optional<ReplicaLog> summary;
   private volatile Optional<String> problem = Optional.empty();
+  private volatile boolean hasFailed;
 
   // For the thread that calls compare.
   private Optional<Round> round = Optional.empty();
@@ -85,6 +87,7 @@ final class BatchSearch {
 
   // For the worker.
   private int failedRounds;
+  private List<OffsetRange> missingAtFailure = List.of();
 
   /**
    * Of each broker that has supplied all it can, whether it has further batches in the holes. It is
@@ -136,6 +139,11 @@ final class BatchSearch {
     return problem;
   }
 
+  /** Whether the last round could not read all that the running replicas have. */
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
   /** Ends the present round soon. */
   void cancel() {
     signal.close();
@@ -147,15 +155,17 @@ final class BatchSearch {
     if (round.isPresent() && !round.get().result().isDone()) {
       return undecided;
     }
-    Optional<OtherLogs> result =
-        round
-            .filter(it -> it.basis().equals(basis) && it.result().state() == Future.State.SUCCESS)
-            .map(it -> it.result().resultNow());
-    if (result.filter(this::isFinal).isPresent()) {
-      return result.get();
+    if (round.filter(last -> last.basis().equals(basis)).isEmpty()) {
+      undecided = OtherLogs.NOT_COMPARED;
+    } else if (round.get().result().state() == Future.State.SUCCESS) {
+      OtherLogs result = round.get().result().resultNow();
+      if (isFinal(result)) {
+        return result;
+      }
+      undecided = result;
     }
-    undecided = result.orElse(OtherLogs.NOT_COMPARED);
     OtherLogs before = undecided;
+    // A worker with a full queue refuses the round, and the caller's next attempt repeats it.
     CompletableFuture<OtherLogs> next =
         node.workers().submit(directory, () -> search(known, reliance));
     round = Optional.of(new Round(basis, next));
@@ -185,10 +195,35 @@ final class BatchSearch {
         summary = Optional.of(repair.get().summary(condition));
       }
       return isFollower ? askLeader(known) : askAll(known);
-    } catch (IOException e) {
-      problem = Optional.of("Its repair has failed: " + e.getMessage());
-      return isFollower ? afterFailure(known, e) : OtherLogs.NOT_COMPARED;
+    } catch (DiskFullException e) {
+      problem = Optional.of("Its repair needs free disk space");
+      return OtherLogs.NOT_COMPARED;
+    } catch (CancellationException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      Optional<String> now = Optional.of("Its repair has failed: " + e.getMessage());
+      if (!now.equals(problem)) {
+        LOG.warn("The repair of {} has failed, and is tried again", id.topicPartition(), e);
+      }
+      problem = now;
+      return isFollower ? afterFollowersFailure(known) : afterFailure();
     }
+  }
+
+  /** An operator's election does not wait for a repair that keeps failing. */
+  private OtherLogs afterFailure() {
+    hasFailed = true;
+    return health == ReplicaHealth.LOSS_ACCEPTED && !isFailingForGood()
+        ? OtherLogs.NOT_COMPARED
+        : OtherLogs.MAY_HAVE_THEM;
+  }
+
+  /** Counts a failed round. One that has copied something before it failed does not count. */
+  private boolean isFailingForGood() {
+    List<OffsetRange> missing = repair.map(LogRepair::missing).orElse(List.of());
+    failedRounds = missing.equals(missingAtFailure) ? failedRounds + 1 : 1;
+    missingAtFailure = missing;
+    return failedRounds >= MAX_FAILED_ROUNDS;
   }
 
   private OtherLogs askLeader(PartitionImage known) throws IOException {
@@ -209,12 +244,8 @@ final class BatchSearch {
   }
 
   /** A leader of an earlier release supplies no batches, but its log can still be copied. */
-  private OtherLogs afterFailure(PartitionImage known, IOException failure) {
-    if (isServed(known) && ++failedRounds >= MAX_FAILED_ROUNDS) {
-      LOG.info("{} cannot be repaired in place: {}", id.topicPartition(), failure.getMessage());
-      return OtherLogs.LACK_THEM;
-    }
-    return OtherLogs.MAY_HAVE_THEM;
+  private OtherLogs afterFollowersFailure(PartitionImage known) {
+    return isServed(known) && isFailingForGood() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }
 
   private boolean isServed(PartitionImage known) {
@@ -226,7 +257,7 @@ final class BatchSearch {
             .isPresent();
   }
 
-  private OtherLogs askAll(PartitionImage known) {
+  private OtherLogs askAll(PartitionImage known) throws DiskFullException {
     ClusterImage image = node.images().get();
     List<BrokerImage> brokers =
         known.replicas().stream()
@@ -241,7 +272,7 @@ final class BatchSearch {
     if (repair().hasOldFormat()) {
       awaited.add("Kafka can read them from these files");
     }
-    boolean hasFailed = false;
+    hasFailed = false;
     for (BrokerImage broker : brokers) {
       try {
         if (broker.fenced()) {
@@ -250,6 +281,8 @@ final class BatchSearch {
           awaited.add(
               "node %s has other records at these offsets, or later ones".formatted(broker.id()));
         }
+      } catch (DiskFullException e) {
+        throw e;
       } catch (IOException e) {
         hasFailed = true;
         awaited.add("node %s could not be read (%s)".formatted(broker.id(), e.getMessage()));
@@ -261,10 +294,8 @@ final class BatchSearch {
             .map(it -> "The records may exist elsewhere: " + String.join("; ", it));
     if (repair().missing().isEmpty() && !repair().hasOldFormat()) {
       return OtherLogs.HAVE_THEM;
-    } else if (hasFailed
-        && health == ReplicaHealth.LOSS_ACCEPTED
-        && ++failedRounds < MAX_FAILED_ROUNDS) {
-      return OtherLogs.NOT_COMPARED;
+    } else if (hasFailed) {
+      return afterFailure();
     }
     return awaited.isEmpty() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }

@@ -241,8 +241,8 @@ public final class ReplicaRecovery {
 
   private PartitionLog finishRepair(UnservedReplica replica, PartitionImage known, LogConfig config)
       throws IOException {
+    boolean isLossAccepted = replica.isLossAccepted(known);
     LogRepair repair = replica.takeRepair();
-    boolean isLossAccepted = replica.health(known) == ReplicaHealth.LOSS_ACCEPTED;
     PartitionLog log =
         replica.directory().finishRepair(replica.id(), config, repair, isLossAccepted);
     if (repair.missing().isEmpty()) {

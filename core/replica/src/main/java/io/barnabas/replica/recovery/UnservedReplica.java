@@ -130,6 +130,7 @@ final class UnservedReplica {
       suspect = new OffsetRange(0, Long.MAX_VALUE);
     } else if (inspection instanceof Inspection.Damaged(CorruptLogException finding)
         && finding.condition() != LogCondition.MISSING) {
+      directory.checkFolder(id);
       suspect =
           new OffsetRange(
               finding.firstOffset(), Math.min(finding.lastOffset(), Long.MAX_VALUE - 1) + 1);
@@ -138,6 +139,15 @@ final class UnservedReplica {
     }
     return Optional.of(
         directory.beginRepair(id, config, known.leaderEpoch(), suspect, knownEndOffset));
+  }
+
+  /**
+   * Whether an operator has accepted the loss that the repair leaves. The election's preview
+   * counted on the running replicas, so a loss that one of them might have prevented is not
+   * accepted.
+   */
+  boolean isLossAccepted(PartitionImage known) {
+    return health(known) == ReplicaHealth.LOSS_ACCEPTED && !search.orElseThrow().hasFailed();
   }
 
   /** Hands over the repair that the comparison has prepared. A later comparison begins anew. */
