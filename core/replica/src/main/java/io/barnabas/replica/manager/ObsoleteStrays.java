@@ -6,6 +6,8 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -100,12 +102,22 @@ final class ObsoleteStrays {
     PartitionImage partition = image.partition(id.topicId(), id.partition()).orElse(null);
     if (partition == null
         || partition.replicas().size() == 1
-        || partition.trust().mayHaveOlderFiles()) {
+        || partition.trust().mayHaveOlderFiles()
+        || mayHideUncleanElection(id, image)) {
       return false;
     }
     // A mirror's records have the source's epochs, which are of an earlier era.
     int since = Math.max(stray.lastLeaderEpoch(), LeaderEpoch.firstOfEra(partition.leaderEpoch()));
     return partition.isCertainlyCleanSince(since);
+  }
+
+  /**
+   * Below level 4 an automatic unclean election leaves no trace in the metadata. A topic that
+   * allows them may have had one before that level was finalized.
+   */
+  private static boolean mayHideUncleanElection(TopicIdPartition id, ClusterImage image) {
+    return !ReleaseLevels.hasReplicaHealth(image)
+        || new Elections(image).rules(image.topicById(id.topicId()).orElseThrow()).unclean();
   }
 
   private static boolean isFullyReplicated(TopicIdPartition id, ClusterImage image) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DirectoryCopy;
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
+import io.barnabas.clusters.fixtures.ClusterVersion;
+import io.barnabas.clusters.fixtures.MirroredPair;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.directory.PartitionFolders;
@@ -17,9 +19,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,6 +177,33 @@ class ObsoleteStraysTest {
           .join();
       absence.start(3);
       cluster.await("all are in sync", LIMIT_MS, () -> absence.partition().isr().size() == 3);
+      absence.assertStrayStays();
+    });
+  }
+
+  /** At that level the metadata does not show an automatic unclean election. */
+  @Test
+  void aReplicaThatHasMovedStaysAtLevel3() {
+    run(absence -> {
+      ClusterVersion.LEVEL_3.applyTo(absence.cluster());
+      absence.moveTo(List.of(1, 2, 3));
+      absence.start(AWAY);
+      absence.assertStrayStays();
+    });
+  }
+
+  /** Such an election may have happened before level 4 was finalized. */
+  @Test
+  void aReplicaThatHasMovedStaysIfItsTopicAllowsUncleanElections() {
+    run(absence -> {
+      MirroredPair.apply(
+          absence.cluster(),
+          new MetadataRecord.ConfigChanged(
+              new ConfigResource(ConfigResource.Type.TOPIC, "t"),
+              "unclean.leader.election.enable",
+              Optional.of("true")));
+      absence.moveTo(List.of(1, 2, 3));
+      absence.start(AWAY);
       absence.assertStrayStays();
     });
   }

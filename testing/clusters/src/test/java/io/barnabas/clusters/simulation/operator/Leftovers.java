@@ -7,7 +7,9 @@ import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -86,6 +88,8 @@ public final class Leftovers {
           if (last.replicas().size() == 1
               || last.trust().mayHaveOlderFiles()
               || last.trust().uncleanEpoch() > 0
+              || !ReleaseLevels.hasReplicaHealth(after)
+              || new Elections(after).rules(topic).unclean()
               || skippedEpochs >= PartitionImage.SKIPPED_EPOCHS) {
             unproven.add(partition);
           }
