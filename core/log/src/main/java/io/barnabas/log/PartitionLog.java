@@ -271,11 +271,15 @@ public final class PartitionLog {
    *
    * @param leaderEpoch in which the caller leads or follows
    * @throws NotLeaderOrFollowerException if a later epoch has begun; nothing was removed
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk is full; nothing was
-   *     removed
+   * @throws KafkaStorageException if the disk is full; nothing was removed
    */
   public void truncateTo(long offset, int leaderEpoch) throws IOException {
     parts.truncation().truncateTo(offset, leaderEpoch);
+  }
+
+  /** Like {@link #truncateTo}, but reports no loss: the leader has the records. */
+  public void truncateEndToFetchAgain(long offset, int leaderEpoch) throws IOException {
+    parts.truncation().truncateEndToFetchAgain(offset, leaderEpoch);
   }
 
   /** Removes all records, as {@link #truncateTo}. The log then begins and ends at an offset. */
@@ -324,8 +328,7 @@ public final class PartitionLog {
   /**
    * Writes the starts of logs in one directory to disk, if they are not there yet.
    *
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the directory has failed, or
-   *     its disk is full
+   * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
   public static void persistStarts(List<PartitionLog> raised) {
     if (!raised.isEmpty()) {

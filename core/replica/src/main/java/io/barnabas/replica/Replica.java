@@ -10,7 +10,10 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.replica.isr.RetentionHold;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
@@ -24,6 +27,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -361,6 +365,18 @@ public final class Replica {
   /** The partition's state in this node's newest image. */
   public Optional<PartitionImage> partition() {
     return context.image().get().partition(id().topicId(), id().partition());
+  }
+
+  /**
+   * Whether the metadata shows that the leader has all acknowledged records of a leader epoch.
+   * Below level 4 an automatic unclean election leaves no trace, so the topic must not allow one.
+   */
+  public boolean isKnownCleanSince(int epoch) {
+    ClusterImage image = context.image().get();
+    Uuid topic = id().topicId();
+    return image.partition(topic, id().partition()).filter(it -> it.isCleanSince(epoch)).isPresent()
+        && (ReleaseLevels.hasReplicaHealth(image)
+            || !new Elections(image).rules(image.topicById(topic).orElseThrow()).unclean());
   }
 
   /** Counts the bytes of records in a response to a follower. */

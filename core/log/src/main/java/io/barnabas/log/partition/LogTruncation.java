@@ -77,6 +77,15 @@ public final class LogTruncation {
 
   /** As {@code PartitionLog.truncateTo}. */
   public void truncateTo(long offset, int leaderEpoch) throws IOException {
+    truncateTo(offset, leaderEpoch, Removed.LOST);
+  }
+
+  /** As {@code PartitionLog.truncateEndToFetchAgain}. */
+  public void truncateEndToFetchAgain(long offset, int leaderEpoch) throws IOException {
+    truncateTo(offset, leaderEpoch, Removed.FETCHED_AGAIN);
+  }
+
+  private void truncateTo(long offset, int leaderEpoch, Removed removed) throws IOException {
     alone(
         leaderEpoch,
         () -> {
@@ -85,9 +94,9 @@ public final class LogTruncation {
             return;
           }
           if (offset < old.segments().getFirst().baseOffset) {
-            restart(offset, Optional.empty(), Removed.LOST);
+            restart(offset, Optional.empty(), removed);
           } else {
-            truncate(old, offset);
+            truncate(old, offset, removed);
           }
         });
   }
@@ -134,12 +143,12 @@ public final class LogTruncation {
     waitInVain.forEach(Runnable::run);
   }
 
-  private void truncate(LogState old, long offset) throws IOException {
+  private void truncate(LogState old, long offset, Removed removed) throws IOException {
     int keep = old.indexOf(offset);
     BatchCursor first = old.segments().get(keep).find(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
     Segment cut = old.segments().get(keep);
-    Optional<SetAsideFiles> aside = keepAcknowledged(old, end, Removed.LOST);
+    Optional<SetAsideFiles> aside = keepAcknowledged(old, end, removed);
     // The recovery point must not be above the end that a crash during this leaves.
     announce(cut.baseOffset, endBelow(cut, end), aside);
     leaveJournal(old, keep);

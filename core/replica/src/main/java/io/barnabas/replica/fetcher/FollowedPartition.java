@@ -278,11 +278,15 @@ final class FollowedPartition {
     EpochEnd own = log.endOffsetForEpoch(leaders.epoch());
     long end = own.endOffset() < 0 ? before : own.endOffset();
     long common = Math.min(leaders.endOffset(), end);
+    long replicated = replica.highWatermark();
+    if (common < replicated && isOnlyCompacted(leaders)) {
+      fetchAgain(common, leadersStart);
+      return;
+    }
     if (common <= leadersStart) {
       restartWithoutCommonRecords(leadersStart);
       return;
     }
-    long replicated = replica.highWatermark();
     log.truncateTo(common, leaderEpoch);
     replica.replication().truncated();
     long after = log.view().logEndOffset();
@@ -292,6 +296,30 @@ final class FollowedPartition {
               .formatted(id(), leaders, before, log.latestEpoch().value()));
     }
     logTruncation(before, after, replicated);
+  }
+
+  /**
+   * Whether the leader lacks this log's last epochs only because it has copied a compacted log, in
+   * which they had no batch left. The epoch before them then seems to cover their offsets.
+   */
+  private boolean isOnlyCompacted(EpochEnd leaders) {
+    return log.config().compacted()
+        && leaders.endOffset() >= replica.highWatermark()
+        && replica.isKnownCleanSince(log.latestEpoch().value());
+  }
+
+  private void fetchAgain(long offset, long leadersStart) throws IOException {
+    if (offset <= leadersStart) {
+      log.truncateToFetchAgain(leadersStart, leaderEpoch);
+    } else {
+      log.truncateEndToFetchAgain(offset, leaderEpoch);
+    }
+    replica.replication().truncated();
+    LOG.info(
+        "Truncated {} to offset {}, because compaction has removed its last leader epochs from the"
+            + " leader's log. The records are fetched again",
+        id().topicPartition(),
+        log.view().logEndOffset());
   }
 
   /**
