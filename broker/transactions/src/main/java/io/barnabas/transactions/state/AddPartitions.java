@@ -1,6 +1,7 @@
 package io.barnabas.transactions.state;
 
 import io.barnabas.coordinator.Producer;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.transactions.state.TransactionCommand.Add;
 import io.barnabas.transactions.state.TransactionsState.Held;
 import java.util.Optional;
@@ -48,8 +49,15 @@ final class AddPartitions {
 
   /** Checks a producer that wants to use a transactional id. Returns the error, or NONE. */
   static Errors check(Optional<Transaction> known, Producer producer) {
-    if (known.isEmpty() || known.get().current().id() != producer.id()) {
+    if (known.isEmpty() || producer.id() < 0) {
       return Errors.INVALID_PRODUCER_ID_MAPPING;
+    }
+    long currentId = known.get().current().id();
+    if (currentId != producer.id()) {
+      // After a jump of the ids, InitProducer gives a successor a new id instead of the next epoch.
+      return SkippedEpochsAndIds.hasJumpedBetween(producer.id(), currentId)
+          ? Errors.PRODUCER_FENCED
+          : Errors.INVALID_PRODUCER_ID_MAPPING;
     }
     return known.get().current().equals(producer) && known.get().isUsable()
         ? Errors.NONE

@@ -7,6 +7,7 @@ import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,20 +29,19 @@ final class TransactionDriver {
   static final String ID = "t";
   static final int TIMEOUT_MS = 60_000;
 
-  private static final ClusterImage IMAGE = ClusterImage.empty("c");
-
   private final TransactionMachine machine = new TransactionMachine(LIMITS);
   private final Map<TransactionTimer, Long> timers = new LinkedHashMap<>();
   private final List<CoordinatorRecord> log = new ArrayList<>();
   private final Map<Long, Object> responses = new HashMap<>();
   private final Set<Long> pending = new HashSet<>();
   private TransactionsState state = machine.initial();
+  private ClusterImage image = ClusterImage.empty("c");
   private long nowMs = 1_000_000;
   private long nextWaiter;
   private long nextProducerId = 100;
 
   TransactionDriver() {
-    take(machine.loaded(state, IMAGE, nowMs));
+    take(machine.loaded(state, image, nowMs));
   }
 
   static TransactionPartitions partitions(int... numbers) {
@@ -83,7 +83,7 @@ final class TransactionDriver {
   long begin(TransactionCommand command) {
     long waiter = nextWaiter++;
     pending.add(waiter);
-    take(machine.decide(state, command, waiter, IMAGE, nowMs));
+    take(machine.decide(state, command, waiter, image, nowMs));
     return waiter;
   }
 
@@ -94,6 +94,12 @@ final class TransactionDriver {
 
   private <A> A ask(TransactionCommand command, Class<A> type) {
     return response(begin(command), type).orElseThrow(() -> new AssertionError("no response"));
+  }
+
+  /** Makes the producer ids jump, as the restart of a standalone node does. */
+  void skipProducerIds() {
+    image = image.apply(List.of(SkippedEpochsAndIds.ofProducers(nextProducerId, nowMs)));
+    nextProducerId = image.nextProducerId();
   }
 
   OptionalLong newProducerId() {
@@ -206,6 +212,6 @@ final class TransactionDriver {
     pending.clear();
     timers.clear();
     state = replayed;
-    take(machine.loaded(state, IMAGE, nowMs));
+    take(machine.loaded(state, image, nowMs));
   }
 }

@@ -97,6 +97,22 @@ class TransactionMachineTest {
   }
 
   @Test
+  void aClientIsFencedByOneThatGetsAnotherIdAfterAJumpOfTheIds() {
+    Producer old = initialised(Optional.empty());
+    for (int jump = 0; jump < 2; jump++) {
+      driver.skipProducerIds();
+      driver.failOver();
+      assertThat(initialised(Optional.empty()).id()).isGreaterThan(old.id());
+      assertThat(driver.open(old, OWN_EPOCHS, 0)).isEqualTo(Errors.PRODUCER_FENCED);
+      assertThat(driver.verify(old, 0).error()).isEqualTo(Errors.PRODUCER_FENCED);
+      assertThat(driver.end(old, true, OWN_EPOCHS).error()).isEqualTo(Errors.PRODUCER_FENCED);
+      assertThat(driver.initialise(Optional.of(old)).error()).isEqualTo(Errors.PRODUCER_FENCED);
+      assertThat(driver.open(producer(-1, 0), OWN_EPOCHS, 0))
+          .isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+    }
+  }
+
+  @Test
   void aFencedClientDoesNotAbortTheNewOnesTransaction() {
     Producer old = initialised(Optional.empty());
     Producer young = initialised(Optional.empty());

@@ -77,7 +77,12 @@ public final class SkippedEpochsAndIds {
 
   /** Whether the counter has jumped since it gave out an id, which another producer may have. */
   public static boolean isSkipped(long producerId, ClusterImage image) {
-    return image.nextProducerId() - producerId > PRODUCER_IDS;
+    return hasJumpedBetween(producerId, image.nextProducerId());
+  }
+
+  /** Whether the counter has jumped on its way from one producer id to another. */
+  public static boolean hasJumpedBetween(long earlierId, long laterId) {
+    return laterId - earlierId > PRODUCER_IDS;
   }
 
   /** An epoch that no leader has had, if the known epoch is about the newest. */
