@@ -10,6 +10,8 @@ import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -32,6 +34,13 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
   private static final String REASON =
       "The data directory was copied over another one, which left these segments. The log has"
           + " other segments for their offsets.";
+
+  /**
+   * The offsets of a segment's valid batches.
+   *
+   * @param lastEpoch the leader epoch of the last one; -1 if there is none
+   */
+  private record Extent(long baseOffset, long endOffset, int lastEpoch) {}
 
   /** Must come before any log of the directory is opened. */
   void setAside() throws IOException {
@@ -58,8 +67,7 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
         bases.add(Long.parseLong(name.toString(), 0, NAME_DIGITS, 10));
       }
     }
-    // A leftover may begin between the first segment's base offset and the log start offset.
-    for (long first : bases.headSet(known.startOffset(), true).descendingSet()) {
+    for (long first : possibleFirsts(folder, bases, known.startOffset())) {
       Optional<Set<Long>> sequence = sequence(folder, bases, first, known.recoveryPoint());
       if (sequence.isPresent()) {
         return bases.tailSet(first).stream()
@@ -70,11 +78,32 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
     return List.of();
   }
 
+  /**
+   * The segments that may be the log's first, beginning with the most likely. Of two that have the
+   * log start offset, compaction has merged the higher into the lower one. The exception is a lower
+   * one that ends in an earlier leader epoch, which a truncation has replaced.
+   */
+  private List<Long> possibleFirsts(Path folder, NavigableSet<Long> bases, long startOffset)
+      throws IOException {
+    List<Extent> extents = new ArrayList<>();
+    for (long base : bases.headSet(startOffset, true)) {
+      extents.add(extent(folder, base));
+    }
+    return extents.stream()
+        .sorted(
+            Comparator.comparing((Extent each) -> each.endOffset() > startOffset)
+                .thenComparingInt(Extent::lastEpoch)
+                .reversed()
+                .thenComparingLong(Extent::baseOffset))
+        .map(Extent::baseOffset)
+        .toList();
+  }
+
   /** The segments that follow each other from one on; empty if they end below an offset. */
   private Optional<Set<Long>> sequence(Path folder, Set<Long> bases, long first, long upToOffset)
       throws IOException {
     Set<Long> sequence = new TreeSet<>();
-    for (long next = first; next < upToOffset; next = endOffset(folder, next)) {
+    for (long next = first; next < upToOffset; next = extent(folder, next).endOffset()) {
       if (!bases.contains(next) || !sequence.add(next)) {
         return Optional.empty();
       }
@@ -82,28 +111,30 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
     return Optional.of(sequence);
   }
 
-  /** The offset behind the last valid batch. An index saves reading the whole segment. */
-  private long endOffset(Path folder, long baseOffset) throws IOException {
+  /** An index saves reading the whole segment. */
+  private Extent extent(Path folder, long baseOffset) throws IOException {
     Segment segment = new Segment(disk, folder, baseOffset, 0);
     try {
       if (segment.loadIndexes(disk, Long.MAX_VALUE)) {
-        long end = endOffset(segment, segment.offsetIndex().lastPosition());
-        if (end > baseOffset) {
-          return end;
+        Extent indexed = extent(segment, segment.offsetIndex().lastPosition());
+        if (indexed.endOffset() > baseOffset) {
+          return indexed;
         }
       }
-      return endOffset(segment, 0);
+      return extent(segment, 0);
     } finally {
       segment.retire();
     }
   }
 
-  private static long endOffset(Segment segment, int position) throws IOException {
+  private static Extent extent(Segment segment, int position) throws IOException {
     long end = segment.baseOffset;
+    int lastEpoch = -1;
     BatchCursor cursor = segment.scan(position);
     while (cursor.advance() && cursor.isPlausible(end) && cursor.crcHolds()) {
       end = cursor.lastOffset() + 1;
+      lastEpoch = cursor.leaderEpoch();
     }
-    return end;
+    return new Extent(segment.baseOffset, end, lastEpoch);
   }
 }

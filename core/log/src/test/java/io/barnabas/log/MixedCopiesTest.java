@@ -9,8 +9,10 @@ import static io.barnabas.log.Samples.flushed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.log.batch.Origin;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.journal.JournalMarker;
+import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -365,6 +367,45 @@ class MixedCopiesTest {
         stopAfter((world, _, log) -> {
           overwriteAndCompact(world, log);
           log.deleteRecordsBefore(KEYS + 1);
+        });
+    copy(first, second);
+    assertMixedAndReads(values("new"));
+  }
+
+  /** The leftover also ends where the merged segment ends, so the later segments follow both. */
+  @Test
+  void aLeftoverSegmentDoesNotReplaceTheOneThatItWasMergedInto() throws IOException {
+    var first =
+        stopAfter((world, _, log) -> {
+          write(world, log, "old");
+          roll(log);
+          write(world, log, "mid");
+          write(world, log, "new");
+          roll(log);
+        });
+    var second =
+        stopAfter((world, _, log) -> {
+          assertThat(Compacted.compact(world, log)).isTrue();
+          log.deleteRecordsBefore(KEYS + 1);
+        });
+    copy(first, second);
+    assertMixedAndReads(values("new"));
+  }
+
+  /** The source has truncated the leftover, and has later deleted the rest of it. */
+  @Test
+  void aLeftoverSegmentOfAnEarlierEpochDoesNotReplaceTheFirst() throws IOException {
+    var first =
+        stopAfter((world, _, log) -> {
+          write(world, log, "old");
+          write(world, log, "cut");
+        });
+    var second =
+        stopAfter((_, _, log) -> {
+          log.truncateFullyAndStartAt(2, 1);
+          for (String value : values("new")) {
+            log.append(Compacted.batch(value, value), new AppendContext(1, Origin.CLIENT));
+          }
         });
     copy(first, second);
     assertMixedAndReads(values("new"));
