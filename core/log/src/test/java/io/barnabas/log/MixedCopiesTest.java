@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -464,5 +465,31 @@ class MixedCopiesTest {
     release = Release.FIRST_WITH_JOURNAL;
     copy(closed, crashAfter((world, _, log) -> write(world, log, "new")));
     assertNotMixedAndReads(values("old", "new"));
+  }
+
+  /** The checkpoint of a node that was killed before its journal had a file. */
+  private static Map<Path, byte[]> checkpointWithoutFiles() {
+    String fields = "7 0 " + 64 * BLOCK_BYTES + " 0";
+    CRC32C crc = new CRC32C();
+    crc.update(fields.getBytes(UTF_8));
+    return Map.of(CHECKPOINT, ("0\n1\n" + fields + " " + crc.getValue() + "\n").getBytes(UTF_8));
+  }
+
+  @Test
+  void theOnlyJournalIsReplayedAfterADowngradeFromOneWithoutFiles() throws IOException {
+    release = Release.FIRST_WITH_JOURNAL;
+    copy(checkpointWithoutFiles(), runningWithOldValues());
+    assertMixedAndReads(values("old"));
+  }
+
+  /** The files look like those after the downgrade, but this journal is older than the segments. */
+  @Test
+  void aSecondPassWhileTheJournalHasNoFilesYet() throws IOException {
+    var first = runningWithOldValues();
+    var second = stopAfter((world, _, log) -> overwriteAndCompact(world, log));
+    second.keySet().removeAll(List.of(CLEAN_STOP, MARK));
+    second.putAll(checkpointWithoutFiles());
+    copy(first, second);
+    assertMixedAndReads(values("new"));
   }
 }

@@ -38,6 +38,9 @@ record FoundJournal(
     }
     boolean isOneJournal = all.stream().map(JournalFiles::journalId).distinct().count() == 1;
     if (isOneJournal && !hasCleanStop) {
+      if (checkpoint.filter(found -> mayBeOutdated(found, all.getFirst(), mark)).isPresent()) {
+        return new FoundJournal(all, Optional.empty(), /* isUnproven= */ true, /* isMixed= */ true);
+      }
       checkpoint = checkpoint.filter(found -> !isOutdated(found, all.getFirst(), mark));
     }
     List<Path> files =
@@ -74,5 +77,17 @@ record FoundJournal(
     return checkpoint.equals(JournalCheckpoint.NO_JOURNAL)
         ? mark == JournalMarker.State.SET
         : checkpoint.files() > 0 && !checkpoint.names(file);
+  }
+
+  /**
+   * Whether the checkpoint names another journal that had no files yet. A release without
+   * checkpoints may have written the only journal since, or a copy may have left it.
+   */
+  private static boolean mayBeOutdated(
+      JournalCheckpoint checkpoint, Path file, JournalMarker.State mark) {
+    return mark == JournalMarker.State.SET
+        && !checkpoint.equals(JournalCheckpoint.NO_JOURNAL)
+        && checkpoint.files() == 0
+        && !checkpoint.names(file);
   }
 }
