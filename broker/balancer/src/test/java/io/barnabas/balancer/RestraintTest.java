@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.balancer.moves.ApplyBalancerRequest;
 import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.UnregisterController;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.reports.balancer.BalancerReport;
@@ -80,6 +84,43 @@ class RestraintTest {
     passUntil(untilMs);
     assertThat(cluster.report().waiting()).isEmpty();
     assertThat(moves()).hasSize(12);
+  }
+
+  @Test
+  void aFillWaitsForTheElectionsAfterACrashOfAllBrokers() {
+    Uuid topic = begin(3, 12, 1);
+
+    cluster.forEachPartition((id, partition) ->
+        change(
+            id,
+            partition,
+            PartitionImage.NO_LEADER,
+            new IsrTrust(IsrTrust.Comparison.NONE, partition.isr(), 0)));
+    cluster.start(4, Optional.empty());
+    cluster.pass(SETTLE_SECONDS);
+    assertThat(cluster.image().partition(topic, 0).orElseThrow().leader())
+        .isEqualTo(PartitionImage.NO_LEADER);
+
+    cluster.forEachPartition(
+        (id, partition) -> change(id, partition, partition.isr().getFirst(), IsrTrust.FULL));
+    cluster.pass(3 * SETTLE_SECONDS);
+    assertThat(replicasOn(4)).isEqualTo(6);
+  }
+
+  private void change(PartitionId id, PartitionImage before, int leader, IsrTrust trust) {
+    var state =
+        new MetadataRecord.LeaderAndIsr(
+            id.partition(),
+            leader,
+            before.isr(),
+            before.elr(),
+            before.leaderEpoch() + 1,
+            before.partitionEpoch() + 1,
+            trust);
+    cluster.apply(
+        List.of(
+            new MetadataRecord.PartitionChanged(
+                id.topicId(), id.partition(), before.led(state), Causes.UNRECORDED)));
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  * @param silent those that count as away only because they have not reported their disks
  * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
  *     are not urgent wait for it
- * @param isStill whether no broker and no operator has changed anything for a while
+ * @param isStill whether no broker and no operator has changed anything for a while, and no
+ *     election after a crash is under way
  * @param pins how many there are, so that a release leads to a plan
  */
 public record PlanningConditions(
@@ -78,8 +80,23 @@ public record PlanningConditions(
         lostDirectories,
         awaited,
         HoldReasons.of(image),
-        isStill,
+        isStill && !comparesLogs(image),
         image.balancer().pinned().size());
+  }
+
+  /**
+   * Whether a partition is about to get a leader, once the logs of its crashed replicas are
+   * compared. It cannot move until then, so a plan would leave it out and count as complete.
+   */
+  private static boolean comparesLogs(ClusterImage image) {
+    return image.topics().values().stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .filter(partition ->
+            partition.leader() == PartitionImage.NO_LEADER
+                && partition.replicaStates().isEmpty()
+                && !partition.trust().mayHaveOlderFiles())
+        .flatMap(partition -> partition.trust().crashed().stream())
+        .anyMatch(id -> image.broker(id).filter(BrokerImage::isActive).isPresent());
   }
 
   /** The brokers that an operator is removing. */
