@@ -158,9 +158,12 @@ class ConsoleTest {
                       List.of(new EntityData().setEntityType("client-id").setEntityName("c")))
                   .setOps(List.of(new OpData().setKey("request_percentage").setValue(50)));
           node.send(new AlterClientQuotasRequestData().setEntries(List.of(quota)));
-          // Only a request that waits for the disk takes time in the simulated world.
-          quota.ops().getFirst().setValue(60);
-          node.send(new AlterClientQuotasRequestData().setEntries(List.of(quota)));
+          // Only a request that waits for the disk takes time in the simulated world, and not each
+          // does.
+          for (int percentage = 51; percentage <= 70; percentage++) {
+            quota.ops().getFirst().setValue(percentage);
+            node.send(new AlterClientQuotasRequestData().setEntries(List.of(quota)));
+          }
           String client = "{user=\"\",client_id=\"c\"}";
           assertThat(node.samples())
               .containsKey("kafka_server_request_request_time" + client)

@@ -143,8 +143,10 @@ final class ImageInvariants {
           topic,
           partition);
     } else if (!partition.trust().mayHaveOlderFiles()) {
+      // A replica that has crashed leads only after the comparison of the logs.
       require(
-          isr.stream().allMatch(id -> isFenced(image, id)),
+          isr.stream()
+              .allMatch(id -> isFenced(image, id) || partition.trust().crashed().contains(id)),
           "nobody leads although one could",
           topic,
           partition);

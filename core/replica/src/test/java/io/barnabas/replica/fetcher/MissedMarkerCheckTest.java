@@ -172,7 +172,11 @@ class MissedMarkerCheckTest {
   void itBeginsAgainIfItsLeaderStartsJustBehindARecordThatMayDiffer(
       long highWatermark, int nextEpoch, boolean beginsAgain) {
     run(replica -> {
-      assertThat(endAfter(replica, ofTransaction(0), 0)).isOne();
+      ByteBuffer idempotent =
+          MemoryRecords.withIdempotentRecords(
+                  0, Compression.NONE, PRODUCER, (short) 0, 0, 0, new SimpleRecord(new byte[1]))
+              .buffer();
+      assertThat(endAfter(replica, idempotent, 0)).isOne();
       replica.log().flush();
       assertThat(endAfter(replica, ByteBuffer.allocate(0), highWatermark)).isOne();
       ByteBuffer next = plain(1).putInt(BatchFormat.LEADER_EPOCH, nextEpoch);

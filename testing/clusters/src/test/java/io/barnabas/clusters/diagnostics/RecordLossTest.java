@@ -22,6 +22,7 @@ import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.world.simulated.filesystem.CrashMode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -38,6 +39,7 @@ class RecordLossTest {
     private final Tools tools = new Tools(this);
     private final Operator operator = new Operator(this, new Client(this, "operator"));
     private int producers;
+    private final Map<TopicPartition, Long> firstLostOffsets = new HashMap<>();
 
     Run(Consumer<Run> script) {
       super(0, 3, Map.of());
@@ -81,6 +83,7 @@ class RecordLossTest {
     /** Each partition keeps one more record, and node 1 sets the later ones aside. */
     void lose(List<TopicPartition> partitions) {
       write(partitions);
+      partitions.forEach(each -> firstLostOffsets.put(each, logEnd(each).orElseThrow()));
       nodes().kill(2, CrashMode.KEEP_ALL);
       write(partitions);
       for (TopicPartition each : partitions) {
@@ -133,9 +136,10 @@ class RecordLossTest {
     return explanation.findings().stream().filter(it -> it.is(TopicCause.RECORDS_LOST)).toList();
   }
 
-  private static void assertNames(Finding finding, TopicPartition id) {
+  private static void assertNames(Run run, Finding finding, TopicPartition id) {
     assertThat(finding.what()).contains(id.toString());
-    assertThat(finding.why().orElseThrow()).contains("node 1", "offsets 1 to ");
+    assertThat(finding.why().orElseThrow())
+        .contains("node 1", "offsets %s to ".formatted(run.firstLostOffsets.get(id)));
     assertThat(finding.steps())
         .map(step -> step.command().orElseThrow())
         .satisfiesExactly(
@@ -168,12 +172,13 @@ class RecordLossTest {
                       });
               for (Explanation each : ofBoth) {
                 assertThat(losses(each))
-                    .satisfiesExactly(it -> assertNames(it, FIRST), it -> assertNames(it, SECOND));
+                    .satisfiesExactly(
+                        it -> assertNames(run, it, FIRST), it -> assertNames(run, it, SECOND));
               }
               Explanation ofSecond =
                   tools.insist(
                       "explain", it -> TopicExplainer.partition(tools.admin(), it, "t", 1));
-              assertThat(losses(ofSecond)).satisfiesExactly(it -> assertNames(it, SECOND));
+              assertThat(losses(ofSecond)).satisfiesExactly(it -> assertNames(run, it, SECOND));
 
               assertThat(run.accept(FIRST).accepted()).hasSize(1);
               assertThat(run.reported()).containsExactly(SECOND);

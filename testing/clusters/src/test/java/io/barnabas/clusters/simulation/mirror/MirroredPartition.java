@@ -203,8 +203,10 @@ final class MirroredPartition {
         copy,
         copy.end());
     if (!source.isCompacted(id.topic()) && !source.shared(id.topic()).hasRetention()) {
-      // The copy may have followed a trim that the source did not confirm, and then lost.
-      long start = Math.min(copy.start(), deletedTo());
+      // The copy may have followed a trim that the source did not confirm, and then lost. It then
+      // begins with a later batch, even if its log start has not moved.
+      long first = copy.entries().isEmpty() ? copy.end() : copy.entries().firstKey();
+      long start = Math.min(first, deletedTo());
       CommittedNames.requireAll(
           CommittedNames.readFrom(start, source, source.operator().client(), name()),
           CommittedNames.readAll(target, target.operator().client(), name()));
