@@ -65,16 +65,6 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /** How long after a start disk space is reserved. The start itself has more urgent writes. */
   private static final long RESERVE_DELAY_MS = 3_000;
 
-  private static final String CORRUPT_JOURNAL =
-      "The journal was corrupt. Recovery has replayed what it could read.";
-  private static final String MIXED_JOURNAL =
-      "The data directory was copied over another one. Recovery has replayed only what belongs to"
-          + " its segments.";
-  private static final String MIXED =
-      "{} has files of two copies of a data directory. Leftovers are set aside, and its replicas"
-          + " do not count as complete. Next time copy into an empty directory, or with"
-          + " 'rsync --delete'";
-
   private final WatchedDisk disk;
   private final Path path;
   private final Closeable held;
@@ -113,7 +103,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     boolean wasClean = !replay.isMixed() && BrokerEpochs.isLeftIn(disk, path);
     files = DirectoryFiles.read(disk, path, wasClean);
     if (replay.isMixed() || !replay.isWhole()) {
-      distrust(new DamagedFolders(world, disk, path, reserve), replay.isMixed());
+      new UntrustedFiles(disk, path, files, reserve).setAside(world, replay.isMixed());
     }
     JournalReplay.remove(disk, path, mark);
     stamp.renew();
@@ -136,22 +126,6 @@ public final class LogDirectory implements DataDirectory, Closeable {
             ? Optional.of(new Cleaner(world, options.cleaner(), path, logs.parts()))
             : Optional.empty();
     retentionCheckedNanos = world.clock().nanoTime();
-  }
-
-  /**
-   * Notes that any log may lack records, and sets aside what recovery must not use. The evidence of
-   * a mixed directory goes last, so that an interrupted start does all of this again.
-   */
-  private void distrust(DamagedFolders damaged, boolean isMixed) throws IOException {
-    reserve.write(files.unflushed()::noteAll);
-    if (!isMixed) {
-      JournalReplay.setAside(disk, path, damaged.forJournal(CORRUPT_JOURNAL));
-      return;
-    }
-    LOG.warn(MIXED, path);
-    new LeftoverSegments(disk, files, damaged).setAside();
-    JournalReplay.setAside(disk, path, damaged.forJournal(MIXED_JOURNAL));
-    BrokerEpochs.forgetCleanStop(disk, path);
   }
 
   private JournalReplay.Outcome replay(World world, JournalMarker mark, boolean isMixed)

@@ -1,0 +1,46 @@
+package io.barnabas.log;
+
+import io.barnabas.log.directory.BrokerEpochs;
+import io.barnabas.log.directory.DamagedFolders;
+import io.barnabas.log.directory.DirectoryFiles;
+import io.barnabas.log.disk.ReservedSpace;
+import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.journal.JournalReplay;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a start does with a data directory whose journal is corrupt, or that is a mix of two copies.
+ */
+record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, ReservedSpace reserve) {
+  private static final Logger LOG = LoggerFactory.getLogger(UntrustedFiles.class);
+  private static final String CORRUPT_JOURNAL =
+      "The journal was corrupt. Recovery has replayed what it could read.";
+  private static final String MIXED_JOURNAL =
+      "The data directory was copied over another one. Recovery has replayed only what belongs to"
+          + " its segments.";
+  private static final String MIXED =
+      "{} has files of two copies of a data directory. Leftovers are set aside, and its replicas"
+          + " do not count as complete. Next time copy into an empty directory, or with"
+          + " 'rsync --delete'";
+
+  /**
+   * Notes that any log may lack records, and sets aside what recovery must not use. The evidence of
+   * a mixed directory goes last, so that an interrupted start does all of this again.
+   */
+  void setAside(World world, boolean isMixed) throws IOException {
+    DamagedFolders damaged = new DamagedFolders(world, disk, path, reserve);
+    reserve.write(files.unflushed()::noteAll);
+    if (!isMixed) {
+      JournalReplay.setAside(disk, path, damaged.forJournal(CORRUPT_JOURNAL));
+      return;
+    }
+    LOG.warn(MIXED, path);
+    new LeftoverSegments(disk, files, damaged).setAside();
+    JournalReplay.setAside(disk, path, damaged.forJournal(MIXED_JOURNAL));
+    BrokerEpochs.forgetCleanStop(disk, path);
+  }
+}
