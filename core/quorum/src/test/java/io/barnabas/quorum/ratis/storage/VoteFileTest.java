@@ -77,9 +77,15 @@ class VoteFileTest {
           Files.createSymbolicLink(current.resolve(VoteFile.NAME + ".tmp"), Path.of("/dev/full"));
       assertThatThrownBy(() -> division.getRaftLog().persistMetadata(last))
           .isInstanceOf(IOException.class);
-      nodes.get(1).witness().await(seen -> !seen.failures().isEmpty());
-      Files.delete(next);
       assertThat(division.getRaftLog().loadMetadata()).isEqualTo(newer);
+      Files.delete(next);
+      Witness.Seen resumed =
+          nodes
+              .get(1)
+              .witness()
+              .await(
+                  seen -> seen.active() && seen.leaderships().getLast().epoch() > newer.getTerm());
+      assertThat(resumed.failures()).isEmpty();
       nodes.stop(1);
       nodes.start(1);
       assertThat(nodes.get(1).witness().await(Witness.Seen::active).entries()).isEqualTo(entries);
