@@ -37,6 +37,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
 /** The inspection reads all files of a log with code of its own, and names the damage in them. */
@@ -95,6 +98,33 @@ class InspectionTest {
       assertThat(inspection.totals().files()).isGreaterThan(6);
       inspection.folder(DIRECTORY);
       assertThat(damages).isEmpty();
+    });
+  }
+
+  @Test
+  void aCorruptBatchThatWasSetAsideIsNamedWithItsOwnOffsets() {
+    run(machine -> {
+      SimulatedDisk disk = machine.disk();
+      byte[] batch =
+          Utils.toArray(
+              MemoryRecords.withRecords(
+                      10,
+                      Compression.NONE,
+                      0,
+                      new SimpleRecord(new byte[1]),
+                      new SimpleRecord(new byte[1]))
+                  .buffer());
+      batch[batch.length - 1] ^= 1;
+      Path file = Path.of("/00000000000000000000.log");
+      try (DiskFile out = disk.openForAppend(file)) {
+        out.append(ByteBuffer.wrap(batch));
+      }
+      try (BatchReader reader = BatchReader.open(disk, file)) {
+        assertThat(reader.next())
+            .contains(
+                new Corruption(
+                    file, 0, batch.length, 10, 11, "is a batch that does not match its checksum"));
+      }
     });
   }
 

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "accept-loss",
     description = {
       "Accept that partitions have lost acknowledged records, so that the status is well again.",
+      "Consumers that have stopped at a corrupt batch then skip it.",
       "The set-aside files stay, and 'barnabas log export' still reads them.",
       "The exit code is 3 if some nodes did not confirm: repeat the command when they are back."
     })
@@ -59,7 +60,7 @@ final class AcceptLossCommand extends ClientCommand.WithReports {
               .formatted(Amounts.count(outcome.unlisted(), "further folder")));
     }
     if (outcome.missing().isEmpty()) {
-      out.line("These partitions have no unaccepted loss.");
+      out.line("No loss is left to accept in these partitions.");
       return;
     }
     outcome.missing().forEach(node -> out.line(node.message()));

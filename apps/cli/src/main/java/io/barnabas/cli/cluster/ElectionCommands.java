@@ -75,8 +75,9 @@ final class ElectionCommands {
         "Run an unclean election: the running replica with the newest records leads an offline"
             + " partition. It first shows what each replica would lose.",
         "A corrupt replica copies what it lacks from the running replicas, and skips the rest. One"
-            + " whose data directory is gone begins empty. All others, stopped ones too, then set"
-            + " their files aside and copy its log.",
+            + " whose data directory is gone begins empty. In these two cases all others, stopped"
+            + " ones too, set their files aside and copy its log. Otherwise they set aside only the"
+            + " records that it lacks.",
         "Acknowledged records that the new leader lacks or cannot read are lost."
       })
   static final class Unclean extends ClientCommand.WithReports {

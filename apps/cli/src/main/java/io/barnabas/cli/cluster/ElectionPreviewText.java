@@ -38,6 +38,12 @@ final class ElectionPreviewText {
           each.lostOffsets());
     }
     out.line(table);
+    List<Integer> absent = nodes(partition, it -> it.isEligible() && isAbsent(it));
+    if (!absent.isEmpty()) {
+      out.line(
+          "The full loss is unknown. More acknowledged records may be on %s, in the ISR or the ELR, and an election loses them."
+              .formatted(Amounts.nodes(absent)));
+    }
     out.line(
         partition
             .chosenReplica()
@@ -48,12 +54,6 @@ final class ElectionPreviewText {
       out.line(
           "The ambiguous tail on %s is not counted. Its records may have been acknowledged."
               .formatted(Amounts.nodes(ambiguous)));
-    }
-    List<Integer> absent = nodes(partition, it -> it.isEligible() && isAbsent(it));
-    if (!absent.isEmpty()) {
-      out.line(
-          "More acknowledged records may be on %s, in the ISR or the ELR. An election loses them."
-              .formatted(Amounts.nodes(absent)));
     }
   }
 

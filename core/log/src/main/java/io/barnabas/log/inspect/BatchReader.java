@@ -122,14 +122,19 @@ public final class BatchReader implements Closeable {
       next = later == null ? end : later.position();
     }
     long lastOffset = later == null ? -1 : Math.max(notBelow, later.baseOffset()) - 1;
+    long firstOffset = notBelow;
     String what = "is no batch";
     if (header != null && possible) {
+      // A set-aside file has the name of its segment, which may have begun long before its first
+      // batch.
+      boolean beginsFile = position == 0 && (later == null || header.baseOffset() <= lastOffset);
+      firstOffset = beginsFile ? header.baseOffset() : notBelow;
       what = "is a batch that does not match its checksum";
       lastOffset = later == null && next == end ? header.lastOffset() : lastOffset;
     } else if (end - position < BatchHeader.BYTES) {
       what = "is the beginning of a batch";
     }
-    return new Corruption(path, position, next - position, notBelow, lastOffset, what);
+    return new Corruption(path, position, next - position, firstOffset, lastOffset, what);
   }
 
   private @Nullable BatchHeader search(long from) throws IOException {

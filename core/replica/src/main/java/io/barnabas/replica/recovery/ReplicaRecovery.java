@@ -306,9 +306,15 @@ public final class ReplicaRecovery {
               + " offsets. %s ends the wait. %s")
           .formatted(completeCopies(known), command, replica.describe());
     } else if (reliance(known) == Reliance.SOLE) {
-      return ("its data is corrupt, and no other replica is known to have all of it. %s accepts"
-              + " the loss. %s")
-          .formatted(command, replica.describe());
+      boolean goesOn =
+          node.links().skipsLostRecords()
+              && replica.inspection().condition() != LogCondition.MISSING;
+      String next =
+          goesOn
+              ? "It recovers by itself unless a node with a replica is down; then %s ends the wait."
+              : "%s gives up what is unreadable.";
+      return "its data is corrupt, and no other replica is known to have all of it. %s %s"
+          .formatted(next.formatted(command), replica.describe());
     }
     return "its data is corrupt, and will be copied from the leader: " + replica.describe();
   }
