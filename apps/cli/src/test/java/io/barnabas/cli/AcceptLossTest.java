@@ -27,10 +27,6 @@ class AcceptLossTest {
       {"partition":1,"timestamp":1003,"value":"two\\nlines \\u001b \\u202e \\ud83d\\ude00"}
       """;
 
-  private static final String JAAS =
-      "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\""
-          + " password=\"secret\";";
-
   @TempDir private Path directory;
 
   /** Writes the records and truncates them, as a follower does. Returns them as they were read. */
@@ -110,7 +106,9 @@ class AcceptLossTest {
         Files.writeString(
             directory.resolve(user + ".properties"),
             "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config="
-                + JAAS.formatted(user));
+                + ("org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\""
+                        + " password=\"secret\";")
+                    .formatted(user));
     return new Terminal("-b %s --client-config %s".formatted(node.address(), file));
   }
 

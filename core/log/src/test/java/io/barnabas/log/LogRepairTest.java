@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
@@ -77,7 +78,7 @@ class LogRepairTest {
   }
 
   private static void append(PartitionLog log, int epoch, int offset) throws IOException {
-    byte[] value = "%s@%02x".formatted(epoch, offset).getBytes(UTF_8);
+    byte[] value = String.format(Locale.ROOT, "%s@%02x", epoch, offset).getBytes(UTF_8);
     log.append(
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, value)).buffer(),
         new AppendContext(epoch, Origin.CLIENT));
@@ -90,7 +91,8 @@ class LogRepairTest {
   private void flip(Path directory, int offset, int position) throws IOException {
     world
         .disk()
-        .corrupt(segment(directory, offset / 4 * 4), (long) offset % 4 * BATCH_BYTES + position, 1);
+        .corrupt(
+            segment(directory, offset / 4 * 4L), (long) offset % 4 * BATCH_BYTES + position, 1);
   }
 
   private void flipValue(Path directory, int offset) throws IOException {
@@ -120,7 +122,7 @@ class LogRepairTest {
           for (var record : MemoryRecords.readableRecords(bytes).records()) {
             int epoch = log.epochOf(record.offset()).value();
             assertThat(UTF_8.decode(record.value()).toString())
-                .isEqualTo("%s@%02x".formatted(epoch, record.offset()));
+                .isEqualTo(String.format(Locale.ROOT, "%s@%02x", epoch, record.offset()));
             epochs[(int) record.offset()] = (char) ('0' + epoch);
           }
         }

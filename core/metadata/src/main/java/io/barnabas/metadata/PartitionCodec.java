@@ -104,6 +104,7 @@ final class PartitionCodec {
         isExplicit ? readTrust(in) : LegacyRecoveryCodec.trust(in.bool()));
   }
 
+  @SuppressWarnings("EnumOrdinal") // A test pins the ordinals.
   private static void writeReplica(RecordOutput out, ReplicaState replica) {
     out.count(replica.broker());
     out.count(replica.health().ordinal());
@@ -114,6 +115,7 @@ final class PartitionCodec {
     return new ReplicaState(in.count(), constant(HEALTHS, in.count()), in.count());
   }
 
+  @SuppressWarnings("EnumOrdinal") // A test pins the ordinals.
   private static void writeTrust(RecordOutput out, IsrTrust trust) {
     out.count(trust.comparison().ordinal());
     writeBrokers(out, trust.crashed());

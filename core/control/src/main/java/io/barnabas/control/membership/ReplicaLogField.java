@@ -27,6 +27,7 @@ public final class ReplicaLogField {
   }
 
   /** For a log that is not served. The response has an error. */
+  @SuppressWarnings("EnumOrdinal") // A test pins the ordinals.
   public static void putUnserved(ListOffsetsPartitionResponse response, ReplicaLog log) {
     if (log.condition() == LogCondition.AMBIGUOUS_TAIL) {
       response.setOffset(log.endOffset()).setLeaderEpoch(log.readableEnd().epoch());

@@ -161,6 +161,6 @@ final class SegmentScanner {
     BatchCursor next = segment.cursor(batch.position() + batch.size());
     return next.advance() && next.isPlausible(expected)
         ? next.baseOffset() >= end
-        : end == nextBaseOffset || known.isBatchEnd(end) || followsUnreadable || !known.isDense();
+        : (end == nextBaseOffset || known.isBatchEnd(end) || followsUnreadable || !known.isDense());
   }
 }

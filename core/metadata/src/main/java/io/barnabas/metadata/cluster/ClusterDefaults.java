@@ -65,7 +65,7 @@ public final class ClusterDefaults {
       }
     }
     records.add(changed(Elections.MIN_INSYNC_REPLICAS, MIN_INSYNC_REPLICAS));
-    return records;
+    return List.copyOf(records);
   }
 
   /**

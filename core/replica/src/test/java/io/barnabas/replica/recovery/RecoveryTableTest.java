@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.recovery.Reliance;
 import io.barnabas.log.segment.LogCondition;
+import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.replica.recovery.RecoveryTable.Row;
 import io.barnabas.replica.recovery.RecoveryTable.Situation;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The table is complete and safe. {@code -Ddocs.rewrite=true} writes it into the manual. */
@@ -26,6 +28,18 @@ class RecoveryTableTest {
       | health | log | reliance | other replicas | action | why |
       | --- | --- | --- | --- | --- | --- |
       """;
+
+  /** The metadata stores these ordinals, and nodes send them to each other. */
+  @Test
+  void theStatesKeepTheirOrder() {
+    assertThat(Stream.of(ReplicaHealth.values()).map(Enum::name))
+        .startsWith("INTACT", "CORRUPT", "SUPERSEDED", "LOSS_ACCEPTED");
+    assertThat(Stream.of(IsrTrust.Comparison.values()).map(Enum::name))
+        .startsWith("NONE", "OLDER_FILES", "ALL_REPLICAS");
+    assertThat(Stream.of(LogCondition.values()).map(Enum::name))
+        .startsWith(
+            "INTACT", "TORN_TAIL", "AMBIGUOUS_TAIL", "LOST_TAIL", "OUTDATED", "CORRUPT", "MISSING");
+  }
 
   private static List<Situation> all() {
     List<Situation> all = new ArrayList<>();

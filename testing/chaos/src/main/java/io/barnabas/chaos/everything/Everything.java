@@ -37,7 +37,6 @@ public final class Everything {
   private static final int PER_SECOND = 10;
   private static final int LONG_RUN_SECONDS = 900;
 
-  private final ClusterProcess cluster;
   private final Workload work;
   private final Admin admin;
   private final Tally tally = new Tally();
@@ -52,7 +51,7 @@ public final class Everything {
   private final VerdictWatch verdicts;
 
   public Everything(ClusterProcess cluster, Surroundings around, Workload work, Admin admin) {
-    this.cluster = cluster;
+
     this.work = work;
     this.admin = admin;
     Shell shell = new Shell(around, cluster.bootstrapServers());

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
@@ -243,7 +244,7 @@ class ObsoleteStraysTest {
           LIMIT_MS,
           () -> absence.partition().isr().containsAll(absence.partition().replicas()));
       cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(5));
-      assertThat(absence.machine().disk().list(second.getParent()))
+      assertThat(absence.machine().disk().list(Objects.requireNonNull(second.getParent())))
           .filteredOn(name -> name.toString().startsWith("t-0"))
           .hasSize(wasInSync ? 0 : 1);
     });

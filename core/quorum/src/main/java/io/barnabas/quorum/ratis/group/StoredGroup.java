@@ -318,7 +318,7 @@ public final class StoredGroup implements StoredEntries {
         return List.of();
       }
     }
-    return stale;
+    return List.copyOf(stale);
   }
 
   /**

@@ -68,7 +68,8 @@ public final class Invariants implements SimulatedFeature {
 
   private final Simulation run;
   private final Nodes nodes;
-  private final Map<SimulatedMachine, Optional<WatchedNode>> byMachine = new IdentityHashMap<>();
+  private final IdentityHashMap<SimulatedMachine, Optional<WatchedNode>> byMachine =
+      new IdentityHashMap<>();
   private final Map<Integer, WatchedNode> byId = new HashMap<>();
   private final Map<Part, WatchedPartition> partitions = new HashMap<>();
 

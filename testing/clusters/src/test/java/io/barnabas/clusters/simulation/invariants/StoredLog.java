@@ -10,7 +10,6 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,7 +24,7 @@ final class StoredLog {
   }
 
   private final SimulatedDisk disk;
-  private Map<Segment, ReadSegment> segments = new IdentityHashMap<>();
+  private IdentityHashMap<Segment, ReadSegment> segments = new IdentityHashMap<>();
   private List<StoredBatch> batches = new ArrayList<>();
   private LogState state;
 
@@ -78,7 +77,7 @@ final class StoredLog {
   void read(LogState next) throws IOException {
     int first = state.segments().size() - 1;
     boolean isContinued = isContinuedBy(next);
-    Map<Segment, ReadSegment> known = segments;
+    IdentityHashMap<Segment, ReadSegment> known = segments;
     if (!isContinued) {
       first = 0;
       segments = new IdentityHashMap<>();
