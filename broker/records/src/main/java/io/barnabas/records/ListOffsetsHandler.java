@@ -147,7 +147,8 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     try {
       Replica replica = lookup.require(name);
       if (isSummarized) {
-        ReplicaLogField.putHighWatermark(response, replica.highWatermark());
+        ReplicaLogField.putServed(
+            response, replica.view().logStartOffset(), replica.highWatermark());
       }
       search =
           replica.findOffset(

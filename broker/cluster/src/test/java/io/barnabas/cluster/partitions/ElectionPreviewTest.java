@@ -32,7 +32,7 @@ class ElectionPreviewTest {
 
   @Test
   void anEndThatOnlyACheckpointNamesCountsForAllReplicas() {
-    var corrupt = new ReplicaLog(LogCondition.CORRUPT, new EpochEnd(5, 50), 0, 60, 3);
+    var corrupt = new ReplicaLog(LogCondition.CORRUPT, new EpochEnd(5, 50), 0, 0, 60, 3);
     assertThat(losses(corrupt, ReplicaLog.intact(new EpochEnd(4, 8), 8))).containsExactly(13L, 52L);
   }
 

@@ -71,13 +71,15 @@ public final class LogComparison {
     List<Integer> best = withNewestRecord(candidates, logs);
     ReplicaLog bestLog = log(logs, best.getFirst());
     // Another replica may have records of a later epoch in place of committed ones. It is known to
-    // have all that the best candidate has only if it continues the same epoch.
+    // have all that the best candidate has only if it continues the same epoch. With an earlier
+    // start it has missed a deletion, and would serve the deleted records again.
     List<Integer> longer =
         intact.stream()
             .filter(broker -> !isMirrored && partition.isCleanSince(bestLog.readableEnd().epoch()))
             .filter(
                 broker -> log(logs, broker).readableEnd().epoch() == bestLog.readableEnd().epoch())
             .filter(broker -> log(logs, broker).endOffset() > bestLog.endOffset())
+            .filter(broker -> log(logs, broker).startOffset() >= bestLog.startOffset())
             .toList();
     return longer.isEmpty() ? best : withNewestRecord(longer, logs).subList(0, 1);
   }

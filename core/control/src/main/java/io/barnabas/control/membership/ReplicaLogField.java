@@ -22,7 +22,9 @@ public final class ReplicaLogField {
   private ReplicaLogField() {}
 
   /** For a log that is served. The response's own fields have its end. */
-  public static void putHighWatermark(ListOffsetsPartitionResponse response, long highWatermark) {
+  public static void putServed(
+      ListOffsetsPartitionResponse response, long startOffset, long highWatermark) {
+    TaggedField.LOG_START_OFFSET.putLong(response, startOffset);
     TaggedField.HIGH_WATERMARK.putLong(response, highWatermark);
   }
 
@@ -49,7 +51,8 @@ public final class ReplicaLogField {
     Errors error = Errors.forCode(response.errorCode());
     if (error == Errors.NONE) {
       return Optional.of(
-          ReplicaLog.intact(end, TaggedField.HIGH_WATERMARK.findLong(response).orElse(0)));
+          ReplicaLog.intact(end, TaggedField.HIGH_WATERMARK.findLong(response).orElse(0))
+              .startingAt(TaggedField.LOG_START_OFFSET.findLong(response).orElse(0)));
     }
     return TaggedField.UNSERVED_LOG
         .find(response)
@@ -59,6 +62,7 @@ public final class ReplicaLogField {
             new ReplicaLog(
                 CONDITIONS.get(bytes.get()),
                 new EpochEnd(bytes.getInt(), bytes.getLong()),
+                0,
                 0,
                 bytes.getLong(),
                 bytes.getLong()))

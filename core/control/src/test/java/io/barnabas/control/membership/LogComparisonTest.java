@@ -48,7 +48,7 @@ class LogComparisonTest {
   }
 
   private static ReplicaLog damaged(LogCondition condition, long endOffset, long knownEndOffset) {
-    return new ReplicaLog(condition, new EpochEnd(5, endOffset), 0, knownEndOffset, 0);
+    return new ReplicaLog(condition, new EpochEnd(5, endOffset), 0, 0, knownEndOffset, 0);
   }
 
   private static List<Integer> early(PartitionImage partition, Map<Integer, ReplicaLog> logs) {
@@ -86,6 +86,14 @@ class LogComparisonTest {
     assertThat(late(crashed(1), Map.of(1, intact(5, 5), 2, intact(5, 8), 3, intact(6, 9))))
         .containsExactly(2);
     assertThat(late(crashed(1), Map.of(1, intact(5, 5), 3, intact(6, 9)))).containsExactly(1);
+  }
+
+  @Test
+  void aReplicaOutsideTheIsrThatHasMissedADeletionDoesNotLead() {
+    ReplicaLog trimmed = intact(5, 5).startingAt(3);
+    assertThat(late(crashed(1), Map.of(1, trimmed, 2, intact(5, 8)))).containsExactly(1);
+    assertThat(late(crashed(1), Map.of(1, trimmed, 2, intact(5, 8).startingAt(3))))
+        .containsExactly(2);
   }
 
   @Test

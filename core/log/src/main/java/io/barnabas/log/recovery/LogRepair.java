@@ -105,7 +105,8 @@ public final class LogRepair {
             .filter(hole -> hole.epochAfter().isPresent())
             .mapToLong(hole -> wanted(hole).count())
             .sum();
-    return new ReplicaLog(condition, end, 0, Math.max(knownEndOffset, end.endOffset()), unreadable);
+    return new ReplicaLog(
+        condition, end, 0, 0, Math.max(knownEndOffset, end.endOffset()), unreadable);
   }
 
   /** The offsets that the log has had, and for which no batch was found so far. */

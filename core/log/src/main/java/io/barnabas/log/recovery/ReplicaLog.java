@@ -8,6 +8,7 @@ import java.util.Comparator;
  * What a replica has of a partition's log, for a comparison with the other replicas.
  *
  * @param readableEnd behind the last readable batch, with that batch's leader epoch
+ * @param startOffset the log start offset; 0 if the log is not served
  * @param highWatermark as far as the replica knows it; 0 if its log is not open
  * @param knownEndOffset up to which the replica is known to have had records, or should have
  * @param unreadableOffsets how many offsets below the readable end it is known to lack
@@ -15,6 +16,7 @@ import java.util.Comparator;
 public record ReplicaLog(
     LogCondition condition,
     EpochEnd readableEnd,
+    long startOffset,
     long highWatermark,
     long knownEndOffset,
     long unreadableOffsets) {
@@ -24,12 +26,19 @@ public record ReplicaLog(
           .thenComparingLong(ReplicaLog::endOffset);
 
   public static ReplicaLog intact(EpochEnd end, long highWatermark) {
-    return new ReplicaLog(LogCondition.INTACT, end, highWatermark, end.endOffset(), 0);
+    return new ReplicaLog(LogCondition.INTACT, end, 0, highWatermark, end.endOffset(), 0);
+  }
+
+  /** The same log without the records below an offset. */
+  public ReplicaLog startingAt(long offset) {
+    return new ReplicaLog(
+        condition, readableEnd, offset, highWatermark, knownEndOffset, unreadableOffsets);
   }
 
   /** A log whose tail may or may not have been acknowledged. */
   public static ReplicaLog ambiguous(EpochEnd readableEnd) {
-    return new ReplicaLog(LogCondition.AMBIGUOUS_TAIL, readableEnd, 0, readableEnd.endOffset(), 0);
+    return new ReplicaLog(
+        LogCondition.AMBIGUOUS_TAIL, readableEnd, 0, 0, readableEnd.endOffset(), 0);
   }
 
   public boolean isIntact() {

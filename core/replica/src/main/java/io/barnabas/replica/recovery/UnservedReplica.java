@@ -184,6 +184,7 @@ final class UnservedReplica {
                             finding.condition(),
                             end,
                             0,
+                            0,
                             Math.max(knownEndOffset, end.endOffset()),
                             0));
             default -> surveyed;

@@ -49,6 +49,8 @@ public enum TaggedField {
   HIGH_WATERMARK(
       "ListOffsetsResponse", 10_000, "a replica's high watermark, beside its log end offset"),
   UNSERVED_LOG("ListOffsetsResponse", 10_001, "what can be read of a log that is not served"),
+  LOG_START_OFFSET(
+      "ListOffsetsResponse", 10_002, "a replica's log start offset, beside its log end offset"),
   COMPACTED_END("FetchRequest, FetchResponse", 10_000, "how far replicas have compacted"),
   RANGE_NOT_BEFORE(
       "WriteShareGroupStateRequest, ReadShareGroupStateResponse",
