@@ -177,6 +177,14 @@ final class WatchedPartition {
       return;
     }
     PartitionImage partition = metadata.get();
+    Progress leader = replicas.get(partition.leader());
+    // A log is not read during its maintenance, so it may not be known yet what the leader has
+    // lost.
+    if (leader != null
+        && leader.loss != Loss.NONE
+        && leader.replica.role().leaderEpoch() < partition.leaderEpoch()) {
+      return;
+    }
     CommittedLog log = committedIn(partition.leaderEpoch());
     for (Progress each : replicas.values()) {
       WatchedReplica replica = each.replica;
