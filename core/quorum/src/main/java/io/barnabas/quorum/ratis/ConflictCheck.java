@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class ConflictCheck {
   private static final long ASK_AGAIN_NANOS = 1_000_000_000L;
 
+  /**
+   * A voter with an older copy can lead again in an epoch that it has led before. That looks like
+   * no change of the leader, so the comparison is repeated.
+   */
+  private static final long COMPARE_AGAIN_NANOS = 10_000_000_000L;
+
   /** Greets the voters with a claim. */
   interface Voters extends Function<Claim, CompletableFuture<Collection<Response>>> {}
 
@@ -72,6 +78,10 @@ final class ConflictCheck {
    * @return whether the group is suspended
    */
   boolean suspends(RatisGroup group, Voters voters) throws IOException {
+    if (!group.leadership().equals(compared)
+        || clock.nanoTime() - askAtNanos >= COMPARE_AGAIN_NANOS) {
+      compared = Leadership.NONE;
+    }
     Request open = request;
     if (open != null && open.responses().isDone()) {
       request = null;
