@@ -106,7 +106,10 @@ class InterruptedElectionTest {
             world.heal(follower, other);
             world.silenceOneWay(other, follower);
           }
+          // Node 2 runs but could not be read, so the election alone does not accept the loss.
+          it.await("node 1 reports its loss", () -> it.isServed() && !it.lossMarkers(1).isEmpty());
           it.sleepMs(500);
+          it.acceptLoss(1);
           it.awaitServes(1, it.acknowledgedExcept(4, 5));
           cluster.heal(2);
           it.write(1);

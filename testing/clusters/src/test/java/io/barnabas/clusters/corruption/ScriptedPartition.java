@@ -10,6 +10,8 @@ import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.ClusterVersion;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.reports.replicas.AcceptLossRequest;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -323,6 +327,23 @@ final class ScriptedPartition {
 
   List<Path> lossMarkers(int node) throws IOException {
     return FileDamage.lossMarkers(disk(node));
+  }
+
+  /** Accepts the partition's loss on a node, as {@code cluster accept-loss} does. */
+  void acceptLoss(int node) throws IOException {
+    AcceptLossRequest request =
+        new AcceptLossRequest(
+            "t", List.of(0), OptionalLong.of(cluster.world().clock().wallTimeMillis()));
+    try (TestClient client = cluster.client(node)) {
+      DescribeClusterResponseData response =
+          client.call(
+              ApiKeys.DESCRIBE_CLUSTER,
+              2,
+              OperationFields.carrying(request),
+              DescribeClusterResponseData.class);
+      assertThat(OperationFields.response(response, request).orElseThrow().partitions())
+          .containsExactly(0);
+    }
   }
 
   /** Flips a bit near the end of the batch at an offset, where only the checksum shows it. */
