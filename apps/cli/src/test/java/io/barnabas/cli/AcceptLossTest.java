@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,9 +107,8 @@ class AcceptLossTest {
         Files.writeString(
             directory.resolve(user + ".properties"),
             "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config="
-                + ("org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\""
-                        + " password=\"secret\";")
-                    .formatted(user));
+                + ScramLoginModule.class.getName()
+                + " required username=\"%s\" password=\"secret\";".formatted(user));
     return new Terminal("-b %s --client-config %s".formatted(node.address(), file));
   }
 

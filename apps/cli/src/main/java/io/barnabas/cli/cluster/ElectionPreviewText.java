@@ -41,7 +41,8 @@ final class ElectionPreviewText {
     List<Integer> absent = nodes(partition, it -> it.isEligible() && isAbsent(it));
     if (!absent.isEmpty()) {
       out.line(
-          "The full loss is unknown. More acknowledged records may be on %s, in the ISR or the ELR, and an election loses them."
+          ("The full loss is unknown. More acknowledged records may be on %s, in the ISR or the"
+                  + " ELR, and an election loses them.")
               .formatted(Amounts.nodes(absent)));
     }
     out.line(

@@ -159,7 +159,8 @@ final class SegmentScanner {
       return true;
     }
     BatchCursor next = segment.cursor(batch.position() + batch.size());
-    return next.advance() && next.isPlausible(expected)
+    boolean hasNext = next.advance() && next.isPlausible(expected);
+    return hasNext
         ? next.baseOffset() >= end
         : (end == nextBaseOffset || known.isBatchEnd(end) || followsUnreadable || !known.isDense());
   }
