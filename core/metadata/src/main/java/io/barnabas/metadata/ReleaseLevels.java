@@ -35,6 +35,9 @@ public final class ReleaseLevels {
   /** The level from which on topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
 
+  /** The level from which on {@link RemoteSegmentsTopic#RESOURCE} has hidden settings. */
+  public static final short BUCKET_FACTS = 4;
+
   /** The level from which on topics may have the schema IDs of their records checked. */
   public static final short SCHEMA_VALIDATION = 3;
 
@@ -97,6 +100,11 @@ public final class ReleaseLevels {
   /** Whether the cluster is at {@link #BALANCER_MEMORY}. */
   public static boolean hasBalancerMemory(ClusterImage image) {
     return Features.release(image) >= BALANCER_MEMORY;
+  }
+
+  /** Whether the cluster is at {@link #BUCKET_FACTS}. */
+  public static boolean hasBucketFacts(ClusterImage image) {
+    return Features.release(image) >= BUCKET_FACTS;
   }
 
   /** Whether the cluster is at {@link #REPLICA_HEALTH}. */

@@ -1,7 +1,9 @@
 package io.barnabas.metadata;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -13,7 +15,21 @@ public final class RemoteSegmentsTopic {
   /** Stored with a topic's settings, where clients neither see nor change it. */
   public static final String GENERATION = "remote.storage.generation";
 
+  /**
+   * The topic's settings. They also hold facts about the cluster's use of the bucket, which clients
+   * neither see nor change, from {@link ReleaseLevels#BUCKET_FACTS} on.
+   */
+  public static final ConfigResource RESOURCE = new ConfigResource(ConfigResource.Type.TOPIC, NAME);
+
+  private static final Set<String> HIDDEN =
+      Set.of(GENERATION, RestoredSchemas.END_OFFSET, RestoredSchemas.SKIPPED_IDS);
+
   private RemoteSegmentsTopic() {}
+
+  /** The metadata record that stores a fact in the {@link #RESOURCE}. */
+  public static MetadataRecord store(String name, String value) {
+    return new MetadataRecord.ConfigChanged(RESOURCE, name, Optional.of(value));
+  }
 
   /**
    * How often tiering was turned off for a topic. Segments of earlier generations are obsolete.
@@ -32,10 +48,10 @@ public final class RemoteSegmentsTopic {
         : OptionalInt.empty();
   }
 
-  /** Stored settings without the {@link #GENERATION}. */
+  /** Stored settings without those that clients do not see, such as the {@link #GENERATION}. */
   public static Map<String, String> visible(Map<String, String> stored) {
     Map<String, String> visible = new TreeMap<>(stored);
-    visible.remove(GENERATION);
+    visible.keySet().removeAll(HIDDEN);
     return visible;
   }
 
