@@ -4,6 +4,7 @@ import static io.barnabas.log.Samples.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.EpochEnd;
@@ -79,6 +80,24 @@ class PartitionLogTest {
       bad.put(bad.limit() - 2, (byte) 0);
       assertThatThrownBy(() -> log.append(bad, CLIENT)).isInstanceOf(CorruptRecordException.class);
       assertThat(log.view().logEndOffset()).isZero();
+    }
+  }
+
+  /** The leader's copy of a compacted log does not tell that epoch 3 began before the gap's end. */
+  @Test
+  void followerTakesTheEmptyBatchOfAGapWithAnOlderEpoch() throws IOException {
+    try (LogDirectory logs = open()) {
+      PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
+      log.append(batch("of epoch 3"), CLIENT);
+      AppendContext follower = new AppendContext(4, Origin.FOLLOWER);
+      ByteBuffer records = batch("older").putLong(0, 8).putInt(BatchFormat.LEADER_EPOCH, 2);
+      assertThatThrownBy(() -> log.append(records, follower))
+          .isInstanceOf(CorruptRecordException.class);
+      log.append(BatchFormat.emptyBatch(8, 2, -1), follower);
+    }
+    try (LogDirectory logs = open()) {
+      PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
+      assertThat(log.endOffsetForEpoch(3)).isEqualTo(new EpochEnd(3, 9));
     }
   }
 

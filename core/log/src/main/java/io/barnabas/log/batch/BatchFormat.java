@@ -80,6 +80,11 @@ public final class BatchFormat {
     return batch.flip();
   }
 
+  /** Whether a batch has neither records nor a producer, as one from {@link #emptyBatch}. */
+  public static boolean isPlaceholder(ByteBuffer buffer, int at) {
+    return buffer.getInt(at + COUNT) == 0 && buffer.getLong(at + PRODUCER_ID) < 0;
+  }
+
   public static boolean crcHolds(ByteBuffer buffer, int at) {
     return buffer.getInt(at + CRC) == crc(buffer, at);
   }

@@ -229,6 +229,12 @@ public final class LogAppender {
                 .formatted(BatchFormat.baseOffset(batches, at), next, log.id));
       }
       int epoch = batches.getInt(at + BatchFormat.LEADER_EPOCH);
+      if (epoch < newest && BatchFormat.isPlaceholder(batches, at)) {
+        // The leader has filled a gap with this batch, and cannot know of an epoch that began
+        // within that gap. The checksum does not cover the epoch.
+        epoch = newest;
+        batches.putInt(at + BatchFormat.LEADER_EPOCH, epoch);
+      }
       if (epoch < newest || epoch > leaderEpoch) {
         throw new CorruptRecordException(
             "A fetched batch of %s is of leader epoch %s, after %s and from a leader of %s"
