@@ -21,6 +21,7 @@ import io.barnabas.log.compaction.UncleanableException;
 import io.barnabas.log.partition.CleanableRange;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.segment.LogSlice;
+import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.FileRegion;
@@ -32,6 +33,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -103,6 +105,26 @@ class CompactionTest {
         assertThat(contents(log)).containsExactly("3 c=v3", "4 b=v4", "5 a=v5", "6 a=v6", "7 d=v7");
         assertThat(compact(world, log)).as("after a restart").isFalse();
         assertThat(log.append(batch("e", "v8"), CLIENT).firstOffset()).isEqualTo(8);
+      }
+    });
+  }
+
+  /** Such records come from Kafka's format v0. Retention goes by the time of their file. */
+  @Test
+  void aSegmentWithoutTimestampsKeepsItsAge() {
+    run(world -> {
+      try (LogDirectory logs = Compacted.open(world)) {
+        PartitionLog log = Compacted.log(logs, ID, COMPACT);
+        for (int i = 0; i < 4; i++) {
+          log.append(batch(keyed(RecordBatch.NO_TIMESTAMP, "a", "v" + i)), CLIENT);
+        }
+        flushed(log);
+        Path first = Samples.DIRECTORY.resolve(ID.topicPartition() + "/" + Segment.name(0, ".log"));
+        long writtenMs = disk.lastModifiedMillis(first);
+        sleep(world, 60);
+        assertThat(compact(world, log)).isTrue();
+        assertThat(contents(log)).containsExactly("2 a=v2", "3 a=v3");
+        assertThat(disk.lastModifiedMillis(first)).isEqualTo(writtenMs);
       }
     });
   }

@@ -68,6 +68,9 @@ public interface Disk {
   /** When a file was last changed, in milliseconds since 1970-01-01 UTC. */
   long lastModifiedMillis(Path path) throws IOException;
 
+  /** Sets that time, for a file that replaces another one and keeps its age. */
+  void setLastModifiedMillis(Path path, long millis) throws IOException;
+
   /** Renames a file or directory in one step. Replaces a file with the new name. */
   void rename(Path from, Path to) throws IOException;
 

@@ -158,6 +158,16 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public void setLastModifiedMillis(Path path, long millis) throws IOException {
+    int begun = calls.begin();
+    try {
+      disk.setLastModifiedMillis(path, millis);
+    } finally {
+      calls.end(begun);
+    }
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     int begun = calls.begin();
     try {

@@ -43,6 +43,11 @@ public final class SegmentSwap {
   /** Replaces segments by a new one, whose file is fsynced; under the maintenance lock. */
   public static void run(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {
+    if (cleaned.maxTimestamp() < 0) {
+      // Retention goes by the file's time if no record has a timestamp, so the age must stay.
+      long modifiedMs = disk.lastModifiedMillis(old.getLast().path(".log"));
+      disk.setLastModifiedMillis(cleaned.path(CLEANED), modifiedMs);
+    }
     TransactionIndex replaced = old.getFirst().transactions();
     replaced.retire();
     try {

@@ -20,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -187,6 +188,11 @@ final class RealDisk implements Disk {
   @Override
   public long lastModifiedMillis(Path path) throws IOException {
     return carriers.run(() -> Files.getLastModifiedTime(path)).toMillis();
+  }
+
+  @Override
+  public void setLastModifiedMillis(Path path, long millis) throws IOException {
+    carriers.run(() -> Files.setLastModifiedTime(path, FileTime.fromMillis(millis)));
   }
 
   @Override

@@ -271,7 +271,6 @@ public final class SimulatedDisk implements Disk {
     return tree.find(path) != null;
   }
 
-  /** This disk has none. */
   @Override
   public boolean isSymbolicLink(Path path) {
     return false;
@@ -303,6 +302,12 @@ public final class SimulatedDisk implements Disk {
   public long lastModifiedMillis(Path path) throws IOException {
     enter();
     return tree.file(path).lastModifiedMillis();
+  }
+
+  @Override
+  public void setLastModifiedMillis(Path path, long millis) throws IOException {
+    enter(path);
+    tree.file(path).setLastModifiedMillis(millis);
   }
 
   @Override
@@ -459,13 +464,12 @@ public final class SimulatedDisk implements Disk {
       return;
     }
     Scheduler scheduler = running.scheduler();
-    SimulationOptions options = scheduler.options();
     if (slowness != null) {
       scheduler.pause(slowness);
     } else if (isSlow(operation)) {
-      scheduler.pause(options.fsyncDelay());
+      scheduler.pause(scheduler.options().fsyncDelay());
     } else if (random.oneIn(4)) {
-      scheduler.pause(options.diskDelay());
+      scheduler.pause(scheduler.options().diskDelay());
     }
     running.enter();
   }

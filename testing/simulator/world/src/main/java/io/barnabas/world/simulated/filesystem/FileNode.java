@@ -52,6 +52,10 @@ public final class FileNode implements Node {
     return lastModifiedMillis;
   }
 
+  public void setLastModifiedMillis(long millis) {
+    lastModifiedMillis = millis;
+  }
+
   /** Whether a name leads to the file. A file without a name takes no space on the disk. */
   public boolean isLinked() {
     return linked;
