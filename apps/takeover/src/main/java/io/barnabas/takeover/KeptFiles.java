@@ -157,7 +157,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
           LogScan.of(
               disk,
               stored.folder(),
-              new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, Long.MAX_VALUE));
+              new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, false));
       log.epochs().byStart().entrySet().stream()
           .filter(epoch -> epoch.getValue() >= firstEpoch)
           .findFirst()

@@ -8,6 +8,7 @@ import io.barnabas.takeover.directory.KafkaDirectory;
 import io.barnabas.takeover.directory.NodeBuilder;
 import io.barnabas.takeover.directory.NodeSurvey;
 import io.barnabas.takeover.directory.NodeSurvey.Content;
+import io.barnabas.takeover.directory.NodeSurvey.Missing;
 import io.barnabas.takeover.directory.NodeSurvey.Surveyed;
 import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.plan.NodeFile;
@@ -237,14 +238,22 @@ public final class Takeover {
   private Surveyed survey(Plan plan, boolean isRunning, boolean acceptsMissing) throws IOException {
     file.check(plan, findings);
     Surveyed node = new NodeSurvey(world, file, plan, isRunning, findings).run();
-    for (String what : node.missing()) {
+    for (Missing replica : node.missing()) {
       if (acceptsMissing) {
-        findings.note(what + ". The longest of the other logs replaces it.");
+        findings.note(
+            replica.problem()
+                + ". The longest of the other logs replaces it, even if that lacks newer records."
+                + " If no other log is intact, the partition stays offline.");
       } else {
         // The other members of the ISR may lack the same disk.
         findings.obstacle(
-            what
-                + ". Check log.dirs. If the files are gone for good, apply with --accept-missing.");
+            replica.problem()
+                + ". Check log.dirs. If the files are gone for good, apply with --accept-missing:"
+                + " another replica then replaces this one, even if it lacks newer records."
+                + replica
+                    .wayToKeep()
+                    .map(" To keep this log as Kafka would, %s."::formatted)
+                    .orElse(""));
       }
     }
     return node;

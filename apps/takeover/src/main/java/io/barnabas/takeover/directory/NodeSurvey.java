@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Compares a node's directories with a plan, and reads its replicas. Changes nothing, so the same
@@ -46,16 +45,21 @@ public final class NodeSurvey {
   public record Content(KafkaDirectory directory, List<Replica> replicas, List<String> leftOut) {}
 
   /**
+   * A replica of an ISR that is missing or corrupt here.
+   *
+   * @param problem a sentence without its full stop
+   * @param wayToKeep the step by which an operator has the log taken over as it is, if there is one
+   */
+  public record Missing(String problem, Optional<String> wayToKeep) {}
+
+  /**
    * The outcome.
    *
    * @param contents the metadata directory first
    * @param mayLackRecords whether a replica may lack records that Kafka has acknowledged
    * @param missing the replicas of an ISR that are missing or corrupt here, and have others
    */
-  public record Surveyed(List<Content> contents, boolean mayLackRecords, List<String> missing) {}
-
-  private static final String POLICY = "cleanup.policy";
-  private static final String DEFAULT_POLICY = "log." + POLICY;
+  public record Surveyed(List<Content> contents, boolean mayLackRecords, List<Missing> missing) {}
 
   private final World world;
   private final Disk disk;
@@ -65,7 +69,7 @@ public final class NodeSurvey {
   private final boolean isRunning;
   private final Findings findings;
   private final Set<TopicPartition> found = new HashSet<>();
-  private final Queue<String> missing = new ConcurrentLinkedQueue<>();
+  private final Queue<Missing> missing = new ConcurrentLinkedQueue<>();
   private volatile boolean mayLackRecords;
 
   /**
@@ -214,9 +218,8 @@ public final class NodeSurvey {
           long cleanedBelow = cleaned.getOrDefault(name, 0L);
           long start = starts.getOrDefault(name, 0L);
           long point = points.getOrDefault(name, 0L);
-          long gapsBelow =
-              gapsBelow(id, Math.max(start, cleanedBelow), hasCrashed ? point : Long.MAX_VALUE);
-          var known = new LogScan.Known(start, point, hasCrashed, gapsBelow);
+          boolean hasOthers = planned(id).orElseThrow().replicas().size() > 1;
+          var known = new LogScan.Known(start, point, hasCrashed, hasOthers);
           try {
             Replica replica = new Replica(id, LogScan.of(disk, folder, known));
             judge(replica, folder, cleanedBelow);
@@ -230,34 +233,6 @@ public final class NodeSurvey {
     return List.copyOf(replicas);
   }
 
-  /**
-   * Up to where a gap between segments is no lost file. A follower of a compacted topic also gets
-   * gaps from its leader, but a power loss can take the end of one segment and leave the next.
-   *
-   * @param removedBelow how far this broker has deleted or compacted records
-   */
-  private long gapsBelow(TopicIdPartition id, long removedBelow, long flushedBelow) {
-    if (planned(id).orElseThrow().replicas().size() == 1) {
-      // No other replica has more.
-      return Long.MAX_VALUE;
-    }
-    return isCompacted(id.topic()) ? Math.max(removedBelow, flushedBelow) : removedBelow;
-  }
-
-  private boolean isCompacted(String topic) {
-    return setting(ConfigResource.Type.TOPIC, topic, POLICY)
-        .or(() -> setting(ConfigResource.Type.BROKER, Integer.toString(nodeId), DEFAULT_POLICY))
-        .or(() -> setting(ConfigResource.Type.BROKER, "", DEFAULT_POLICY))
-        .or(() -> file.text(DEFAULT_POLICY))
-        .filter(policy -> policy.contains("compact"))
-        .isPresent();
-  }
-
-  private Optional<String> setting(ConfigResource.Type type, String resource, String name) {
-    return Optional.ofNullable(
-        plan.image().configsOf(new ConfigResource(type, resource)).get(name));
-  }
-
   /** The broker may have crashed, and then stopped again before the cluster knew of that. */
   private boolean isOfEarlierRegistration(OptionalLong stopped) {
     return !plan.position().isOfZooKeeper()
@@ -265,15 +240,23 @@ public final class NodeSurvey {
         && stopped.getAsLong() != plan.brokerEpochs().getOrDefault(nodeId, -1L);
   }
 
-  private void judge(Replica replica, Path folder, long cleanedBelow) throws IOException {
+  private void judge(Replica replica, Path folder, long cleanedBelow) {
     ScannedLog log = replica.log();
     PartitionImage planned = planned(replica.id()).orElseThrow();
     if (log.hasGapFrom(cleanedBelow)) {
       findings.note(
-          "%s has no records between two of its segments, and keeps that gap.".formatted(folder));
+          ("%s has no records between two of its segments, and keeps that gap, as Kafka does."
+                  + " Unless the topic was ever compacted, a segment is lost.")
+              .formatted(folder));
     }
     if (log.hasLostRecords()) {
-      lacks(planned, "%s is corrupt from offset %s on".formatted(folder, log.endOffset()));
+      String problem = "%s is corrupt from offset %s on".formatted(folder, log.endOffset());
+      lacks(planned, new Missing(problem, wayToKeep(log, folder)));
+    } else if (!isRunning && !log.rest().isEmpty()) {
+      findings.note(
+          ("%s is unreadable at offset %s. The log ends there, as in Kafka's recovery, and its"
+                  + " later segments are set aside.")
+              .formatted(folder, log.endOffset()));
     }
     if (isRunning) {
       return;
@@ -282,25 +265,33 @@ public final class NodeSurvey {
     if (plan.isOlderThan(planned, log.lastLeaderEpoch())) {
       findings.obstacle(NodeIdentities.OUTDATED);
     }
-    if (disk.list(folder).stream().anyMatch(name -> name.toString().endsWith(".swap"))) {
-      findings.obstacle(
-          "Kafka was replacing segments in %s. Start it, and stop it cleanly.".formatted(folder));
+  }
+
+  /** What makes the takeover accept a log that has lost records, as Kafka's recovery does. */
+  private static Optional<String> wayToKeep(ScannedLog log, Path folder) {
+    if (log.indexOfLostRecords().isPresent()) {
+      return log.indexOfLostRecords().map(index -> "delete " + index);
     }
+    return log.endsBadly()
+        ? Optional.empty()
+        : Optional.of(
+            "set its offset in %s to %s"
+                .formatted(folder.resolveSibling(KafkaDirectory.RECOVERY_POINTS), log.endOffset()));
   }
 
   /** A node would not serve such a replica, so another one must. */
-  private void lacks(PartitionImage planned, String what) {
+  private void lacks(PartitionImage planned, Missing replica) {
     if (planned.replicas().size() == 1) {
       findings.obstacle(
-          what
+          replica.problem()
               + ", and there is no other replica. Check log.dirs, or start Kafka and stop it"
               + " cleanly, or delete the topic.");
     } else if (planned.isr().contains(nodeId)) {
       mayLackRecords = true;
-      missing.add(what);
+      missing.add(replica);
     } else {
       mayLackRecords = true;
-      findings.note(what + ". The replica is copied from the others.");
+      findings.note(replica.problem() + ". The replica is copied from the others.");
     }
   }
 
@@ -331,7 +322,8 @@ public final class NodeSurvey {
           .forEach((number, state) -> {
             TopicPartition name = new TopicPartition(topic.name(), number);
             if (state.isr().contains(nodeId) && !found.contains(name)) {
-              lacks(state, "This node has no folder of its replica " + name);
+              String problem = "This node has no folder of its replica " + name;
+              lacks(state, new Missing(problem, Optional.empty()));
             }
           });
     }

@@ -82,9 +82,18 @@ public final class BatchFile implements Closeable {
    * @param relativeOffset counted from the segment's base offset
    */
   public void seek(long relativeOffset) throws IOException {
-    Path index = path.resolveSibling(path.getFileName().toString().replace(".log", ".index"));
-    long found = disk.exists(index) ? lookUp(index, relativeOffset) : 0;
+    long found = disk.exists(index()) ? lookUp(index(), relativeOffset) : 0;
     position = found < size && batchAt(found).filter(RecordBatch::isValid).isPresent() ? found : 0;
+  }
+
+  /** The segment's offset index, if it points to a batch beyond the end of this file. */
+  Optional<Path> indexBeyondEnd() throws IOException {
+    long last = disk.exists(index()) ? lookUp(index(), Long.MAX_VALUE) : 0;
+    return last > 0 && last >= size ? Optional.of(index()) : Optional.empty();
+  }
+
+  private Path index() {
+    return path.resolveSibling(path.getFileName().toString().replace(".log", ".index"));
   }
 
   /** An index that was in use ends with zeros. */

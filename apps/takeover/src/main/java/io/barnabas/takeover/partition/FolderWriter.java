@@ -15,11 +15,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -40,7 +39,7 @@ public final class FolderWriter {
   private final ScannedLog log;
   private final Path source;
   private final Path target;
-  private final Set<String> names;
+  private final KafkaFolder kafkas;
   private final Map<Long, TransactionIndex.Checksum> abortChecksums = new TreeMap<>();
 
   /** Below this offset the node takes Kafka's transaction indexes, and reads no batch for them. */
@@ -51,10 +50,7 @@ public final class FolderWriter {
     this.log = log;
     this.source = source;
     this.target = target;
-    names =
-        disk.list(source).stream()
-            .map(Path::toString)
-            .collect(Collectors.toCollection(TreeSet::new));
+    kafkas = new KafkaFolder(disk, source);
     abortsBelow = log.indexedBelow();
   }
 
@@ -73,17 +69,16 @@ public final class FolderWriter {
   }
 
   private void writeSegments() throws IOException {
-    long end = log.intact().isEmpty() ? log.endOffset() : log.intact().getFirst().baseOffset();
-    long timestampMs = 0;
-    for (Part part : log.intact()) {
+    List<Part> parts = log.intact();
+    for (int i = 0; i < parts.size(); i++) {
+      Part part = parts.get(i);
       if (part.bytes() > 0) {
-        fillGap(end, part.baseOffset(), timestampMs);
         carry(part);
-        end = part.endOffset();
-        timestampMs = part.lastTimestampMs();
+      }
+      if (i + 1 < parts.size()) {
+        fillGap(part, parts.get(i + 1).baseOffset());
       }
     }
-    fillGap(end, log.endOffset(), timestampMs);
     for (Part part : log.rest()) {
       carry(part);
     }
@@ -93,11 +88,24 @@ public final class FolderWriter {
   }
 
   /** A node takes a gap between two segments for a lost file. */
-  private void fillGap(long from, long to, long timestampMs) throws IOException {
-    if (from < to) {
-      var _ =
-          new GapSegments(disk, target, log.epochs().epochOf(to - 1), timestampMs).fill(from, to);
+  private void fillGap(Part before, long toOffset) throws IOException {
+    int epoch = log.epochs().epochOf(toOffset - 1);
+    var gap = new GapSegments(disk, target, epoch, before.lastTimestampMs());
+    for (long base : gap.fill(before.endOffset(), toOffset)) {
+      keepAge(base, before);
     }
+  }
+
+  /** Retention goes by the time of a segment's file if its records have no timestamps, as in v0. */
+  private void keepAge(long base, Part original) throws IOException {
+    disk.setLastModifiedMillis(
+        target.resolve(Segment.name(base, ".log")), disk.lastModifiedMillis(segmentOf(original)));
+  }
+
+  private Path segmentOf(Part part) throws IOException {
+    return kafkas
+        .find(part.baseOffset(), ".log")
+        .orElseThrow(() -> new IOException(source + " has changed while it was read"));
   }
 
   private void carry(Part part) throws IOException {
@@ -106,7 +114,7 @@ public final class FolderWriter {
     if (part.isConverted()) {
       convert(part);
     } else {
-      link(Segment.name(base, ".log"));
+      link(base, ".log");
     }
     if (!isIndexed) {
       // Kafka may have left it in the page cache.
@@ -114,19 +122,20 @@ public final class FolderWriter {
         file.fsync();
       }
     } else if (!part.isConverted()) {
-      link(Segment.name(base, ".index"));
-      link(Segment.name(base, ".timeindex"));
+      link(base, ".index");
+      link(base, ".timeindex");
     }
-    String aborts = Segment.name(base, TransactionIndex.SUFFIX);
-    if (base < abortsBelow && names.contains(aborts)) {
-      link(aborts);
-      abortChecksums.put(base, checksum(Disk.read(disk, source.resolve(aborts))));
+    Optional<Path> aborts = kafkas.find(base, TransactionIndex.SUFFIX);
+    if (base < abortsBelow && aborts.isPresent()) {
+      link(base, TransactionIndex.SUFFIX);
+      abortChecksums.put(base, checksum(Disk.read(disk, aborts.get())));
     }
   }
 
-  private void link(String name) throws IOException {
-    if (names.contains(name)) {
-      disk.link(source.resolve(name), target.resolve(name));
+  private void link(long offset, String suffix) throws IOException {
+    Optional<Path> file = kafkas.find(offset, suffix);
+    if (file.isPresent()) {
+      disk.link(file.get(), target.resolve(Segment.name(offset, suffix)));
     }
   }
 
@@ -138,8 +147,7 @@ public final class FolderWriter {
   }
 
   private void convert(Part part) throws IOException {
-    try (BatchFile old =
-        new BatchFile(disk, source.resolve(Segment.name(part.baseOffset(), ".log")))) {
+    try (BatchFile old = new BatchFile(disk, segmentOf(part))) {
       long base = convertFrom(part.baseOffset(), old, part);
       while (old.position() < part.goodBytes()) {
         // Kafka's one transaction index does not fit several segments.
@@ -171,6 +179,7 @@ public final class FolderWriter {
       if (old.position() == part.goodBytes()) {
         old.copyRest(part.goodBytes(), file);
       }
+      keepAge(base, part);
       file.fsync();
     }
     return end;
@@ -189,10 +198,8 @@ public final class FolderWriter {
 
   /** Writes the producers' states, the confirmation of the transaction indexes, and the epochs. */
   private void writeState() throws IOException {
-    for (String name : names) {
-      if (name.endsWith(".snapshot")) {
-        link(name);
-      }
+    for (long offset : kafkas.all(".snapshot").keySet()) {
+      link(offset, ".snapshot");
     }
     if (abortsBelow > 0) {
       create(

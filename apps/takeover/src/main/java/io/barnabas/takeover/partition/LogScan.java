@@ -23,18 +23,26 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * or before a batch of format v0 or v1, so only segments before the first epoch can have such
  * batches. These are read in full, and so are those above the recovery point after a crash. For one
  * use.
+ *
+ * <p>A gap between two segments does not end the log, as it does not in Kafka's recovery. Neither
+ * the topic's settings nor the checkpoints tell where gaps can be: a follower copies them from its
+ * leader, and they outlast a change of the cleanup policy. Only an offset index that describes
+ * records within a gap shows that these were lost.
  */
 public final class LogScan {
   /**
    * What the data directory and the metadata say of a log.
    *
    * @param hasCrashed whether anything from the recovery point's segment on may be torn
-   * @param gapsBelow a gap between segments up to this offset stays; at another one the log ends
+   * @param hasOtherReplicas whether lost records can be copied again. If so, the log ends before
+   *     them. Otherwise it keeps the gap
    */
-  public record Known(long startOffset, long recoveryPoint, boolean hasCrashed, long gapsBelow) {}
+  public record Known(
+      long startOffset, long recoveryPoint, boolean hasCrashed, boolean hasOtherReplicas) {}
 
   private final Disk disk;
   private final Known known;
+  private final KafkaFolder folder;
   private final NavigableMap<Long, Path> files;
   private final long flushedBelow;
 
@@ -48,16 +56,18 @@ public final class LogScan {
   private final List<Part> rest = new ArrayList<>();
   private long endOffset;
   private boolean isBroken;
+  private Optional<Path> indexOfLostRecords = Optional.empty();
 
-  private LogScan(Disk disk, Path folder, Known known) throws IOException {
+  private LogScan(Disk disk, Path path, Known known) throws IOException {
     this.disk = disk;
     this.known = known;
-    files = BatchFile.segmentsIn(disk, folder);
+    folder = new KafkaFolder(disk, path);
+    files = folder.all(".log");
     flushedBelow =
         known.hasCrashed()
             ? Objects.requireNonNullElse(files.floorKey(known.recoveryPoint()), 0L)
             : Long.MAX_VALUE;
-    EpochCache stored = storedEpochs(disk, folder);
+    EpochCache stored = storedEpochs(disk, path);
     noted = stored.byStart();
     firstEpochOffset = noted.isEmpty() ? Long.MAX_VALUE : noted.firstKey();
     lastNotedEpoch = stored.latest();
@@ -87,7 +97,10 @@ public final class LogScan {
     for (Map.Entry<Long, Path> each : files.entrySet()) {
       long base = each.getKey();
       long next = Objects.requireNonNullElse(files.higherKey(base), Long.MAX_VALUE);
-      isBroken |= base > Math.max(endOffset, known.gapsBelow());
+      if (!isBroken && known.hasOtherReplicas() && base > Math.max(endOffset, startOffset)) {
+        indexOfLostRecords = indexOfGapBefore(base);
+        isBroken = indexOfLostRecords.isPresent();
+      }
       Part part = read(each.getValue(), base, next);
       if (isBroken) {
         rest.add(part);
@@ -101,12 +114,24 @@ public final class LogScan {
     return new ScannedLog(
         intact,
         rest,
+        indexOfLostRecords,
         startOffset,
         endOffset,
         Math.max(endOffset, known.recoveryPoint()),
         Math.min(flushedBelow, endOffset),
         epochs,
         Math.max(lastNotedEpoch, epochs.latest()));
+  }
+
+  /** An index that describes records between the intact segments and the next segment. */
+  private Optional<Path> indexOfGapBefore(long base) throws IOException {
+    Optional<Path> orphan = folder.orphanedIndex(endOffset, base);
+    if (orphan.isPresent()) {
+      return orphan;
+    }
+    try (BatchFile last = new BatchFile(disk, files.lowerEntry(base).getValue())) {
+      return last.indexBeyondEnd();
+    }
   }
 
   private void takeNotedEpochs(long base, long belowOffset) {
@@ -137,7 +162,7 @@ public final class LogScan {
     long from = file.position();
     long goodBytes = from;
     long end = base;
-    long timestampMs = 0;
+    long timestampMs = RecordBatch.NO_TIMESTAMP;
     long growthBytes = 0;
     boolean hasOldFormat = false;
     for (Optional<RecordBatch> read = file.next(); read.isPresent(); read = file.next()) {
@@ -147,8 +172,7 @@ public final class LogScan {
         break;
       }
       if (!isBroken && (base >= flushedBelow || batch.lastOffset() < firstEpochOffset)) {
-        // With an epoch, replicas can find where their logs of old batches part.
-        epochs.assign(Math.max(0, batch.partitionLeaderEpoch()), batch.baseOffset());
+        takeEpochOf(batch, goodBytes == 0 ? lastBatchEnd() : end);
       }
       hasOldFormat |= isOld;
       growthBytes += batch.sizeInBytes() - read.get().sizeInBytes();
@@ -159,6 +183,33 @@ public final class LogScan {
     long convertedBytes = hasOldFormat ? file.size() + growthBytes : 0;
     return new Part(
         base, end, file.size(), goodBytes, timestampMs, convertedBytes, goodBytes - from);
+  }
+
+  private long lastBatchEnd() {
+    return intact.reversed().stream()
+        .filter(part -> part.goodBytes() > 0)
+        .mapToLong(Part::endOffset)
+        .findFirst()
+        .orElse(0);
+  }
+
+  /**
+   * Takes a batch's epoch, and the noted epochs that begin in the gap before it. A follower whose
+   * log ends in that gap needs those to find that it does not diverge.
+   */
+  private void takeEpochOf(RecordBatch batch, long gapStart) {
+    // With an epoch, replicas can find where their logs of old batches part.
+    int epoch = Math.max(0, batch.partitionLeaderEpoch());
+    if (gapStart < batch.baseOffset()) {
+      noted
+          .subMap(gapStart, batch.baseOffset())
+          .forEach((start, earlier) -> {
+            if (earlier <= epoch) {
+              epochs.assign(earlier, start);
+            }
+          });
+    }
+    epochs.assign(epoch, batch.baseOffset());
   }
 
   private static RecordBatch converted(RecordBatch old) {

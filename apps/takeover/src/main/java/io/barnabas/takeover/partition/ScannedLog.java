@@ -1,7 +1,9 @@
 package io.barnabas.takeover.partition;
 
 import io.barnabas.log.segment.EpochCache;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -9,8 +11,9 @@ import java.util.stream.Stream;
  * A replica's log as its folder has it.
  *
  * @param intact the segments that follow each other; the last may end in unreadable bytes
- * @param rest the segments behind unreadable bytes or a doubtful gap; the node's recovery judges
- *     them
+ * @param rest the segments behind unreadable bytes or lost records; the node's recovery judges them
+ * @param indexOfLostRecords an offset index that describes records at the end of the intact
+ *     segments, which no segment has
  * @param endOffset behind the last good batch
  * @param recoveryPoint above the end if records that were fsynced are missing
  * @param indexedBelow the index files of the segments below this offset are complete
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
 public record ScannedLog(
     List<Part> intact,
     List<Part> rest,
+    Optional<Path> indexOfLostRecords,
     long startOffset,
     long endOffset,
     long recoveryPoint,
@@ -30,7 +34,7 @@ public record ScannedLog(
    * One segment.
    *
    * @param goodBytes where unreadable bytes begin, or its size
-   * @param lastTimestampMs of its last batch
+   * @param lastTimestampMs of its last batch; -1 if that has none, or if there is no batch
    * @param convertedBytes its size in format v2; 0 if it has no older batches
    * @param readBytes how much of it had to be read
    */
@@ -56,7 +60,7 @@ public record ScannedLog(
   }
 
   public boolean hasLostRecords() {
-    return recoveryPoint > endOffset;
+    return recoveryPoint > endOffset || indexOfLostRecords.isPresent();
   }
 
   /** Whether every byte that was read belongs to the log. */
@@ -64,7 +68,8 @@ public record ScannedLog(
     return !hasLostRecords() && rest.isEmpty() && !endsBadly();
   }
 
-  boolean endsBadly() {
+  /** Whether the log ends in unreadable bytes. */
+  public boolean endsBadly() {
     return !intact.isEmpty() && intact.getLast().hasBadEnd();
   }
 

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -21,6 +22,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Folders that Kafka leaves only by bad luck. */
 class FolderWriterTest {
@@ -30,16 +33,107 @@ class FolderWriterTest {
 
   private final SimulatedDisk disk = new SimulatedDisk(1 << 20);
 
-  @Test
-  void aGapAboveTheRecoveryPointIsALossUnlessTheCleanerHasPassedIt() throws IOException {
+  /** A follower copies gaps from its leader, so no checkpoint of its own explains them. */
+  @ParameterizedTest
+  @CsvSource({"0, true", "6, true", "6, false"})
+  void aGapBetweenSegmentsStays(long recoveryPoint, boolean hasCrashed) throws IOException {
     write(0, batch(2, 0, 3), batch(2, 1, 3));
     write(5, batch(2, 5, 3));
-    ScannedLog lost = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, 4));
-    assertThat(lost.isWhole()).isFalse();
-    assertThat(lost.endOffset()).isEqualTo(2);
-    ScannedLog compacted = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, 5));
-    assertThat(compacted.isWhole()).isTrue();
-    assertThat(carry(compacted)).containsExactly("0: 0@3 1@3", "2: 4@3", "5: 5@3", "6:");
+    ScannedLog log = scan(recoveryPoint, hasCrashed);
+    assertThat(log.isWhole()).isTrue();
+    assertThat(carry(log)).containsExactly("0: 0@3 1@3", "2: 4@3", "5: 5@3", "6:");
+  }
+
+  @Test
+  void anIndexWithoutItsSegmentShowsALossUntilItIsDeleted() throws IOException {
+    write(0, batch(2, 0, 0));
+    Path index = write(1, ".index", ByteBuffer.allocate(0));
+    write(4, batch(2, 4, 0));
+    assertLostFrom(1, index);
+  }
+
+  /** A power loss can take the end of one segment and leave the next. */
+  @Test
+  void anIndexThatPointsBeyondItsSegmentShowsALossUntilItIsDeleted() throws IOException {
+    int bytes = batch(2, 0, 0).remaining();
+    write(0, batch(2, 0, 0));
+    Path index = write(0, ".index", ByteBuffer.allocate(8).putInt(0, 1).putInt(4, bytes));
+    write(4, batch(2, 4, 0));
+    assertLostFrom(1, index);
+  }
+
+  private void assertLostFrom(long offset, Path index) throws IOException {
+    ScannedLog lost = scan(0, true);
+    assertThat(lost.hasLostRecords()).isTrue();
+    assertThat(lost.endOffset()).isEqualTo(offset);
+    assertThat(lost.indexOfLostRecords()).contains(index);
+    assertThat(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, false)).isWhole())
+        .as("without another replica")
+        .isTrue();
+    assertThat(LogScan.of(disk, KAFKAS, new LogScan.Known(4, 0, true, true)).isWhole())
+        .as("below the log start offset")
+        .isTrue();
+    disk.delete(index);
+    assertThat(scan(0, true).isWhole()).isTrue();
+  }
+
+  @Test
+  void anIndexOfASegmentThatKafkaWasDeletingShowsNoLoss() throws IOException {
+    write(0, batch(2, 0, 0));
+    write(1, ".index", ByteBuffer.allocate(0));
+    write(1, ".log.deleted", batch(2, 1, 0));
+    write(4, batch(2, 4, 0));
+    assertThat(scan(0, true).isWhole()).isTrue();
+  }
+
+  @Test
+  void epochsThatBeginInAGapAreKeptAfterAKill() throws IOException {
+    write(0, batch(2, 0, 1), batch(2, 3, 3));
+    write(9, batch(2, 9, 6));
+    AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n5\n1 0\n2 1\n3 2\n5 4\n6 7\n");
+    assertThat(scan(0, true).epochs().byStart())
+        .isEqualTo(Map.of(0L, 1, 1L, 2, 2L, 3, 4L, 5, 7L, 6));
+  }
+
+  /** The cleaner was replacing the segments 0 and 2 by one that has only offset 3. */
+  @ParameterizedTest
+  @CsvSource({
+    "0.log 2.log 0.log.cleaned,                 0: 0@0 1@0|2: 2@0 3@0|4: 4@0|5:",
+    "0.log 2.log 0.log.swap 0.index.cleaned,    0: 0@0 1@0|2: 2@0 3@0|4: 4@0|5:",
+    "0.log 2.log 0.log.swap 0.index.swap,       0: 3@0|4: 4@0|5:",
+    "0.log.deleted 0.index 2.log 0.log.swap,    0: 3@0|4: 4@0|5:",
+    "0.log.deleted 2.log.deleted 0.log.swap,    0: 3@0|4: 4@0|5:"
+  })
+  void anInterruptedCompactionEndsAsInKafkasRecovery(String files, String segments)
+      throws IOException {
+    for (String name : files.split(" ", -1)) {
+      int base = name.charAt(0) - '0';
+      String suffix = name.substring(1);
+      if (suffix.startsWith(".index")) {
+        write(base, suffix, ByteBuffer.allocate(0));
+      } else if (suffix.equals(".log") || suffix.equals(".log.deleted")) {
+        write(base, suffix, batch(2, base, 0), batch(2, base + 1, 0));
+      } else {
+        write(base, suffix, batch(2, 3, 0));
+      }
+    }
+    write(4, batch(2, 4, 0));
+    ScannedLog log = scan(4, true);
+    assertThat(log.isWhole()).isTrue();
+    assertThat(String.join("|", carry(log))).isEqualTo(segments);
+  }
+
+  /** Records of format v0 have no timestamps, so retention goes by the times of the files. */
+  @Test
+  void rewrittenSegmentsAndTheGapsBehindThemKeepTheirAge() throws IOException {
+    disk.setLastModifiedMillis(write(0, batch(0, 0, -1)), 1_000);
+    disk.setLastModifiedMillis(write(5, batch(0, 5, -1)), 2_000);
+    assertThat(carry(scan(6, false))).containsExactly("0: 0@0", "1: 4@0", "5: 5@0", "6:");
+    List<Long> timesMs = new ArrayList<>();
+    for (Path segment : BatchFile.segmentsIn(disk, NODES.resolve("t-0")).headMap(6L).values()) {
+      timesMs.add(disk.lastModifiedMillis(segment));
+    }
+    assertThat(timesMs).containsExactly(1_000L, 1_000L, 2_000L);
   }
 
   @Test
@@ -47,7 +141,7 @@ class FolderWriterTest {
     write(0, batch(0, 0, -1), batch(1, 1, -1), batch(2, 2, 4));
     write(3, batch(2, 3, 4));
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n2\n4 2\n7 4\n");
-    ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 4, false, 0));
+    ScannedLog log = scan(4, false);
     assertThat(log.lastLeaderEpoch()).isEqualTo(7);
     assertThat(carry(log)).containsExactly("0: 0@0 1@0 2@4", "3: 3@4", "4:");
     assertThat(AtomicFiles.readText(disk, NODES.resolve("t-0").resolve(EpochCache.FILE)))
@@ -57,12 +151,7 @@ class FolderWriterTest {
   @Test
   void recordsBelowTheRecoveryPointThatAreGoneAreALoss() throws IOException {
     write(0, batch(2, 0, 0));
-    assertThat(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 2, false, 0)).hasLostRecords())
-        .isTrue();
-    write(4, batch(2, 4, 0));
-    ScannedLog holed = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 5, false, 0));
-    assertThat(holed.hasLostRecords()).as("in the middle, after a clean stop").isTrue();
-    assertThat(holed.endOffset()).isEqualTo(1);
+    assertThat(scan(2, false).hasLostRecords()).isTrue();
   }
 
   /** What cannot be read stays for the node, which sets it aside. */
@@ -74,7 +163,7 @@ class FolderWriterTest {
     int before = (int) disk.size(segment) - last.length;
     for (int position = 0; position < before; position++) {
       disk.corrupt(segment, position, 0x10);
-      carry(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, 0)));
+      carry(scan(0, true));
       assertThat(disk.content(NODES.resolve("t-0").resolve(segment.getFileName()))).endsWith(last);
       Disk.deleteWithFiles(disk, NODES.resolve("t-0"));
       disk.corrupt(segment, position, 0x10);
@@ -96,11 +185,21 @@ class FolderWriterTest {
     }
   }
 
-  private void write(long base, ByteBuffer... batches) throws IOException {
+  private ScannedLog scan(long recoveryPoint, boolean hasCrashed) throws IOException {
+    return LogScan.of(disk, KAFKAS, new LogScan.Known(0, recoveryPoint, hasCrashed, true));
+  }
+
+  private Path write(long base, ByteBuffer... batches) throws IOException {
+    return write(base, ".log", batches);
+  }
+
+  private Path write(long base, String suffix, ByteBuffer... content) throws IOException {
     disk.createDirectories(KAFKAS);
-    try (DiskFile file = disk.openForAppend(KAFKAS.resolve(Segment.name(base, ".log")))) {
-      file.append(batches);
+    Path path = KAFKAS.resolve(Segment.name(base, suffix));
+    try (DiskFile file = disk.openForAppend(path)) {
+      file.append(content);
     }
+    return path;
   }
 
   /** The node's segments, each with the last offsets and epochs of its batches. */

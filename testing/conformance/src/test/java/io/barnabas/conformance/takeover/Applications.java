@@ -123,23 +123,12 @@ final class Applications implements AutoCloseable {
     settings.put("log.cleaner.dedupe.buffer.size", "8000000");
     settings.put("offsets.topic.segment.bytes", Integer.toString(SEGMENT_BYTES));
     settings.put("offset.metadata.max.bytes", Integer.toString(COMMIT_BYTES));
-    List<String> launcher =
-        JavaProcess.command(
-            List.of(
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx512m",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow"),
-            ClassPaths.ofBuild().barnabasForTakeover(),
-            "io.barnabas.cli.Main",
-            List.of());
     boolean isDynamic = release == KafkaRelease.KRAFT_4_4 && size > 1;
     var cluster =
         new TakeoverCluster(
             new TakeoverCluster.Layout(
                 release, size, isDynamic, TakeoverCluster.SMALL_JVM, settings),
-            launcher,
+            launcher(),
             directory);
     try {
       cluster.startKafka(cluster.ids());
@@ -148,6 +137,19 @@ final class Applications implements AutoCloseable {
       cluster.close();
       throw e;
     }
+  }
+
+  static List<String> launcher() {
+    return JavaProcess.command(
+        List.of(
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Xmx512m",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow"),
+        ClassPaths.ofBuild().barnabasForTakeover(),
+        "io.barnabas.cli.Main",
+        List.of());
   }
 
   Admin admin() {

@@ -49,7 +49,7 @@ record Segments(Path folder) {
   }
 
   boolean hasGap() throws IOException {
-    var known = new LogScan.Known(0, 0, false, Long.MAX_VALUE);
+    var known = new LogScan.Known(0, 0, false, false);
     return LogScan.of(RealWorld.create().disk(), folder, known).hasGapFrom(0);
   }
 

@@ -290,13 +290,11 @@ class TakeoverStepsTest {
   }
 
   @Test
-  void unfinishedOrMissingFilesAreRefused() throws Exception {
+  void missingFilesAreRefused() throws Exception {
     Path folder =
         copy.disk.exists(data.resolve(TOPIC + "-0"))
             ? data.resolve(TOPIC + "-0")
             : data.resolveSibling("data2/" + TOPIC + "-0");
-    copy.append(folder.resolve("0".repeat(20) + ".log.swap"), ByteBuffer.allocate(1));
-    assertRefused(TAKE_OVER, "was replacing segments");
     copy.disk.delete(BatchFile.segmentsIn(copy.disk, folder).lastEntry().getValue());
     assertRefused(TAKE_OVER, "is corrupt from offset");
     Disk.deleteWithFiles(copy.disk, folder);
