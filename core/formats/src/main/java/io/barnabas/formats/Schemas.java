@@ -12,6 +12,8 @@ import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.SchemaType;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Parses schemas. A format's libraries are loaded with its first schema. */
@@ -44,14 +46,32 @@ public final class Schemas {
   }
 
   /**
-   * Parses a new schema.
+   * Parses a subject's first schema.
    *
    * @param text for Protobuf, also a file descriptor in base 64
    * @param references with their own references, each after those that it uses
    * @throws InvalidSchemaException if the schema or a reference is invalid or too large
    */
   public static Schema parse(SchemaType type, String text, List<Referenced> references) {
-    return parse(type, text, references, true);
+    return parse(type, text, references, Optional::empty);
+  }
+
+  /**
+   * Parses a subject's next version. An Avro schema may repeat the invalid names and the wrong
+   * defaults of the latest version, or the subject could never change.
+   *
+   * @param latest is called only if the schema has such a flaw
+   */
+  public static Schema parse(
+      SchemaType type,
+      String text,
+      List<Referenced> references,
+      Supplier<Optional<Schema>> latest) {
+    Schema schema = parse(type, text, references, true);
+    if (schema instanceof AvroSchema avro) {
+      avro.requireNoNewFlaw(latest);
+    }
+    return schema;
   }
 
   /** As {@link #parse}, but takes the flaws that another registry may have let pass. */
@@ -70,7 +90,7 @@ public final class Schemas {
     try {
       Schema schema =
           switch (type) {
-            case AVRO -> AvroSchema.parse(text, references, isStrict);
+            case AVRO -> AvroSchema.parse(text, references);
             case PROTOBUF -> ProtobufSchema.parse(text, references);
             case JSON -> JsonSchema.parse(text, references, isStrict);
           };

@@ -7,6 +7,7 @@ import static io.barnabas.formats.Examples.problems;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.InvalidSchemaException;
@@ -15,6 +16,7 @@ import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -28,6 +30,8 @@ import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.io.DecoderFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AvroTest {
   private static final Referenced ADDRESS =
@@ -62,6 +66,81 @@ class AvroTest {
         withFields("{'name':'f','type':'int','a':2,'b':1,'aliases':['x','y'],'doc':'d'}");
     assertThat(one.canonical()).isNotEqualTo(other.canonical());
     assertThat(one.normalized()).isEqualTo(other.normalized()).isEqualTo(other.canonical());
+  }
+
+  @Test
+  void aGeneratedClassHasTheLookUpFormOfTheSchemaWithReferences() {
+    Schema registered = withFields("{'name':'home','type':'a.Address','b':1,'a':2}", ADDRESS);
+    Schema generated = withFields("{'name':'home','type':" + ADDRESS.text() + ",'a':2,'b':1}");
+    assertThat(registered.normalized()).isNotEqualTo(generated.normalized());
+    assertThat(registered.lookUpForm()).isEqualTo(generated.lookUpForm());
+    assertThat(avro(registered.resolved()).normalized()).isEqualTo(generated.normalized());
+  }
+
+  @Test
+  void onlyARecordHasTopLevelFields() {
+    assertThat(withFields("{'name':'home','type':'a.Address'}", ADDRESS).topLevelFields())
+        .containsExactly("home");
+    assertThat(avro("['null','a.Address']", ADDRESS).topLevelFields()).isEmpty();
+  }
+
+  @Test
+  void referencesMayRepeatADeclarationButNotChangeIt() {
+    String node = "{'type':'record','name':'N','fields':[{'name':'n','type':['null','N']}]}";
+    String field = "{'name':'first','type':" + node + "}";
+    assertThat(withFields(field, new Referenced("N", node)).canonical()).contains("\"type\":\"N\"");
+    assertThatThrownBy(() -> withFields(field, new Referenced("N", node.replace("null", "int"))))
+        .isInstanceOf(InvalidSchemaException.class);
+  }
+
+  /** A union of records in which each has a field with the type of the one before it. */
+  private static String chain(int length) {
+    return IntStream.range(0, length)
+        .mapToObj(i ->
+            "{'type':'record','name':'T%s','fields':[{'name':'a','type':'%s'}]}"
+                .formatted(i, i == 0 ? "int" : "T" + (i - 1)))
+        .collect(Collectors.joining(",", "[", "]"));
+  }
+
+  private static long bytesAllocatedToParse(String text) {
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getCurrentThreadAllocatedBytes();
+    var _ = avro(text);
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  @Test
+  void theWorkOfParsingGrowsNoFasterThanTheSchema() {
+    // The first schema also loads the libraries.
+    var _ = avro(chain(2));
+    long small = bytesAllocatedToParse(chain(200));
+    assertThat(bytesAllocatedToParse(chain(2_000))).isLessThan(20 * small);
+  }
+
+  @Test
+  void aChainThatIsTooDeepToInlineIsRefusedOnlyThen() {
+    Schema schema = withFields("{'name':'t','type':'T999'}", new Referenced("T999", chain(1_000)));
+    assertThatThrownBy(schema::resolved).isInstanceOf(InvalidSchemaException.class);
+    assertThatThrownBy(schema::lookUpForm).isInstanceOf(InvalidSchemaException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'null','float','double' | 0.123456789012        | {"double":0.123456789012}
+          'null','float','double' | 0.1                   | {"float":0.1}
+          'null','float','double' | 0.1234567890123456789 | {"double":0.12345678901234568}
+          'float','int'           | 16777217              | {"int":16777217}
+          'double','long'         | '9007199254740993'    | {"long":9007199254740993}
+          'float','int'           | 0.123456789012        | {"float":0.12345679}
+          'float','double'        | {'float':0.123456789} | {"float":0.12345679}
+          """)
+  void aNumberTakesTheBranchThatRoundsItLeast(String branches, String json, String expected) {
+    Schema schema = avro("[" + branches + "]");
+    assertThat(decode(schema, encode(schema, json))).isEqualTo(expected);
   }
 
   @Test

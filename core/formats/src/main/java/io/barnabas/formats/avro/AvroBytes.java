@@ -33,6 +33,10 @@ final class AvroBytes {
         && "uuid".equals(type.getProp("logicalType"));
   }
 
+  static boolean isUuid(JsonNode json) {
+    return json.asText().matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  }
+
   /**
    * The bytes of a value.
    *
@@ -71,7 +75,7 @@ final class AvroBytes {
   }
 
   private static byte[] uuid(JsonNode json, String path) {
-    if (!json.asText().matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+    if (!isUuid(json)) {
       throw MismatchException.expected(path, "a UUID");
     }
     return HexFormat.of().parseHex(json.asText().replace("-", ""));

@@ -1,5 +1,8 @@
 package io.barnabas.formats.avro;
 
+import static io.barnabas.formats.avro.AvroTypes.isNamed;
+
+import io.barnabas.formats.avro.JavaResolution.Member;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.SchemaLimits;
@@ -17,7 +20,11 @@ import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Field;
 
-/** The rules of schema resolution in Avro's specification. For one use. */
+/**
+ * The rules of schema resolution in Avro's specification. Two schemas are compatible only if Apache
+ * Avro's reader for Java resolves them in the same way, and each value keeps its meaning. For one
+ * use.
+ */
 final class AvroComparison {
   private static final int MAX_STEPS = 2_000_000;
 
@@ -41,27 +48,58 @@ final class AvroComparison {
   private final Direction direction;
   private final Steps steps = new Steps(MAX_STEPS);
   private final Steps heapBytes;
+  private final JavaResolution java;
   private final Deque<Pair> due = new ArrayDeque<>();
   private final Set<List<String>> comparedNames = new HashSet<>();
   private final List<Incompatibility> problems = new ArrayList<>();
 
-  private AvroComparison(Direction direction, long characters) {
+  private AvroComparison(Schema reader, Direction direction, long characters) {
     heapBytes = new Steps(SchemaLimits.rememberedBytes(characters));
+    java = new JavaResolution(reader, steps, heapBytes);
     this.direction = direction;
   }
 
   static List<Incompatibility> problems(
       Schema reader, Schema writer, Direction direction, long characters) {
-    AvroComparison comparison = new AvroComparison(direction, characters);
     try {
+      AvroComparison comparison = new AvroComparison(reader, direction, characters);
+      comparison.checkRenaming(writer);
       comparison.schedule(reader, writer, isNamed(reader) ? reader.getName() : "");
       while (!comparison.due.isEmpty()) {
         comparison.compare(comparison.due.remove());
       }
+      return List.copyOf(comparison.problems);
     } catch (Steps.ExhaustedException e) {
       return Incompatibility.tooComplex();
     }
-    return List.copyOf(comparison.problems);
+  }
+
+  /** Aliases also apply to the writer's types that the reader skips. */
+  private void checkRenaming(Schema writer) {
+    List<Schema> types = AvroTypes.within(writer);
+    for (Schema type : types) {
+      java.ambiguousName(type)
+          .ifPresent(name ->
+              add(
+                  "AMBIGUOUS_ALIAS",
+                  isNamed(type) ? type.getName() : name,
+                  "the aliases in %s leave open which part of %s is read as %s"
+                      .formatted(direction.reader(), direction.writer(), name),
+                  "Use a name either for a field or a type, or as an alias, but not for both."));
+    }
+    for (Member member : java.defaultsThatFailRenaming(types)) {
+      add(
+          "INVALID_DEFAULT_VALUE",
+          path(member),
+          "Avro's reader for Java refuses this default when it applies the aliases in %s to %s"
+              .formatted(direction.reader(), direction.writer()),
+          direction.choose(
+              "Leave the aliases out, and rename nothing.", "Correct the default, or remove it."));
+    }
+  }
+
+  private static String path(Member member) {
+    return SchemaLimits.path(member.record().getName(), ".", member.field().name());
   }
 
   private void schedule(Schema reader, Schema writer, String path) {
@@ -74,12 +112,16 @@ final class AvroComparison {
     heapBytes.take(-pair.heapBytes());
     Schema reader = pair.reader();
     Schema writer = pair.writer();
-    if (writer.isUnion()) {
+    if (reader.isUnion()) {
+      compareBranches(pair);
+    } else if (writer.isUnion()) {
       writer.getTypes().forEach(branch -> schedule(reader, branch, pair.path()));
-    } else if (reader.isUnion()) {
-      chooseBranch(pair);
     } else if (!matches(reader, writer)) {
       refuseType(pair);
+    } else if (isNamed(reader) && !java.namesMatch(reader, writer)) {
+      refuseName(writer, pair.path());
+    } else if (!AvroLogicalTypes.keepsMeaning(reader, writer)) {
+      refuseLogicalType(pair);
     } else if (!isNamed(reader)
         || comparedNames.add(List.of(reader.getFullName(), writer.getFullName()))) {
       heapBytes.take(isNamed(reader) ? ENTRY_BYTES : 0);
@@ -93,12 +135,6 @@ final class AvroComparison {
         default -> {}
       }
     }
-  }
-
-  private static boolean isNamed(Schema type) {
-    return type.getType() == Schema.Type.RECORD
-        || type.getType() == Schema.Type.ENUM
-        || type.getType() == Schema.Type.FIXED;
   }
 
   /** Whether the types fit, whatever they contain. */
@@ -115,25 +151,83 @@ final class AvroComparison {
     return aliases.contains(writer.getFullName());
   }
 
-  private void chooseBranch(Pair pair) {
-    List<Schema> branches = pair.reader().getTypes();
-    Optional<Schema> branch =
-        Optional.ofNullable(pair.reader().getIndexNamed(pair.writer().getFullName()))
-            .map(branches::get)
-            .filter(it -> matches(it, pair.writer()))
-            .or(() -> branches.stream().filter(it -> matches(it, pair.writer())).findFirst());
-    String type = pair.writer().getFullName();
-    branch.ifPresentOrElse(
-        it -> schedule(it, pair.writer(), pair.path()),
-        () ->
-            add(
-                "MISSING_UNION_BRANCH",
-                pair.path(),
-                "%s writes %s, which the union in %s lacks"
-                    .formatted(direction.writer(), type, direction.reader()),
-                direction.choose(
-                    "Keep %s in the union.".formatted(type),
-                    "Put the new type into a new field.")));
+  private void compareBranches(Pair pair) {
+    Schema union = pair.reader();
+    List<Schema> types =
+        pair.writer().isUnion() ? pair.writer().getTypes() : List.of(pair.writer());
+    boolean isByPosition = pair.writer().isUnion() && java.readsByPosition(union, pair.writer());
+    for (int i = 0; i < types.size(); i++) {
+      Schema written = types.get(i);
+      Optional<Schema> branch = branch(union, written);
+      if (branch.isEmpty()) {
+        refuseBranch(written, pair.path());
+      } else if (isNamed(written)
+          && !AvroTypes.isSame(
+              branch.get(),
+              isByPosition ? Optional.of(union.getTypes().get(i)) : java.branch(union, written))) {
+        refuseName(written, pair.path());
+      } else {
+        schedule(branch.get(), written, pair.path());
+      }
+      if (!isByPosition) {
+        java.defaultThatFailsSearch(union, written).ifPresent(it -> refuseDefault(path(it)));
+      }
+    }
+  }
+
+  private Optional<Schema> branch(Schema union, Schema written) {
+    return Optional.ofNullable(union.getIndexNamed(written.getFullName()))
+        .map(union.getTypes()::get)
+        .filter(it -> matches(it, written))
+        .or(() -> union.getTypes().stream().filter(it -> matches(it, written)).findFirst());
+  }
+
+  private void refuseBranch(Schema written, String path) {
+    String type = written.getFullName();
+    add(
+        "MISSING_UNION_BRANCH",
+        path,
+        "%s writes %s, which the union in %s lacks"
+            .formatted(direction.writer(), type, direction.reader()),
+        direction.choose(
+            "Keep %s in the union.".formatted(type), "Put the new type into a new field."));
+  }
+
+  /** For a type that the specification matches, but the reader for Java does not. */
+  private void refuseName(Schema written, String path) {
+    String type = written.getFullName();
+    add(
+        "NAME_MISMATCH",
+        path,
+        "%s writes %s, which Avro's reader for Java may not match with the right type in %s"
+            .formatted(direction.writer(), type, direction.reader()),
+        direction.choose(
+            "Give exactly one type the name or the alias %s.".formatted(type),
+            "Keep the type's name and namespace."));
+  }
+
+  private void refuseLogicalType(Pair pair) {
+    add(
+        "LOGICAL_TYPE_MISMATCH",
+        pair.path(),
+        "%s writes %s, whose values may change or be invalid when %s reads them as %s"
+            .formatted(
+                direction.writer(),
+                AvroLogicalTypes.describe(pair.writer()),
+                direction.reader(),
+                AvroLogicalTypes.describe(pair.reader())),
+        "Keep the logical type, and add a field for the new one.");
+  }
+
+  private void refuseDefault(String path) {
+    add(
+        "INVALID_DEFAULT_VALUE",
+        path,
+        "%s needs this field's default to read %s, but the default does not fit the field's type"
+            .formatted(direction.reader(), direction.writer()),
+        direction.choose(
+            "Correct the default. If the type is a union, put the default's type first.",
+            "First register a version that corrects the default."));
   }
 
   private void refuseType(Pair pair) {
@@ -153,6 +247,7 @@ final class AvroComparison {
   }
 
   private void compareFields(Pair pair) {
+    Map<String, Field> sourcesInJava = java.sources(pair.writer());
     for (Field field : pair.reader().getFields()) {
       steps.take(1L + field.aliases().size());
       String path = SchemaLimits.path(pair.path(), ".", field.name());
@@ -161,8 +256,19 @@ final class AvroComparison {
               .map(pair.writer()::getField)
               .filter(Objects::nonNull)
               .findFirst();
-      if (written.isPresent()) {
+      Optional<Field> writtenInJava = Optional.ofNullable(sourcesInJava.get(field.name()));
+      if (!written.map(Field::name).equals(writtenInJava.map(Field::name))) {
+        add(
+            "AMBIGUOUS_ALIAS",
+            path,
+            "Avro's readers do not agree on which field of %s this field is"
+                .formatted(direction.writer()),
+            "Use no field's name as an alias. If the record has a new namespace, give it its old"
+                + " full name as an alias.");
+      } else if (written.isPresent()) {
         schedule(field.schema(), written.get().schema(), path);
+      } else if (java.hasUnreadableDefault(field)) {
+        refuseDefault(path);
       } else if (!field.hasDefaultValue()) {
         add(
             "READER_FIELD_MISSING_DEFAULT_VALUE",

@@ -6,9 +6,11 @@ import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.schema.MismatchException;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.Steps;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +20,8 @@ import org.apache.avro.util.internal.Accessor;
 
 /**
  * Turns JSON into Avro's binary encoding. It reads what {@link AvroDecoder} writes. A missing field
- * takes its default, and a union's value that names no branch takes the first that fits. For one
- * use.
+ * takes its default, and a union's value that names no branch takes the first that fits without
+ * being rounded. For one use.
  */
 final class AvroEncoder {
   /** Besides one for each character of the JSON. Trying the branches of unions can take many. */
@@ -193,7 +195,7 @@ final class AvroEncoder {
   private void union(Schema type, JsonNode json, Place place) {
     int start = out.size;
     List<MismatchException> failures = new ArrayList<>();
-    for (Reading reading : readings(type, json)) {
+    for (Reading reading : readings(type, json, place)) {
       try {
         varint(reading.branch());
         value(type.getTypes().get(reading.branch()), reading.json(), place);
@@ -211,7 +213,7 @@ final class AvroEncoder {
   }
 
   /** The ways to read a union's value, the likeliest first. */
-  private List<Reading> readings(Schema union, JsonNode json) {
+  private List<Reading> readings(Schema union, JsonNode json, Place place) {
     List<Reading> readings = new ArrayList<>();
     Integer named =
         json.isObject() && json.size() == 1 ? union.getIndexNamed(json.fieldNames().next()) : null;
@@ -225,10 +227,41 @@ final class AvroEncoder {
         }
       }
     }
+    // A default belongs to the first branch that fits, even if that one rounds it.
+    if (!place.isDefault() && readings.size() > 1) {
+      JsonTrees.number(json)
+          .ifPresent(number ->
+              readings.sort(
+                  Comparator.comparing(it -> rounding(union.getTypes().get(it.branch()), number))));
+    }
     if (named != null) {
       readings.add(new Reading(named, json.elements().next()));
     }
     return readings;
+  }
+
+  /** From the best choice for a number to the worst. */
+  private enum Rounding {
+    NONE,
+    TO_DOUBLE,
+    TO_FLOAT
+  }
+
+  /** A float or a double keeps a number if it is decoded to the same digits. */
+  private static Rounding rounding(Schema type, BigDecimal number) {
+    return switch (type.getType()) {
+      case FLOAT ->
+          isSame(number, Float.toString(number.floatValue())) ? Rounding.NONE : Rounding.TO_FLOAT;
+      case DOUBLE ->
+          isSame(number, Double.toString(number.doubleValue()))
+              ? Rounding.NONE
+              : Rounding.TO_DOUBLE;
+      default -> Rounding.NONE;
+    };
+  }
+
+  private static boolean isSame(BigDecimal number, String decoded) {
+    return !decoded.endsWith("Infinity") && number.compareTo(new BigDecimal(decoded)) == 0;
   }
 
   private void sized(byte[] bytes) {

@@ -1,5 +1,8 @@
 package io.barnabas.formats.avro;
 
+import static java.util.stream.Collectors.toCollection;
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,10 +19,14 @@ import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.formats.schema.Steps;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.avro.NameValidator;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.Schema.Field;
 import org.apache.avro.Schema.Parser;
 
 /** An Avro schema. */
@@ -42,46 +49,83 @@ public final class AvroSchema implements Schema {
 
   private static final int MAX_NAMES = 10_000;
 
-  private final org.apache.avro.Schema root;
-  private final String canonical;
-  private final long characters;
+  private static final int MAX_STEPS_FOR_DEFAULTS = 2_000_000;
 
-  private AvroSchema(org.apache.avro.Schema root, String canonical, long characters) {
-    this.characters = characters;
+  /** The named types that a schema's references declare, and those that it declares itself. */
+  private record Declarations(
+      List<org.apache.avro.Schema> referenced, List<org.apache.avro.Schema> own) {}
+
+  private final org.apache.avro.Schema root;
+  private final Declarations declarations;
+  private final String canonical;
+  private final List<String> referencedTexts;
+
+  private AvroSchema(
+      org.apache.avro.Schema root,
+      Declarations declarations,
+      String canonical,
+      List<String> referencedTexts) {
     this.root = root;
+    this.declarations = declarations;
     this.canonical = canonical;
+    this.referencedTexts = referencedTexts;
   }
 
-  /**
-   * Defaults are checked only when they are used, because many registered schemas have wrong ones.
-   *
-   * @param isStrict whether names must be valid
-   */
+  /** Accepts invalid names and wrong defaults, because many registered schemas have them. */
   @SuppressWarnings("deprecation") // No other method prints referenced types by their names.
-  public static Schema parse(String text, List<Referenced> references, boolean isStrict) {
+  public static AvroSchema parse(String text, List<Referenced> references) {
     List<String> used = references.stream().map(Referenced::text).distinct().toList();
     checkSize(text, used);
-    Parser parser =
-        new Parser(isStrict ? NameValidator.UTF_VALIDATOR : NameValidator.NO_VALIDATION)
-            .setValidateDefaults(false);
-    org.apache.avro.Schema root;
-    String canonical;
+    AvroTypes types = new AvroTypes();
+    Parser parser = new Parser(types).setValidateDefaults(false);
+    AvroSchema schema;
     try {
       for (String each : used) {
         var _ = parser.parse(each);
       }
-      List<org.apache.avro.Schema> known = List.copyOf(parser.getTypes().values());
-      root = parser.parse(text);
-      canonical = root.toString(known, false);
+      List<org.apache.avro.Schema> known = types.declared();
+      org.apache.avro.Schema root = parser.parse(text);
+      List<org.apache.avro.Schema> own = types.declared().stream().skip(known.size()).toList();
+      schema =
+          new AvroSchema(root, new Declarations(known, own), root.toString(known, false), used);
     } catch (RuntimeException e) {
       throw new InvalidSchemaException("The Avro schema is invalid", e);
     }
-    if (!canonical.equals(text)) {
+    if (!schema.canonical.equals(text)) {
       // A type that was used before its declaration is now nested there, and what is stored must
       // parse.
-      checkSize(canonical, used);
+      checkSize(schema.canonical, used);
     }
-    return new AvroSchema(root, canonical, SchemaLimits.characters(text, references));
+    return schema;
+  }
+
+  /**
+   * Refuses an invalid name or a wrong default, unless a reference or the latest version has it.
+   *
+   * @param latest is called only if this schema has such a flaw
+   */
+  public void requireNoNewFlaw(Supplier<Optional<Schema>> latest) {
+    try {
+      Set<AvroFlaw> flaws = flawsIn(declarations.own()).collect(toCollection(LinkedHashSet::new));
+      if (!flaws.isEmpty()) {
+        flawsIn(declarations.referenced()).forEach(flaws::remove);
+        if (latest.get().orElse(null) instanceof AvroSchema other) {
+          flawsIn(other.declarations.referenced()).forEach(flaws::remove);
+          flawsIn(other.declarations.own()).forEach(flaws::remove);
+        }
+      }
+      if (!flaws.isEmpty()) {
+        throw new InvalidSchemaException(
+            flaws.iterator().next().sentence()
+                + " Correct it, or set validateNewSchemas to false in the subject's config.");
+      }
+    } catch (Steps.ExhaustedException e) {
+      throw new InvalidSchemaException("The schema's defaults are too large to be checked.");
+    }
+  }
+
+  private static Stream<AvroFlaw> flawsIn(List<org.apache.avro.Schema> types) {
+    return AvroFlaw.in(types, new Steps(MAX_STEPS_FOR_DEFAULTS));
   }
 
   private static void checkSize(String text, List<String> used) {
@@ -118,12 +162,29 @@ public final class AvroSchema implements Schema {
   }
 
   @Override
+  public String resolved() {
+    try {
+      return root.toString();
+    } catch (AvroRuntimeException e) {
+      throw new InvalidSchemaException("The schema cannot be printed with its references", e);
+    }
+  }
+
+  @Override
   public String normalized() {
+    return normalize(canonical);
+  }
+
+  @Override
+  public String lookUpForm() {
+    return normalize(resolved());
+  }
+
+  private static String normalize(String text) {
     Comparator<String> order =
         Comparator.<String>comparingInt(key -> KEYS.contains(key) ? KEYS.indexOf(key) : KEYS.size())
             .thenComparing(Comparator.naturalOrder());
-    JsonNode tree =
-        JsonTrees.sorted(JsonTrees.schema(canonical, false, JsonTrees.newBudget()), order);
+    JsonNode tree = JsonTrees.sorted(JsonTrees.schema(text, false, JsonTrees.newBudget()), order);
     tidy(tree);
     return tree.toString();
   }
@@ -155,10 +216,23 @@ public final class AvroSchema implements Schema {
   }
 
   @Override
+  public Set<String> topLevelFields() {
+    return AvroTypes.fields(root).stream().map(Field::name).collect(toUnmodifiableSet());
+  }
+
+  @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
-    return writer instanceof AvroSchema other
-        ? AvroComparison.problems(root, other.root, direction, characters + other.characters)
-        : Incompatibility.ofTypes(this, writer, direction);
+    if (!(writer instanceof AvroSchema other)) {
+      return Incompatibility.ofTypes(this, writer, direction);
+    }
+    // Readers apply no aliases and no defaults to records of their own schema.
+    return canonical.equals(other.canonical) && referencedTexts.equals(other.referencedTexts)
+        ? List.of()
+        : AvroComparison.problems(root, other.root, direction, characters() + other.characters());
+  }
+
+  private long characters() {
+    return canonical.length() + referencedTexts.stream().mapToLong(String::length).sum();
   }
 
   @Override

@@ -10,7 +10,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
-import org.apache.avro.LogicalType;
 import org.apache.avro.Schema;
 
 /** The logical types for dates and times, as ISO 8601. */
@@ -19,7 +18,7 @@ final class AvroTimes {
 
   /** Empty if the type is no time, or the number is beyond the calendar. */
   static Optional<String> text(Schema type, long number) {
-    String name = name(type);
+    String name = AvroLogicalTypes.name(type);
     try {
       return Optional.ofNullable(
               switch (name) {
@@ -44,7 +43,7 @@ final class AvroTimes {
    * @throws MismatchException if the text is malformed, or more exact than the type
    */
   static Optional<Long> number(Schema type, String text, String path) {
-    String name = name(type);
+    String name = AvroLogicalTypes.name(type);
     try {
       return Optional.ofNullable(
           switch (name) {
@@ -65,11 +64,6 @@ final class AvroTimes {
 
   private static Long days(LocalDate date) {
     return Integer.valueOf(Math.toIntExact(date.toEpochDay())).longValue();
-  }
-
-  private static String name(Schema type) {
-    LogicalType logical = type.getLogicalType();
-    return logical == null ? "" : logical.getName();
   }
 
   /** The length of a type's unit. */

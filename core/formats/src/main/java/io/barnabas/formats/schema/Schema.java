@@ -3,6 +3,7 @@ package io.barnabas.formats.schema;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A parsed schema with its references. Thread-safe. */
 public interface Schema {
@@ -18,9 +19,34 @@ public interface Schema {
    */
   String normalized();
 
+  /**
+   * The normalized form without the differences between a registered text and the schema of the
+   * code that is generated from it. Avro's references are inlined, and Protobuf's map entries are
+   * left out. It is only for comparing, and is never stored.
+   *
+   * @throws InvalidSchemaException if this form is too large
+   */
+  default String lookUpForm() {
+    return normalized();
+  }
+
+  /**
+   * The canonical form, for Avro with the referenced types inlined.
+   *
+   * @throws InvalidSchemaException if this form is nested too deeply
+   */
+  default String resolved() {
+    return canonical();
+  }
+
   /** A file descriptor in base 64 for Protobuf, and the canonical form for the other formats. */
   default String serialized() {
     return canonical();
+  }
+
+  /** The names of the fields of the outermost record or object, or of the outermost messages. */
+  default Set<String> topLevelFields() {
+    return Set.of();
   }
 
   /**

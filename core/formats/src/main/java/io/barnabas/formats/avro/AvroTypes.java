@@ -1,0 +1,154 @@
+package io.barnabas.formats.avro;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.avro.NameValidator;
+import org.apache.avro.ParseContext;
+import org.apache.avro.Schema;
+import org.apache.avro.Schema.Field;
+import org.apache.avro.SchemaParseException;
+import org.apache.avro.util.SchemaResolver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The named types that Avro's parser has read from a schema and its references. The parser leaves a
+ * placeholder where a name is used before its declaration ends, and this class replaces those in
+ * linear time. The library's own context takes quadratic time, because it visits everything that
+ * each named type reaches. For one schema.
+ */
+final class AvroTypes extends ParseContext {
+  private final Map<String, Schema> byName = new LinkedHashMap<>();
+
+  /** The records of the text that is being parsed, whose fields may have placeholders. */
+  private final List<Schema> unlinked = new ArrayList<>();
+
+  /** A field's type cannot be changed, so each unlinked record is replaced by a copy. */
+  private final IdentityHashMap<Schema, Schema> copies = new IdentityHashMap<>();
+
+  AvroTypes() {
+    super(NameValidator.NO_VALIDATION);
+  }
+
+  /** The types of all texts so far, in the order in which they were parsed. */
+  List<Schema> declared() {
+    return List.copyOf(byName.values());
+  }
+
+  @Override
+  public @Nullable Schema getNamedSchema(String fullName) {
+    return byName.get(fullName);
+  }
+
+  @Override
+  public void put(Schema type) {
+    Schema earlier = byName.putIfAbsent(type.getFullName(), type);
+    if (earlier != null && !type.equals(earlier)) {
+      throw new SchemaParseException(type.getFullName() + " has two different declarations");
+    }
+    if (type.getType() == Schema.Type.RECORD) {
+      unlinked.add(type);
+    }
+  }
+
+  /** The parser calls this at the end of each text. */
+  @Override
+  public Schema resolve(Schema root) {
+    for (Schema type : unlinked) {
+      copies.put(
+          type,
+          Schema.createRecord(type.getName(), type.getDoc(), type.getNamespace(), type.isError()));
+      byName.computeIfPresent(type.getFullName(), (_, first) -> copies.getOrDefault(first, first));
+    }
+    for (Schema type : unlinked) {
+      withPropertiesOf(type, linked(type))
+          .setFields(
+              type.getFields().stream().map(it -> new Field(it, linked(it.schema()))).toList());
+    }
+    Schema result = linked(root);
+    unlinked.clear();
+    copies.clear();
+    return isNamed(result) ? byName.getOrDefault(result.getFullName(), result) : result;
+  }
+
+  private Schema linked(Schema type) {
+    return switch (type.getType()) {
+      case RECORD ->
+          SchemaResolver.isUnresolvedSchema(type)
+              ? named(SchemaResolver.getUnresolvedSchemaName(type))
+              : copies.getOrDefault(type, type);
+      case ARRAY -> withPropertiesOf(type, Schema.createArray(linked(type.getElementType())));
+      case MAP -> withPropertiesOf(type, Schema.createMap(linked(type.getValueType())));
+      case UNION -> Schema.createUnion(type.getTypes().stream().map(this::linked).toList());
+      default -> type;
+    };
+  }
+
+  private Schema named(String fullName) {
+    Schema type = byName.get(fullName);
+    if (type == null) {
+      throw new SchemaParseException(
+          "neither it nor one of its references declares the type " + fullName);
+    }
+    return type;
+  }
+
+  /** The library copies the properties, because its way of doing so shapes the canonical form. */
+  private Schema withPropertiesOf(Schema original, Schema copy) {
+    new SchemaResolver.ResolvingVisitor(this::named).copyProperties(original, copy);
+    return copy;
+  }
+
+  static boolean isNamed(Schema type) {
+    return type.getType() == Schema.Type.RECORD
+        || type.getType() == Schema.Type.ENUM
+        || type.getType() == Schema.Type.FIXED;
+  }
+
+  /** Whether a branch of a union is the one that was chosen from that union. */
+  static boolean isSame(Schema branch, Optional<Schema> chosen) {
+    return chosen.filter(it -> it.getFullName().equals(branch.getFullName())).isPresent();
+  }
+
+  static String withoutNamespace(String fullName) {
+    return fullName.substring(fullName.lastIndexOf('.') + 1);
+  }
+
+  /** Empty unless the type is a record. */
+  static List<Field> fields(Schema type) {
+    return type.getType() == Schema.Type.RECORD ? type.getFields() : List.of();
+  }
+
+  /** The types of a record's fields, of a union's branches, or of a collection's elements. */
+  static List<Schema> parts(Schema type) {
+    return switch (type.getType()) {
+      case RECORD -> type.getFields().stream().map(Field::schema).toList();
+      case UNION -> type.getTypes();
+      case ARRAY -> List.of(type.getElementType());
+      case MAP -> List.of(type.getValueType());
+      default -> List.of();
+    };
+  }
+
+  /** Each type within a schema, once, in the order in which the schema's text last uses it. */
+  static List<Schema> within(Schema root) {
+    List<Schema> uses = new ArrayList<>();
+    Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Schema> due = new ArrayDeque<>(List.of(root));
+    while (!due.isEmpty()) {
+      Schema type = due.pop();
+      uses.add(type);
+      if (seen.add(type)) {
+        parts(type).reversed().forEach(due::push);
+      }
+    }
+    return uses.reversed().stream().filter(seen::remove).toList().reversed();
+  }
+}
