@@ -158,8 +158,42 @@ class ProtobufTest {
       outer.addNestedType(0, outer.getNestedType(last)).removeNestedType(last + 1);
       assertThat(proto(base64(file.build())).normalized().equals(text.normalized()))
           .isEqualTo(second.isEmpty());
+      assertThat(proto(base64(file.build())).lookUpForm()).isEqualTo(text.lookUpForm());
       assertThat(decodeHex(text, "040002")).isEqualTo("{}");
     }
+  }
+
+  @Test
+  void theTopLevelFieldsAreThoseOfAllOutermostMessages() {
+    Schema schema =
+        proto3("message M { oneof o { M a = 1; } message N { M n = 1; } } message O { M b = 1; }");
+    assertThat(schema.topLevelFields()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void integersThatBeginWithZeroAreOctal() {
+    Schema schema =
+        proto(
+            """
+            message M010 { reserved 020 to 030; enum E { A = 00; B = -011; C = 0x010; }
+              optional double a = 010 [default = 1.010e-010];
+              optional string b_010 = 10 [default = '010']; }\
+            """);
+    assertThat(schema.canonical())
+        .contains("M010", "reserved 16 to 24;", "A = 0;", "B = -9;", "C = 16;")
+        .contains("a = 8 [default = 1.010e-010];", "b_010 = 10 [default = \"010\"];");
+  }
+
+  @Test
+  void aRecordWithoutAMessageIndexIsReadIfOnlyOneTypeCanBeMeant() {
+    String order = "message Order { int32 id = 1; map<bool, Line> lines = 2; Order next = 3; }";
+    Schema schema = proto3("message Line {} " + order);
+    assertThat(decodeHex(schema, "0807")).isEqualTo("{\"id\":7,\"lines\":{}}");
+    assertThat(decodeHex(schema, "")).isEqualTo("{\"id\":0,\"lines\":{}}");
+    assertThatThrownBy(() -> decodeHex(schema, "0204" + "0807"))
+        .hasMessage("it names a message type that the schema does not have");
+    assertThatThrownBy(() -> decodeHex(proto3("message Line {} message Other {} " + order), "0807"))
+        .hasMessage("it does not name its message type");
   }
 
   @Test
@@ -293,6 +327,12 @@ class ProtobufTest {
           map<int32, int32> a = 1;      | map<int64, bool> b = 1;         |
           ? int32 a = 1;                | oneof o { int32 a = 1; int32 b = 2; } |
           oneof o { int32 a = 1; int32 b = 2; } | oneof p { int32 a = 1; int32 b = 2; } |
+          oneof o { M a = 1; M b = 2; } | oneof o { M a = 1; } ? M b = 2;           |
+          oneof o { M a = 1; M b = 2; } | oneof o { M a = 1; } oneof p { M b = 2; } |
+          oneof o { M a = 1; M b = 2; } | ? M c = 3;                                |
+          oneof o { M a = 1; M b = 2; } | oneof p { M a = 1; } | ONEOF_FIELD_REMOVED M.b
+          oneof o { M a = 1; M b = 2; } | ? M a = 1;           | ONEOF_FIELD_REMOVED M.b
+          oneof o { M a = 1; }          | oneof o { M b = 2; } | ONEOF_FIELD_REMOVED M.a
           ? int32 a = 1;           | ? sint32 a = 1;           | FIELD_SCALAR_KIND_CHANGED M.a
           map<int32, int32> a = 1; | map<int32, string> a = 1; | FIELD_SCALAR_KIND_CHANGED M.a.value
           ? string a = 1;          | ? M a = 1;                | FIELD_KIND_CHANGED M.a
@@ -321,5 +361,20 @@ class ProtobufTest {
                 proto3(text, new Referenced("a.proto", "message A { optional bool b = 1; }")),
                 proto3(text, new Referenced("a.proto", "message A { optional float b = 1; }"))))
         .isEqualTo("FIELD_SCALAR_KIND_CHANGED A.b");
+  }
+
+  @Test
+  void anImportedMessageMayMoveToAnotherPackageWithItsFields() {
+    Referenced[] files = {
+      new Referenced("p.proto", "package p; message A { optional bool b = 1; }"),
+      new Referenced("q.proto", "package q; message A { optional bool b = 1; }"),
+      new Referenced("r.proto", "package r; message A { optional float b = 1; }")
+    };
+    String text =
+        "import 'p.proto'; import 'q.proto'; import 'r.proto'; message M { %s x = 1; %s y = 2; }";
+    Schema before = proto3(text.formatted("p.A", "p.A"), files);
+    assertThat(problems(proto3(text.formatted("q.A", "p.A"), files), before)).isEmpty();
+    assertThat(problems(proto3(text.formatted("q.A", "r.A"), files), before))
+        .isEqualTo("FIELD_SCALAR_KIND_CHANGED r.A.b");
   }
 }

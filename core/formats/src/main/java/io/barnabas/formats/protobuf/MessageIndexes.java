@@ -3,14 +3,17 @@ package io.barnabas.formats.protobuf;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.barnabas.formats.schema.MismatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -18,10 +21,44 @@ import java.util.stream.Stream;
  * each level of nesting, all as zigzag varints. A count of 0 stands for the file's first message.
  */
 final class MessageIndexes {
+  /** A message begins with a field's tag, so bytes that begin with less must be a path. */
+  private static final int LOWEST_TAG = 8;
+
   private MessageIndexes() {}
 
-  /** Reads the path, and moves the buffer's position behind it. */
-  static Descriptor read(FileDescriptor file, ByteBuffer bytes) {
+  /**
+   * Reads the path, and moves the buffer's position behind it.
+   *
+   * @param outermost the type of a record without a path, which some clients write
+   */
+  static Descriptor read(FileDescriptor file, Optional<Descriptor> outermost, ByteBuffer bytes) {
+    try {
+      return readPath(file, bytes);
+    } catch (MismatchException e) {
+      if (bytes.hasRemaining() && Byte.toUnsignedInt(bytes.get(bytes.position())) < LOWEST_TAG) {
+        throw e;
+      }
+      return outermost.orElseThrow(
+          () -> new MismatchException("it does not name its message type"));
+    }
+  }
+
+  /** The one message at the top of the file that is not the type of another message's field. */
+  static Optional<Descriptor> onlyOutermost(FileDescriptor file) {
+    Set<Descriptor> outermost = new HashSet<>(file.getMessageTypes());
+    for (Descriptor top : file.getMessageTypes()) {
+      withNested(List.of(top))
+          .flatMap(type -> type.getFields().stream())
+          .map(field -> ProtoValues.isMap(field) ? ProtoValues.value(field) : field)
+          .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+          .map(FieldDescriptor::getMessageType)
+          .filter(type -> !type.equals(top))
+          .forEach(outermost::remove);
+    }
+    return outermost.size() == 1 ? outermost.stream().findAny() : Optional.empty();
+  }
+
+  private static Descriptor readPath(FileDescriptor file, ByteBuffer bytes) {
     CodedInputStream in = CodedInputStream.newInstance(bytes.slice());
     try {
       int count = in.readSInt32();

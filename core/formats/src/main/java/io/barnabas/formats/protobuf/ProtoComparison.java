@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
+import io.barnabas.formats.schema.Steps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,20 +15,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Compares messages by the numbers of their fields, also in imports. Each message is compared once,
- * so the limit on declarations bounds the work. For one use.
- */
+/** Compares messages by the numbers of their fields, also in imports. For one use. */
 final class ProtoComparison {
+  /**
+   * Counts messages and their fields. A message is compared more than once only if its namesakes in
+   * several packages take its place.
+   */
+  private static final int MAX_STEPS = 5 * ProtoSource.MAX_DECLARATIONS;
+
+  private static final int STEPS_PER_MESSAGE = 4;
+
   private record Pair(Descriptor reader, Descriptor writer) {}
 
   private final Direction direction;
   private final Deque<Pair> due = new ArrayDeque<>();
-  private final Set<String> seen = new HashSet<>();
+  private final Set<Pair> seen = new HashSet<>();
+  private final Steps steps = new Steps(MAX_STEPS);
   private final List<Incompatibility> problems = new ArrayList<>();
 
   private ProtoComparison(Direction direction) {
@@ -37,7 +43,11 @@ final class ProtoComparison {
   static List<Incompatibility> problems(
       FileDescriptor reader, FileDescriptor writer, Direction direction) {
     ProtoComparison comparison = new ProtoComparison(direction);
-    comparison.compare(reader, writer);
+    try {
+      comparison.compare(reader, writer);
+    } catch (Steps.ExhaustedException e) {
+      return Incompatibility.tooComplex();
+    }
     return List.copyOf(comparison.problems);
   }
 
@@ -73,8 +83,11 @@ final class ProtoComparison {
   }
 
   private void schedule(Descriptor reader, Descriptor writer) {
-    if (seen.add(writer.getFullName())) {
-      due.add(new Pair(reader, writer));
+    Pair pair = new Pair(reader, writer);
+    if (seen.add(pair)) {
+      steps.take(
+          STEPS_PER_MESSAGE + Math.max(reader.getFields().size(), writer.getFields().size()));
+      due.add(pair);
     }
   }
 
@@ -93,11 +106,20 @@ final class ProtoComparison {
         refuseRequired("REQUIRED_FIELD_REMOVED", written, direction.writer(), direction.reader());
       }
     }
-    Map<String, OneofDescriptor> written = new HashMap<>();
-    pair.writer().getRealOneofs().forEach(oneof -> written.put(oneof.getName(), oneof));
-    for (OneofDescriptor read : pair.reader().getRealOneofs()) {
-      compareOneof(read, Optional.ofNullable(written.get(read.getName())), pair.writer());
+    Set<String> readOneofs = oneofNames(pair.reader());
+    for (OneofDescriptor written : pair.writer().getRealOneofs()) {
+      findRemovedFields(written, readOneofs.contains(written.getName()), pair.reader());
     }
+    Set<String> writtenOneofs = oneofNames(pair.writer());
+    for (OneofDescriptor read : pair.reader().getRealOneofs()) {
+      findMergedFields(read, writtenOneofs.contains(read.getName()), pair.writer());
+    }
+  }
+
+  private static Set<String> oneofNames(Descriptor message) {
+    return message.getRealOneofs().stream()
+        .map(OneofDescriptor::getName)
+        .collect(Collectors.toSet());
   }
 
   private void refuseRequired(String rule, FieldDescriptor field, String has, String lacks) {
@@ -139,8 +161,14 @@ final class ProtoComparison {
       case FIXED64, SFIXED64 -> "fixed64";
       case STRING, BYTES -> "bytes";
       case FLOAT, DOUBLE -> field.getType().name();
-      case MESSAGE, GROUP -> field.getMessageType().getFullName();
+      case MESSAGE, GROUP -> withoutPackage(field.getMessageType());
     };
+  }
+
+  /** An imported message may move to another package, since no record has the package's name. */
+  private static String withoutPackage(Descriptor message) {
+    String scope = message.getFile().getPackage();
+    return message.getFullName().substring(scope.isEmpty() ? 0 : scope.length() + 1);
   }
 
   private static String describe(FieldDescriptor field) {
@@ -152,31 +180,39 @@ final class ProtoComparison {
         };
   }
 
-  private void compareOneof(
-      OneofDescriptor read, Optional<OneofDescriptor> namesake, Descriptor writer) {
-    Set<Integer> members =
-        read.getFields().stream().map(FieldDescriptor::getNumber).collect(Collectors.toSet());
-    for (FieldDescriptor field : namesake.map(OneofDescriptor::getFields).orElse(List.of())) {
-      if (!members.contains(field.getNumber())) {
+  /**
+   * A oneof may be removed as a whole, and a field may leave it. But if only some of its fields are
+   * removed, a reader cannot tell a record that has one of them from a record that has none.
+   */
+  private void findRemovedFields(OneofDescriptor written, boolean hasNamesake, Descriptor reader) {
+    List<FieldDescriptor> removed =
+        written.getFields().stream()
+            .filter(field -> reader.findFieldByNumber(field.getNumber()) == null)
+            .toList();
+    if (hasNamesake || removed.size() < written.getFieldCount()) {
+      for (FieldDescriptor field : removed) {
         add(
             "ONEOF_FIELD_REMOVED",
             field.getFullName(),
-            "%s lacks this field in the oneof %s, and would find the oneof unset"
-                .formatted(direction.reader(), read.getName()),
+            "%s lacks this field of the oneof %s, and would find the oneof unset"
+                .formatted(direction.reader(), written.getName()),
             direction.choose("Keep the field in the oneof.", "Add the field outside the oneof."));
       }
     }
+  }
+
+  private void findMergedFields(OneofDescriptor read, boolean hasNamesake, Descriptor writer) {
     // The writer may set one field of each oneof, and each field outside of one.
     long settable =
-        members.stream()
-            .map(writer::findFieldByNumber)
+        read.getFields().stream()
+            .map(field -> writer.findFieldByNumber(field.getNumber()))
             .filter(Objects::nonNull)
             .map(it -> Objects.<Object>requireNonNullElse(it.getRealContainingOneof(), it))
             .distinct()
             .count();
     if (settable > 1) {
       add(
-          namesake.isPresent() ? "FIELD_MOVED_TO_EXISTING_ONEOF" : "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
+          hasNamesake ? "FIELD_MOVED_TO_EXISTING_ONEOF" : "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
           read.getFullName(),
           "%s may set several fields of which %s keeps one"
               .formatted(direction.writer(), direction.reader()),

@@ -29,35 +29,46 @@ import java.util.stream.Stream;
  * name them by their index. For one use.
  */
 final class ProtoPrinter {
+  private enum Form {
+    CANONICAL,
+    NORMALIZED,
+    LOOK_UP
+  }
+
   private final ProtoOptions options;
   private final boolean isProto3;
-  private final boolean sorts;
+  private final Form form;
   private final StringBuilder text = new StringBuilder();
   private int depth;
 
   /** Whether the next line begins a new section of its block. */
   private boolean needsGap;
 
-  private ProtoPrinter(FileDescriptorProto file, ExtensionRegistry extensions, boolean sorts) {
+  private ProtoPrinter(FileDescriptorProto file, ExtensionRegistry extensions, Form form) {
     this.options = new ProtoOptions(extensions);
     this.isProto3 = file.getSyntax().equals("proto3");
-    this.sorts = sorts;
+    this.form = form;
   }
 
   static String print(FileDescriptorProto file, ExtensionRegistry extensions) {
-    return new ProtoPrinter(file, extensions, false).file(file);
+    return new ProtoPrinter(file, extensions, Form.CANONICAL).file(file);
   }
 
   /** Also sorts imports, options, fields, constants, and what is reserved. */
   static String printSorted(FileDescriptorProto file, ExtensionRegistry extensions) {
-    return new ProtoPrinter(file, extensions, true).file(file);
+    return new ProtoPrinter(file, extensions, Form.NORMALIZED).file(file);
+  }
+
+  /** Also prints each map as a map, even if that changes the indexes of nested messages. */
+  static String printForLookUp(FileDescriptorProto file, ExtensionRegistry extensions) {
+    return new ProtoPrinter(file, extensions, Form.LOOK_UP).file(file);
   }
 
   private String file(FileDescriptorProto file) {
     if (file.getSyntax().equals("editions")) {
       throw new InvalidSchemaException("Editions are not supported: use proto2 or proto3.");
     }
-    if (file.hasSyntax() || sorts) {
+    if (file.hasSyntax() || form != Form.CANONICAL) {
       line("syntax = " + ProtoNames.quoted(ProtoSource.syntax(file)) + ";");
     }
     if (!file.getPackage().isEmpty()) {
@@ -130,11 +141,15 @@ final class ProtoPrinter {
             .map(it -> ProtoNames.mapEntry(it.getName()))
             .collect(Collectors.toSet());
     boolean keepsIndexes =
-        !sorts
-            || message.getNestedTypeList().stream()
-                    .filter(it -> !it.getOptions().getMapEntry())
-                    .count()
-                > 1;
+        switch (form) {
+          case CANONICAL -> true;
+          case NORMALIZED ->
+              message.getNestedTypeList().stream()
+                      .filter(it -> !it.getOptions().getMapEntry())
+                      .count()
+                  > 1;
+          case LOOK_UP -> false;
+        };
     Map<String, DescriptorProto> maps = new HashMap<>();
     for (DescriptorProto nested : message.getNestedTypeList()) {
       if (nested.getOptions().getMapEntry()
@@ -292,7 +307,7 @@ final class ProtoPrinter {
   }
 
   private <T> List<T> sorted(List<T> items, Comparator<T> order) {
-    return sorts ? items.stream().sorted(order).toList() : items;
+    return form == Form.CANONICAL ? items : items.stream().sorted(order).toList();
   }
 
   private <T> void section(List<T> items, Consumer<T> print) {

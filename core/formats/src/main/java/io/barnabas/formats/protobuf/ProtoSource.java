@@ -6,6 +6,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Steps;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -26,18 +27,26 @@ final class ProtoSource {
   private static final Pattern UNICODE =
       Pattern.compile(".(?:u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4})");
 
+  /** A name or a number. A number's exponent may have a sign. */
+  private static final Pattern WORD = Pattern.compile("[\\d.]++[eE][-+]\\d++|[\\w.]++");
+
+  /** The largest integer, of 64 bits, has 22 octal digits. */
+  private static final Pattern OCTAL = Pattern.compile("0+([0-7]{1,22})");
+
   private final String text;
   private final Steps declarations;
   private final Steps blocks = new Steps(MAX_BLOCKS);
   private final Steps optionValues = new Steps(MAX_OPTION_VALUES);
   private final StringBuilder kept = new StringBuilder();
   private final Matcher unicode;
+  private final Matcher word;
   private int next;
   private int depth;
 
   private ProtoSource(String text, Steps declarations) {
     this.text = text;
     this.unicode = UNICODE.matcher(text);
+    this.word = WORD.matcher(text);
     this.declarations = declarations;
   }
 
@@ -117,11 +126,20 @@ final class ProtoSource {
       }
     } else if (letter == '"' || letter == '\'') {
       readString(letter);
+    } else if (word.region(next, text.length()).lookingAt()) {
+      readWord();
     } else {
       count(letter);
       kept.append(letter);
       next++;
     }
+  }
+
+  /** An integer that begins with 0 is octal in Protobuf, but Wire would read it as decimal. */
+  private void readWord() {
+    Matcher octal = OCTAL.matcher(word.group());
+    kept.append(octal.matches() ? new BigInteger(octal.group(1), 8) : word.group());
+    next = word.end();
   }
 
   /** Wire reads no escape of Unicode, and cannot tell an escaped byte from a letter. */

@@ -2,6 +2,7 @@ package io.barnabas.formats.protobuf;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import io.barnabas.formats.schema.Direction;
@@ -13,17 +14,21 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A Protobuf file with its imports. */
 public final class ProtobufSchema implements Schema {
   private final FileDescriptor file;
   private final ExtensionRegistry extensions;
   private final String canonical;
+  private final Optional<Descriptor> outermost;
 
   private ProtobufSchema(FileDescriptor file, ExtensionRegistry extensions, String canonical) {
     this.file = file;
     this.extensions = extensions;
     this.canonical = canonical;
+    this.outermost = MessageIndexes.onlyOutermost(file);
   }
 
   public static Schema parse(String given, List<Referenced> references) {
@@ -65,8 +70,21 @@ public final class ProtobufSchema implements Schema {
   }
 
   @Override
+  public String lookUpForm() {
+    return ProtoPrinter.printForLookUp(file.toProto(), extensions);
+  }
+
+  @Override
   public String serialized() {
     return Base64.getEncoder().encodeToString(ProtoOptions.declared(file.toProto()).toByteArray());
+  }
+
+  @Override
+  public Set<String> topLevelFields() {
+    return file.getMessageTypes().stream()
+        .flatMap(message -> message.getFields().stream())
+        .map(FieldDescriptor::getName)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   @Override
@@ -78,7 +96,7 @@ public final class ProtobufSchema implements Schema {
 
   @Override
   public String decode(ByteBuffer afterId, ByteBuffer payload, int maxCharacters) {
-    Descriptor type = MessageIndexes.read(file, afterId);
+    Descriptor type = MessageIndexes.read(file, outermost, afterId);
     return ProtoDecoder.decode(type, payload, maxCharacters);
   }
 
