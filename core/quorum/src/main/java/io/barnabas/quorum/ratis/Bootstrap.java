@@ -181,11 +181,7 @@ final class Bootstrap {
     }
     List<Voter> missing = missing(responses);
     if (!missing.isEmpty()) {
-      return new Round(
-          Optional.empty(),
-          "the voters "
-              + missing
-              + " do not respond yet. A new cluster begins once all voters run");
+      return new Round(Optional.empty(), waitingFor(missing));
     }
     Optional<Voter> differing =
         responses.entrySet().stream()
@@ -193,14 +189,8 @@ final class Bootstrap {
             .map(Map.Entry::getKey)
             .findFirst();
     if (differing.isPresent()) {
-      return new Round(
-          Optional.empty(),
-          ("voter %s has another %s (%s) than this node (%s); it has to be" + " the same for all")
-              .formatted(
-                  differing.get(),
-                  options.votersSetting(),
-                  ids(Objects.requireNonNull(responses.get(differing.get())).voters()),
-                  ids(greetings.namedMembers())));
+      Response response = Objects.requireNonNull(responses.get(differing.get()));
+      return new Round(Optional.empty(), difference(differing.get(), ids(response.voters())));
     }
     if (greetings.named().isEmpty()) {
       return new Round(Optional.empty(), "no bootstrap server is a controller");
@@ -230,6 +220,33 @@ final class Bootstrap {
     initialVoters.sort(Comparator.comparingInt(QuorumMember::nodeId));
     UUID clusterId = options.clusterId().orElseGet(options.newClusterId());
     return written(new ClusterFile(clusterId, self, initialVoters, false));
+  }
+
+  /** No command can remove a voter of a takeover before the quorum has begun. */
+  private String waitingFor(List<Voter> missing) {
+    String waiting =
+        "the voters %s do not respond yet. A new cluster begins once all voters run"
+            .formatted(missing);
+    return options.heritage().plan().isEmpty()
+        ? waiting
+        : ("%s. If one is gone for good, name only the others in controller.quorum.voters on all"
+                + " nodes, and restart them")
+            .formatted(waiting);
+  }
+
+  /** A voter names a bootstrap server only once that has responded, so a shorter list is normal. */
+  private String difference(Voter other, List<Integer> its) {
+    List<Integer> own = ids(greetings.namedMembers());
+    if (options.hasBootstrapServers() && own.containsAll(its)) {
+      return ("voter %s has not reached the controllers %s yet. If that lasts, check its network"
+              + " and its %s")
+          .formatted(
+              other,
+              own.stream().filter(id -> !its.contains(id)).toList(),
+              options.votersSetting());
+    }
+    return "voter %s has another %s (%s) than this node (%s); it has to be the same for all"
+        .formatted(other, options.votersSetting(), its, own);
   }
 
   private List<Voter> missing(Map<Voter, Response> responses) {

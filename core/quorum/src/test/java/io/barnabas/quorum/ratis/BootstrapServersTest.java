@@ -2,7 +2,9 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.ratis.config.ExistingData;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Roles;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
@@ -84,6 +86,35 @@ class BootstrapServersTest {
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not respond");
+      }
+    }
+  }
+
+  @Test
+  void aVoterThatHasNotReachedAllServersIsNotSaidToHaveOtherSettings() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      RatisOptions first = options(nodes, 1, COMBINED, 2);
+      try (RatisQuorum _ = RatisQuorum.open(nodes.world, options(nodes, 2, COMBINED, 1, 2));
+          MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
+        // Node 1 does not listen, so node 2 knows only itself.
+        Bootstrap bootstrap = new Bootstrap(first, first.self(), rpc);
+        MembershipQuery greeting =
+            new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
+        var responses = bootstrap.greetings().greetPatiently(greeting, List.of()).join();
+        assertThat(bootstrap.bootstrapIfAllAgree(responses, Optional.empty()).obstacle())
+            .contains("has not reached the controllers [1] yet");
+      }
+    }
+  }
+
+  @Test
+  void aTakeoverSaysHowToBeginWithoutAVoter() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      var plan = new ExistingData.Plan(7, new InitialState(1, 1, new byte[0]));
+      RatisOptions first = nodes.options(1, new UUID(7, 7), ExistingData.none().with(plan));
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), first)) {
+        assertThat(new Bootstrap(first, first.self(), rpc).ask().obstacle())
+            .contains("do not respond yet", "name only the others in controller.quorum.voters");
       }
     }
   }
