@@ -24,8 +24,8 @@ final class ObsoleteSettings {
           leftOver("quota.consumer.default", MissingFeatures.QUOTAS),
           leftOver(
               "zookeeper.*",
-              "There is no ZooKeeper: without controller.quorum.voters this node is a cluster of"
-                  + " its own."),
+              "There is no ZooKeeper. A node is a cluster of its own unless it has"
+                  + " controller.quorum.voters."),
           leftOver("inter.broker.protocol.version", OLD),
           leftOver("log.message.format.version", OLD),
           leftOver("log.message.downconversion.enable", OLD),

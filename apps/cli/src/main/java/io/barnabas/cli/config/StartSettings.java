@@ -67,7 +67,7 @@ public final class StartSettings {
   public NodeSettings read() {
     try {
       NodeSettings read = ConsoleSettings.CATALOG.parse(settings);
-      warning(read.given()).ifPresent(LOG::warn);
+      warning(read).ifPresent(LOG::warn);
       return read;
     } catch (SettingsException e) {
       throw new AdminException(refusal(e), e);
@@ -101,11 +101,12 @@ public final class StartSettings {
   }
 
   /** One line about all settings that do not have the effect that the user may expect. */
-  Optional<String> warning(List<GivenSetting> given) {
+  Optional<String> warning(NodeSettings read) {
+    List<GivenSetting> given = read.given();
     String nothing = names(given, Use.WITHOUT_EFFECT, Use.LEFT_OVER);
     String others =
         given.stream()
-            .filter(StartSettings::isSurprising)
+            .filter(setting -> isSurprising(setting, read.cluster().hasQuorum()))
             .map(setting -> " %s: %s".formatted(setting.name(), setting.sentence()))
             .collect(Collectors.joining());
     String unknown = unknown(given);
@@ -142,10 +143,11 @@ public final class StartSettings {
     return all.isEmpty() ? "" : "Unknown settings are ignored." + all;
   }
 
-  private static boolean isSurprising(GivenSetting setting) {
+  private static boolean isSurprising(GivenSetting setting, boolean hasQuorum) {
     return switch (setting.use()) {
       case IN_USE, OTHER_NAME -> !setting.sentence().isEmpty();
-      default -> setting.name().equals(OLD_CLUSTER) || OLD_QUOTAS.contains(setting.name());
+      default ->
+          (setting.name().equals(OLD_CLUSTER) && !hasQuorum) || OLD_QUOTAS.contains(setting.name());
     };
   }
 

@@ -57,7 +57,7 @@ class StartSettingsTest {
     StartSettings settings = settings("node.id=3\nnod.id=4\nkraft.mode=true\n", Map.of());
     NodeSettings read = settings.read();
     assertThat(read.nodeId()).isEqualTo(3);
-    assertThat(settings.warning(read.given()).orElseThrow())
+    assertThat(settings.warning(read).orElseThrow())
         .hasLineCount(1)
         .contains(":2: There is no setting named nod.id (node.id?).", ":3: ", "kraft.mode");
   }
@@ -65,7 +65,7 @@ class StartSettingsTest {
   @Test
   void aKeyThatWasPastedWithoutBackslashesIsNotPrinted() throws IOException {
     StartSettings settings = settings(PASTED_KEY, Map.of());
-    assertThat(settings.warning(settings.read().given()).orElseThrow())
+    assertThat(settings.warning(settings.read()).orElseThrow())
         .contains("These lines are not settings: 2, 3, 4, 5.")
         .doesNotContain(SECRETS);
     assertThatThrownBy(settings(PASTED_KEY + "node.id=x", Map.of())::read)
@@ -105,11 +105,22 @@ class StartSettingsTest {
             Map.of(" log.dirs ", " /b "));
     NodeSettings read = settings.read();
     assertThat(read.logDirs()).containsExactly(Path.of("/b"));
-    assertThat(settings.warning(read.given()).orElseThrow())
+    assertThat(settings.warning(read).orElseThrow())
         .startsWith("These settings change nothing here: num.io.threads, zookeeper.connect.")
         .contains("a cluster of its own", "broker.id: It is node.id here.")
         .endsWith("node.properties.");
     StartSettings plain = settings("node.id=3\n", Map.of());
-    assertThat(plain.warning(plain.read().given())).isEmpty();
+    assertThat(plain.warning(plain.read())).isEmpty();
+  }
+
+  @Test
+  void aFormerZooKeeperBrokerWithVotersIsNotCalledAClusterOfItsOwn() throws IOException {
+    StartSettings settings =
+        settings(
+            "zookeeper.connect=zk:1\nnode.id=1\ncontroller.quorum.voters=1@127.0.0.1:9093\n",
+            Map.of());
+    assertThat(settings.warning(settings.read()).orElseThrow())
+        .startsWith("These settings change nothing here: zookeeper.connect.")
+        .doesNotContain("a cluster of its own");
   }
 }
