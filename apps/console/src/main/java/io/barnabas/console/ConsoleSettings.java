@@ -86,7 +86,7 @@ public final class ConsoleSettings {
   }
 
   /** Empty if the console is disabled, or shares the other listener. */
-  static Optional<ListenerAddress> ownListener(NodeSettings settings) {
+  public static Optional<ListenerAddress> ownListener(NodeSettings settings) {
     return settings.get(ENABLE)
         ? ListenerAddress.parse(settings.get(OWN_LISTENER))
         : Optional.empty();

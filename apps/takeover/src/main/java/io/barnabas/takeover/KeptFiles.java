@@ -3,24 +3,16 @@ package io.barnabas.takeover;
 import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.directory.KafkaFiles;
-import io.barnabas.log.directory.PartitionFolders;
-import io.barnabas.log.directory.StoredPartition;
-import io.barnabas.log.disk.AtomicFiles;
-import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.PartitionImage;
 import io.barnabas.reports.json.Json;
 import io.barnabas.takeover.directory.DirectoryLocks;
 import io.barnabas.takeover.directory.DirectorySwap;
 import io.barnabas.takeover.directory.KafkaDirectory;
-import io.barnabas.takeover.partition.LogScan;
-import io.barnabas.takeover.partition.ScannedLog;
 import io.barnabas.takeover.plan.NodeFile;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -44,8 +36,13 @@ public record KeptFiles(Disk disk, NodeFile file) {
    */
   public record Loss(boolean hasRun, List<NewRecords> records, boolean mayBeMore) {}
 
-  /** What an undo has found, and whether it was carried out. */
-  public record Undo(@Json.Inline Loss loss, boolean isDone) {}
+  /**
+   * What an undo has found, and whether it was carried out.
+   *
+   * @param hasKafkaFiles false on a node that was added after the takeover, and after a finish;
+   *     such a node cannot be undone, and all its records count as new
+   */
+  public record Undo(@Json.Inline Loss loss, boolean isDone, boolean hasKafkaFiles) {}
 
   /**
    * Gives the directories back to Kafka, as they were.
@@ -54,11 +51,15 @@ public record KeptFiles(Disk disk, NodeFile file) {
    */
   public Undo undo(boolean acceptsLoss) throws IOException {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
+      List<Path> own = ownDirectories();
+      if (!own.isEmpty()) {
+        return new Undo(lossIn(own, NewRecordScan.withoutKafka(disk)), false, false);
+      }
       List<DirectorySwap> directories = undoable();
       checkMounted(directories);
       Loss loss = loss(directories);
       if (loss.hasRun() && !acceptsLoss) {
-        return new Undo(loss, false);
+        return new Undo(loss, false, true);
       }
       for (DirectorySwap directory : directories) {
         directory.beginUndo();
@@ -69,8 +70,22 @@ public record KeptFiles(Disk disk, NodeFile file) {
       for (DirectorySwap directory : directories.reversed()) {
         directory.end();
       }
-      return new Undo(loss, true);
+      return new Undo(loss, true, true);
     }
+  }
+
+  /** The directories that Barnabas uses, if none has files of Kafka; otherwise none. */
+  private List<Path> ownDirectories() throws IOException {
+    List<Path> own = new ArrayList<>();
+    for (Path path : file.directories()) {
+      TakeoverStage stage = TakeoverStage.of(disk, path);
+      if (stage == TakeoverStage.OWN) {
+        own.add(path);
+      } else if (stage != TakeoverStage.UNUSED) {
+        return List.of();
+      }
+    }
+    return List.copyOf(own);
   }
 
   private List<DirectorySwap> undoable() throws IOException {
@@ -124,47 +139,23 @@ public record KeptFiles(Disk disk, NodeFile file) {
     if (takenOver.isEmpty() || directories.getFirst().stage().isHalfDone() || !hasRun()) {
       return new Loss(false, List.of(), false);
     }
+    List<Path> paths = takenOver.stream().map(DirectorySwap::path).toList();
+    return lossIn(paths, NewRecordScan.after(disk, takenOver));
+  }
+
+  private Loss lossIn(List<Path> directories, NewRecordScan scan) throws IOException {
     List<NewRecords> records = new ArrayList<>();
     boolean hasCrashed = false;
-    for (DirectorySwap directory : takenOver) {
-      boolean isClean = disk.exists(directory.path().resolve(KafkaDirectory.CLEAN_STOP));
-      hasCrashed |=
-          !isClean && file.isBroker() && file.settings().logDirs().contains(directory.path());
-      records.addAll(newRecords(directory, !isClean));
+    for (Path path : directories) {
+      boolean isClean = disk.exists(path.resolve(KafkaDirectory.CLEAN_STOP));
+      hasCrashed |= !isClean && file.isBroker() && file.settings().logDirs().contains(path);
+      records.addAll(scan.in(path));
     }
     return new Loss(true, records, hasCrashed);
   }
 
   private boolean hasRun() throws IOException {
     return !disk.exists(file.settings().metadataLogDir().resolve(TakeoverStage.INITIAL_METADATA));
-  }
-
-  /** Barnabas has written all records from the plan's leader epoch on, and all of new topics. */
-  private List<NewRecords> newRecords(DirectorySwap directory, boolean hasCrashed)
-      throws IOException {
-    ClusterImage planned = directory.plan().image();
-    Map<TopicPartition, Long> points =
-        AtomicFiles.readOffsets(disk, directory.path().resolve(KafkaDirectory.RECOVERY_POINTS));
-    List<NewRecords> records = new ArrayList<>();
-    for (StoredPartition stored : new PartitionFolders(disk, directory.path()).stored()) {
-      TopicPartition name = stored.id().topicPartition();
-      int firstEpoch =
-          planned
-              .partition(stored.id().topicId(), name.partition())
-              .map(PartitionImage::leaderEpoch)
-              .orElse(0);
-      ScannedLog log =
-          LogScan.of(
-              disk,
-              stored.folder(),
-              new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, false));
-      log.epochs().byStart().entrySet().stream()
-          .filter(epoch -> epoch.getValue() >= firstEpoch)
-          .findFirst()
-          .ifPresent(
-              first -> records.add(new NewRecords(name, first.getKey(), log.recoveryPoint() - 1)));
-    }
-    return records;
   }
 
   /**

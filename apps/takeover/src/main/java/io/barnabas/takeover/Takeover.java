@@ -6,6 +6,7 @@ import io.barnabas.takeover.directory.DirectoryLocks;
 import io.barnabas.takeover.directory.DirectorySwap;
 import io.barnabas.takeover.directory.KafkaDirectory;
 import io.barnabas.takeover.directory.NodeBuilder;
+import io.barnabas.takeover.directory.NodeIdentities;
 import io.barnabas.takeover.directory.NodeSurvey;
 import io.barnabas.takeover.directory.NodeSurvey.Content;
 import io.barnabas.takeover.directory.NodeSurvey.Missing;
@@ -14,6 +15,7 @@ import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.plan.NodeFile;
 import io.barnabas.takeover.plan.Plan;
 import io.barnabas.takeover.plan.Planner;
+import io.barnabas.takeover.plan.QuorumCheck;
 import io.barnabas.takeover.source.KafkaIdentity;
 import io.barnabas.takeover.source.KafkaMetadata;
 import io.barnabas.takeover.source.KraftCopies;
@@ -57,11 +59,17 @@ public final class Takeover {
   private final World world;
   private final Disk disk;
   private final NodeFile file;
-  private final Findings findings = new Findings();
+  private final Findings findings;
 
   public Takeover(World world, NodeFile file) {
+    this(world, file, new Findings());
+  }
+
+  /** Begins with the caller's own findings. An obstacle among them stops the step too. */
+  public Takeover(World world, NodeFile file, Findings findings) {
     this.world = world;
     this.file = file;
+    this.findings = findings;
     disk = world.disk();
     file.refusals().forEach(findings::obstacle);
   }
@@ -74,7 +82,8 @@ public final class Takeover {
       return outcome(plan, Optional.empty());
     }
     Surveyed node = survey(plan.get(), isRunning, false);
-    checkSpace(node, false);
+    checkSpace(node);
+    file.noteSharedSettings(plan.get(), findings);
     return outcome(plan, Optional.of(node));
   }
 
@@ -89,7 +98,7 @@ public final class Takeover {
           "Make the plan with the settings of a broker, which have the defaults of the topics.");
     }
     Optional<Plan> plan = read(sources, true);
-    plan.ifPresent(made -> file.check(made, findings));
+    plan.ifPresent(this::checkSettings);
     return new Planned(outcome(plan, Optional.empty()), plan.filter(_ -> !findings.hasObstacles()));
   }
 
@@ -134,7 +143,7 @@ public final class Takeover {
       return outcome(Optional.of(plan), Optional.empty());
     }
     Surveyed node = survey(plan, false, acceptsMissing);
-    checkSpace(node, true);
+    checkSpace(node);
     if (!findings.hasObstacles()) {
       new NodeBuilder(world, file, plan, node).run(locks);
     }
@@ -191,8 +200,11 @@ public final class Takeover {
     for (DirectorySwap directory : directories()) {
       if (directory.stage() != TakeoverStage.KAFKAS && directory.stage() != TakeoverStage.UNUSED) {
         throw new IOException(
-            directory.path()
-                + " is not Kafka's: a takeover has begun there, or it is Barnabas's own");
+            directory.stage() == TakeoverStage.OWN
+                ? directory.path() + " is a data directory of Barnabas, without files of Kafka"
+                : ("A takeover has begun in %s. To check or plan again, first run 'barnabas"
+                        + " takeover undo' on each node that has applied the plan")
+                    .formatted(directory.path()));
       }
     }
     if (!sources.zooKeepers().isEmpty()) {
@@ -200,25 +212,40 @@ public final class Takeover {
       sources.zooKeepers().forEach(path -> servers.add(path.toAbsolutePath().normalize()));
       ZooKeeperMetadata zooKeeper =
           new ZooKeeperMetadata(disk, servers, file.text("zookeeper.connect").orElse(""), findings);
+      zooKeeper.checkKnows(storedTopics());
       if (needsMajority) {
-        zooKeeper.checkCurrent(storedTopics());
+        zooKeeper.checkCurrent();
       }
       return zooKeeper.read();
     }
+    return kraftMetadata(sources.controllers(), needsMajority);
+  }
+
+  private KafkaMetadata kraftMetadata(List<Path> others, boolean needsMajority) throws IOException {
     Path own = file.settings().metadataLogDir();
     Optional<KafkaIdentity> identity = KafkaDirectory.at(disk, own).identity();
-    if (identity.isEmpty()) {
+    if (identity.isEmpty() && others.isEmpty()) {
       throw new IOException(
           own + " has no meta.properties of Kafka. Mount its disk, or correct log.dirs");
     }
-    if (identity.get().isOfZooKeeper()) {
+    if (identity.filter(KafkaIdentity::isOfZooKeeper).isPresent()) {
       throw new IOException(
           "The cluster's metadata is in ZooKeeper. Name its dataDir, or a copy, with"
               + " --zookeeper-data DIR");
     }
-    List<Path> copies = Stream.concat(Stream.of(own), sources.controllers().stream()).toList();
-    return new KraftCopies(disk, copies, findings)
-        .read(namedVoters(), needsMajority && file.refusals().isEmpty());
+    List<Path> paths = Stream.concat(identity.map(_ -> own).stream(), others.stream()).toList();
+    KraftCopies copies = new KraftCopies(disk, paths, findings);
+    KafkaMetadata kafka = copies.read();
+    if (file.refusals().isEmpty()) {
+      Set<Integer> voters = kafka.voters().isEmpty() ? namedVoters() : kafka.voters().keySet();
+      if (voters.isEmpty()) {
+        findings.obstacle(
+            "Kafka's quorum is static. Add its controller.quorum.voters to the settings.");
+      } else if (needsMajority) {
+        copies.checkMajority(voters);
+      }
+    }
+    return kafka;
   }
 
   private Set<String> storedTopics() throws IOException {
@@ -235,8 +262,44 @@ public final class Takeover {
         .collect(Collectors.toSet());
   }
 
-  private Surveyed survey(Plan plan, boolean isRunning, boolean acceptsMissing) throws IOException {
+  private void checkSettings(Plan plan) {
     file.check(plan, findings);
+    if (file.refusals().isEmpty()) {
+      new QuorumCheck(world.network(), file, plan, findings).run();
+    }
+  }
+
+  private void checkEmptyDisks(Plan plan, boolean acceptsMissing) throws IOException {
+    for (Path path : new NodeIdentities(disk, file, plan, findings).emptyLogDirs()) {
+      if (acceptsMissing) {
+        findings.note(path + " is empty. Its replicas are copied from the other brokers.");
+      } else {
+        findings.obstacle(
+            path
+                + " has no meta.properties of Kafka. Mount its disk, or correct log.dirs. If the"
+                + " disk is lost, apply with --accept-missing.");
+      }
+    }
+  }
+
+  /** The controller treats a broker that did not stop cleanly as one restored from a backup. */
+  private void noteSingleReplicas(Plan plan, Surveyed node) {
+    List<Integer> onlyHere = List.of(file.settings().nodeId());
+    boolean hasAny =
+        plan.image().topics().values().stream()
+            .flatMap(topic -> topic.partitions().values().stream())
+            .anyMatch(partition -> partition.replicas().equals(onlyHere));
+    if (hasAny && node.mayLackRecords() && file.settings().cluster().hasQuorum()) {
+      findings.note(
+          "Partitions with their only replica here keep all records in their files. The log still"
+              + " calls their first election unclean, because a crash of the machine may have lost"
+              + " records that Kafka had not fsynced.");
+    }
+  }
+
+  private Surveyed survey(Plan plan, boolean isRunning, boolean acceptsMissing) throws IOException {
+    checkSettings(plan);
+    checkEmptyDisks(plan, acceptsMissing);
     Surveyed node = new NodeSurvey(world, file, plan, isRunning, findings).run();
     for (Missing replica : node.missing()) {
       if (acceptsMissing) {
@@ -256,15 +319,12 @@ public final class Takeover {
                     .orElse(""));
       }
     }
+    noteSingleReplicas(plan, node);
     return node;
   }
 
-  /**
-   * Finds the directories that lack space.
-   *
-   * @param mayWrite whether hard links may be tried; otherwise they are expected to work
-   */
-  private void checkSpace(Surveyed node, boolean mayWrite) throws IOException {
+  /** Finds the directories that lack space. Tries a hard link in each, and removes it again. */
+  private void checkSpace(Surveyed node) throws IOException {
     for (Content content : node.contents()) {
       // The files of an interrupted attempt make way, so its directory may have more space.
       if (content.directory().stage() != TakeoverStage.KAFKAS) {
@@ -275,15 +335,23 @@ public final class Takeover {
       long usableBytes = disk.usableBytes(path);
       long neededBytes = work.rewrittenBytes() + FOLDER_BYTES * work.replicas() + SPARE_BYTES;
       long withCopiesBytes = neededBytes + work.linkedBytes();
-      if (mayWrite
-          && usableBytes < withCopiesBytes
-          && !disk.canHardLink(path.resolve(KafkaIdentity.FILE))) {
+      if (!disk.isWritable(path)) {
+        findings.obstacle(
+            "%s is not writable. Run this as the user that owns Kafka's files.".formatted(path));
+        continue;
+      }
+      boolean copies = !disk.canHardLink(path.resolve(KafkaIdentity.FILE));
+      if (copies && usableBytes < withCopiesBytes) {
         findings.obstacle(
             "%s needs %s MiB of free disk space: without hard links, all segments are copied."
                 .formatted(path, (withCopiesBytes >> 20) + 1));
       } else if (usableBytes < neededBytes) {
         findings.obstacle(
             "%s needs %s MiB of free disk space.".formatted(path, (neededBytes >> 20) + 1));
+      } else if (copies && work.linkedBytes() > 0) {
+        findings.note(
+            "%s has no hard links. All segments are copied, which takes longer than the forecast."
+                .formatted(path));
       }
     }
   }

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.cli.config.StartSettings;
 import io.barnabas.takeover.Outcome;
 import io.barnabas.takeover.Takeover;
+import io.barnabas.takeover.plan.NodeFile;
 import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -27,8 +28,9 @@ public final class TakeoverAtStart {
   public static void run(World world, StartSettings given, Optional<Path> zooKeeperData) {
     Outcome outcome;
     try {
+      NodeFile node = NodeCommand.nodeFile(given);
       outcome =
-          new Takeover(world, NodeCommand.nodeFile(given))
+          new Takeover(world, node, StartCheck.afterKafkaHasStopped(world, node))
               .applyAlone(new Takeover.Sources(List.of(), zooKeeperData.stream().toList()));
     } catch (IOException e) {
       throw NodeCommand.failure(e);

@@ -6,6 +6,7 @@ import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.takeover.Outcome;
 import io.barnabas.takeover.Takeover;
+import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.plan.NodeFile;
 import io.barnabas.takeover.plan.Plan;
 import io.barnabas.world.Disk;
@@ -80,7 +81,9 @@ public final class TakeoverCommand extends CommandGroup {
 
     @Override
     boolean run(World world, NodeFile node, Output out) throws IOException {
-      Outcome outcome = new Takeover(world, node).check(options.sources());
+      Takeover.Sources sources = options.sources();
+      Findings atStart = StartCheck.whileKafkaRuns(world, node, !sources.zooKeepers().isEmpty());
+      Outcome outcome = new Takeover(world, node, atStart).check(sources);
       String pause = Amounts.duration(outcome.node().map(Outcome.Work::pauseMs).orElse(0L));
       OutcomeText.show(
           out,
@@ -95,8 +98,9 @@ public final class TakeoverCommand extends CommandGroup {
       name = "plan",
       description = {
         "Read the metadata of a stopped Kafka cluster, and write the plan for all its nodes.",
-        "Run it on one broker, with the metadata of a majority of the controllers or of ZooKeeper's"
-            + " servers. The plan has the keys of the SCRAM users, so only its owner may read it."
+        "Run it on one broker, with the metadata of all controllers that still exist, or of a"
+            + " majority of ZooKeeper's servers."
+            + " The plan has the keys of the SCRAM users, so only its owner may read it."
       })
   static final class MakePlan extends NodeCommand {
     @Mixin private SourceOptions options = new SourceOptions();

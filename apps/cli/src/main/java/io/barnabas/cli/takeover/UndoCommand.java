@@ -29,23 +29,34 @@ final class UndoCommand extends NodeCommand {
         undo,
         () -> {
           if (undo.loss().hasRun()) {
-            print(out, undo.loss());
+            print(out, undo);
           }
-          out.line(
-              undo.isDone()
-                  ? "The directories are Kafka's. Start Kafka once all nodes are undone, and"
-                      + " restart its clients."
-                  : "Nothing was changed. To go back nevertheless, add --accept-loss.");
+          out.line(conclusion(undo));
         });
     return undo.isDone();
   }
 
-  private static void print(Output out, KeptFiles.Loss loss) {
+  private static String conclusion(KeptFiles.Undo undo) {
+    if (!undo.hasKafkaFiles()) {
+      return "Nothing was changed: this node has no files of Kafka. If it was added after the"
+          + " takeover, leave it stopped, and undo the other nodes. After 'barnabas takeover"
+          + " finish' there is no way back.";
+    }
+    if (!undo.isDone()) {
+      return "Nothing was changed. To go back nevertheless, add --accept-loss.";
+    }
+    return "The directories are Kafka's. Once all nodes are undone, either run 'barnabas takeover"
+        + " plan' for another attempt, or start Kafka and restart its clients.";
+  }
+
+  private static void print(Output out, KeptFiles.Undo undo) {
+    KeptFiles.Loss loss = undo.loss();
     out.line("Kafka lacks all changes of topics, settings, users and ACLs since the takeover.");
-    out.line(
-        loss.records().isEmpty()
-            ? "This node has no new records."
-            : "It also lacks these records:");
+    if (loss.records().isEmpty()) {
+      out.line("This node has no new records.");
+    } else {
+      out.line(undo.hasKafkaFiles() ? "It also lacks these records:" : "It may also lack these:");
+    }
     List<String> ranges =
         loss.records().stream()
             .map(each ->

@@ -117,7 +117,7 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   }
 
   /** The entries of a checkpoint. A crash may have left it empty, which says nothing. */
-  Map<TopicPartition, Long> offsets(String checkpoint) throws IOException {
+  public Map<TopicPartition, Long> offsets(String checkpoint) throws IOException {
     Path file = resolve(checkpoint);
     return disk.exists(file) && disk.size(file) > 0
         ? AtomicFiles.readOffsets(disk, file)

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks that a node's directories are those that Kafka used for it, as the plan knows them. */
-record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
+public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
   static final String OUTDATED =
-      "This node's files are newer than the plan. Stop all of Kafka, and make the plan again from"
-          + " its newest metadata.";
+      "This node's files are newer than the plan. Stop all of Kafka, run 'barnabas takeover undo'"
+          + " on each node that has applied the plan, and plan again from the newest metadata.";
 
   /** The directories to take over, that of the metadata first; none if one is not as expected. */
   List<KafkaDirectory> check(boolean isRunning) throws IOException {
@@ -27,7 +27,7 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     for (Path path : file.directories()) {
       KafkaDirectory directory = KafkaDirectory.at(disk, path);
       obstacle(directory).ifPresent(obstacles::add);
-      if (directory.stage() != TakeoverStage.UNUSED || directories.isEmpty()) {
+      if (directory.stage() != TakeoverStage.UNUSED || directories.isEmpty() || file.isBroker()) {
         directories.add(directory);
       }
     }
@@ -35,10 +35,29 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     if (!obstacles.isEmpty()) {
       return List.of();
     }
-    if (!isRunning) {
+    if (!isRunning && plan.position().isOfZooKeeper()) {
+      checkLastRun(directories);
+    } else if (!isRunning) {
       checkMetadataLog(directories.getFirst());
     }
     return List.copyOf(directories);
+  }
+
+  /**
+   * The log directories of one of Kafka's brokers that have no files of Kafka. Their disks are not
+   * mounted, or have been replaced.
+   */
+  public List<Path> emptyLogDirs() throws IOException {
+    List<Path> empty = new ArrayList<>();
+    if (file.isBroker() && plan.image().brokers().containsKey(file.settings().nodeId())) {
+      for (Path path : file.settings().logDirs()) {
+        KafkaDirectory directory = KafkaDirectory.at(disk, path);
+        if (obstacle(directory).isEmpty() && directory.identity().isEmpty()) {
+          empty.add(path);
+        }
+      }
+    }
+    return empty;
   }
 
   private Optional<String> obstacle(KafkaDirectory directory) throws IOException {
@@ -46,22 +65,20 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     int nodeId = file.settings().nodeId();
     if (directory.stage() == TakeoverStage.OWN) {
       return Optional.of(
-          "%s is a data directory of Barnabas, without files of Kafka.".formatted(path));
+          ("%s is a data directory of Barnabas, without files of Kafka. If the node was started on"
+                  + " an empty disk and is still waiting for its cluster, empty the directory.")
+              .formatted(path));
     }
     Optional<KafkaIdentity> found = directory.identity();
     if (found.isEmpty()) {
-      boolean hasReplicas =
-          plan.image().brokers().containsKey(nodeId)
-              && file.isBroker()
-              && file.settings().logDirs().contains(path);
       boolean hasFolders =
           directory.stage() == TakeoverStage.UNUSED
               && disk.isDirectory(path)
               && !DirectoryContent.of(disk, path).folders().isEmpty();
       return Optional.of(
-              "%s has no meta.properties of Kafka. Mount its disk, or correct log.dirs."
+              "%s has folders, but no meta.properties of Kafka. Restore that, or correct log.dirs."
                   .formatted(path))
-          .filter(_ -> hasReplicas || hasFolders);
+          .filter(_ -> hasFolders);
     }
     KafkaIdentity identity = found.get();
     if (!identity.clusterId().equals(plan.image().clusterId())) {
@@ -78,14 +95,32 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
         .filter(_ -> identity.nodeId() != nodeId);
   }
 
+  /**
+   * A broker with ZooKeeper has no copy of the metadata. It writes these files while it runs and
+   * when it stops, so their times show whether it has run since the plan was made.
+   */
+  private void checkLastRun(List<KafkaDirectory> directories) throws IOException {
+    for (KafkaDirectory directory : directories) {
+      for (String name : List.of(KafkaDirectory.HIGH_WATERMARKS, KafkaDirectory.CLEAN_STOP)) {
+        Path written = directory.resolve(name);
+        if (plan.madeAtMs().isPresent()
+            && disk.exists(written)
+            && disk.lastModifiedMillis(written) > plan.madeAtMs().get()) {
+          findings.obstacle(
+              OUTDATED + " If Kafka has not run since, the machines' clocks differ: plan here.");
+        }
+      }
+    }
+  }
+
   /** Every KRaft node has a copy of the metadata log, which shows whether Kafka has gone on. */
   private void checkMetadataLog(KafkaDirectory directory) throws IOException {
     Path folder = directory.resolve(KraftLog.FOLDER);
-    if (plan.position().isOfZooKeeper() || !disk.isDirectory(folder)) {
+    if (!disk.isDirectory(folder)) {
       return;
     }
     try {
-      if (new KraftLog(disk, folder).end().compareTo(plan.position()) > 0) {
+      if (new KraftLog(disk, folder).hasChangesAfter(plan.position())) {
         findings.obstacle(
             OUTDATED + " Name a copy of %s with --controller-data.".formatted(directory.path()));
       }

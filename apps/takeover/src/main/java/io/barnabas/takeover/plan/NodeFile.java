@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 
 /**
  * One node's settings, as its server.properties and the command line give them.
@@ -109,28 +107,15 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
                   + " file. Barnabas has one value for all: make the files agree.")
               .formatted(minimum, planned));
     }
-    if (refusals.isEmpty()) {
-      checkQuorum(image, findings);
-    }
   }
 
-  private void checkQuorum(ClusterImage image, Findings findings) {
-    if (!settings.cluster().hasQuorum()) {
-      if (image.brokers().keySet().stream().anyMatch(id -> id != settings.nodeId())) {
-        findings.obstacle(
-            ("The cluster has the brokers %s, and the settings are those of a standalone node. Add"
-                    + " the same controller.quorum.voters=ID@HOST:PORT,... on all nodes.")
-                .formatted(new TreeSet<>(image.brokers().keySet())));
-      }
-      return;
-    }
-    try {
-      Uuid _ = Uuid.fromString(image.clusterId());
-    } catch (IllegalArgumentException _) {
-      findings.obstacle(
-          ("The cluster ID %s is not one that kafka-storage.sh draws, which a quorum of Barnabas"
-                  + " needs. A single node can do without controller.quorum.voters.")
-              .formatted(image.clusterId()));
+  /** Notes what only a comparison with the other brokers' files can show before the pause. */
+  public void noteSharedSettings(Plan plan, Findings findings) {
+    if (isBroker() && plan.hasMinimumOfFile() && plan.image().brokers().size() > 1) {
+      text(Elections.MIN_INSYNC_REPLICAS)
+          .filter(minimum -> !minimum.equals("1"))
+          .map("The files of all brokers must have min.insync.replicas=%s, as this one."::formatted)
+          .ifPresent(findings::note);
     }
   }
 }

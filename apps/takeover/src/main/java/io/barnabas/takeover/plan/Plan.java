@@ -6,6 +6,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.takeover.source.KafkaMetadata.Position;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
@@ -14,7 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -25,16 +28,24 @@ import java.util.zip.CRC32C;
  * @param position in Kafka's metadata, up to which the image has it
  * @param brokerEpochs of the brokers' last registrations with KRaft
  * @param hasMinimumOfFile whether min.insync.replicas comes from one broker's file
+ * @param kafkaVoters the voters of Kafka's quorum if it is dynamic, by ID; otherwise none
+ * @param madeAtMs when the plan was made, by that machine's clock; empty in a plan of format 1
  */
 public record Plan(
     ClusterImage image,
     Position position,
     Map<Integer, Long> brokerEpochs,
-    boolean hasMinimumOfFile) {
+    boolean hasMinimumOfFile,
+    List<Voter> kafkaVoters,
+    Optional<Long> madeAtMs) {
   /** The epoch of every broker in the image. */
   public static final long BROKER_EPOCH = 1;
 
   private static final byte[] HEADER =
+      "Barnabas takeover plan 2\n".getBytes(StandardCharsets.US_ASCII);
+
+  /** Directories that an earlier release has taken over keep such a plan for an undo. */
+  private static final byte[] FORMAT_1_HEADER =
       "Barnabas takeover plan 1\n".getBytes(StandardCharsets.US_ASCII);
 
   /** Tells this plan from all others. It is the digest of the image. */
@@ -54,6 +65,8 @@ public record Plan(
     out.int64(position.offset());
     out.map(new TreeMap<>(brokerEpochs), RecordOutput::int32, RecordOutput::int64);
     out.bool(hasMinimumOfFile);
+    out.list(kafkaVoters, Plan::writeVoter);
+    out.optional(madeAtMs, RecordOutput::int64);
     byte[] body = out.toByteArray();
     return ByteBuffer.allocate(HEADER.length + Integer.BYTES + body.length)
         .put(HEADER)
@@ -67,7 +80,9 @@ public record Plan(
     try (DiskFile file = disk.openForRead(path)) {
       ByteBuffer head = ByteBuffer.allocate(HEADER.length + Integer.BYTES);
       file.read(head, 0);
-      if (head.hasRemaining() || !head.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER))) {
+      ByteBuffer header = head.slice(0, HEADER.length);
+      boolean isFormat1 = header.equals(ByteBuffer.wrap(FORMAT_1_HEADER));
+      if (head.hasRemaining() || !(isFormat1 || header.equals(ByteBuffer.wrap(HEADER)))) {
         throw new IOException(
             path + " is not a plan from 'barnabas takeover plan' of this release");
       }
@@ -76,16 +91,28 @@ public record Plan(
       if (checksum(body) != head.getInt(HEADER.length)) {
         throw new IOException(path + " does not match its checksum. Copy the plan again");
       }
-      return RecordInput.readAll(body, "A plan", Plan::decode);
+      return RecordInput.readAll(body, "A plan", in -> decode(in, isFormat1));
     }
   }
 
-  private static Plan decode(RecordInput in) {
+  private static Plan decode(RecordInput in, boolean isFormat1) {
     return new Plan(
         ImageCodec.decode(in.blob()),
         new Position(in.int32(), in.int64()),
         in.map(RecordInput::int32, RecordInput::int64),
-        in.bool());
+        in.bool(),
+        isFormat1 ? List.of() : in.list(Plan::readVoter),
+        isFormat1 ? Optional.empty() : in.optional(RecordInput::int64));
+  }
+
+  private static void writeVoter(RecordOutput out, Voter voter) {
+    out.int32(voter.nodeId());
+    out.string(voter.host());
+    out.int32(voter.port());
+  }
+
+  private static Voter readVoter(RecordInput in) {
+    return new Voter(in.int32(), in.string(), in.int32());
   }
 
   private static int checksum(byte[] body) {

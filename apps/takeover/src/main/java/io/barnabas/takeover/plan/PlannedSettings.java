@@ -37,6 +37,7 @@ final class PlannedSettings {
   private static final List<String> TIME_BOUNDS =
       List.of("message.timestamp.before.max.ms", "message.timestamp.after.max.ms");
   private static final String SEGMENT_BYTES = "segment.bytes";
+  private static final String DECOMPRESSED_BYTES = "max.decompressed.message.bytes";
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
   /** The metadata.version of Kafka 4.0, which has first limited timestamps in the future. */
@@ -154,6 +155,7 @@ final class PlannedSettings {
     var _ = known.changeable().parse(own);
     if (resource.equals(CLUSTER)) {
       pinDefaults(own);
+      noteDecompressionLimit(own);
     }
   }
 
@@ -170,6 +172,16 @@ final class PlannedSettings {
           cluster,
           "log." + TIME_BOUNDS.getLast(),
           difference.orElse(Long.toString(Long.MAX_VALUE)));
+    }
+  }
+
+  /** Kafka's default is not carried over, because it lets one small batch expand to 2 GiB. */
+  private void noteDecompressionLimit(Map<String, String> cluster) {
+    if (!cluster.containsKey(DECOMPRESSED_BYTES) && file.text(DECOMPRESSED_BYTES).isEmpty()) {
+      findings.note(
+          ("Unlike Kafka, Barnabas refuses a new batch of more than 100 MiB after decompression. If"
+                  + " producers send such batches, raise %s.")
+              .formatted(DECOMPRESSED_BYTES));
     }
   }
 

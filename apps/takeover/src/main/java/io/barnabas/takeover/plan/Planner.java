@@ -11,12 +11,14 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.recovery.IsrTrust;
+import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.source.KafkaMetadata;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -71,8 +73,27 @@ public final class Planner {
     // The placement is the operator's, so the balancer only proposes.
     empty.balancer().marking(BalancerImage.Mark.UPGRADED, true).forEach(records::add);
     ClusterImage image = empty.apply(records);
-    image = image.apply(SkippedEpochsAndIds.after(image, world.clock().wallTimeMillis()));
-    return new Plan(image, kafka.position(), brokerEpochs, settings.hasMinimumOfFile());
+    long nowMs = world.clock().wallTimeMillis();
+    return new Plan(
+        image.apply(SkippedEpochsAndIds.after(image, nowMs)),
+        kafka.position(),
+        brokerEpochs,
+        settings.hasMinimumOfFile(),
+        voters(kafka, file.settings().controllerListenerName()),
+        Optional.of(nowMs));
+  }
+
+  /** Each voter with its address at the given listener, or else with its first address. */
+  private static List<Voter> voters(KafkaMetadata kafka, String listener) {
+    List<Voter> voters = new ArrayList<>();
+    new TreeMap<>(kafka.voters())
+        .forEach((id, addresses) ->
+            addresses.stream()
+                .filter(address -> address.name().equalsIgnoreCase(listener))
+                .findFirst()
+                .or(() -> addresses.stream().findFirst())
+                .ifPresent(address -> voters.add(new Voter(id, address.host(), address.port()))));
+    return voters;
   }
 
   /** Kafka's levels, because running clients choose their protocols by them. */

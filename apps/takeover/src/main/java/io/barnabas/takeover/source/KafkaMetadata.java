@@ -4,6 +4,7 @@ import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.settings.ListenerAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,8 @@ import org.apache.kafka.common.security.token.delegation.TokenInformation;
  *
  * @param position of its last change
  * @param features the finalized levels; none with ZooKeeper
+ * @param voters the controller listeners of each voter of a dynamic KRaft quorum, by node ID; none
+ *     with a static quorum or ZooKeeper
  */
 public record KafkaMetadata(
     String clusterId,
@@ -27,7 +30,8 @@ public record KafkaMetadata(
     Map<ConfigResource, Map<String, String>> configs,
     Map<String, Short> features,
     long nextProducerId,
-    Security security) {
+    Security security,
+    Map<Integer, List<ListenerAddress>> voters) {
   /**
    * The end of a metadata log.
    *

@@ -57,13 +57,8 @@ public final class KraftCopies {
     failures.forEach(failure -> findings.note(failure + "."));
   }
 
-  /**
-   * The metadata in the newest log.
-   *
-   * @param namedVoters those of controller.quorum.voters
-   * @param needsMajority false for a forecast, to which a somewhat older state does no harm
-   */
-  public KafkaMetadata read(Set<Integer> namedVoters, boolean needsMajority) throws IOException {
+  /** The metadata in the newest log. */
+  public KafkaMetadata read() throws IOException {
     Set<String> clusters =
         copies.stream()
             .map(copy -> copy.identity().clusterId())
@@ -82,24 +77,25 @@ public final class KraftCopies {
       findings.obstacle(
           "A migration from ZooKeeper to KRaft is half done. Finalize it or revert it first.");
     }
-    if (needsMajority) {
-      checkMajority(new TreeSet<>(state.voters().orElse(namedVoters)));
-    }
     return state.metadata(newest.identity().clusterId(), newest.end());
   }
 
-  private void checkMajority(Set<Integer> voters) {
-    Set<Integer> present = new TreeSet<>(voters);
-    present.retainAll(copies.stream().map(copy -> copy.identity().nodeId()).toList());
-    if (voters.isEmpty()) {
+  /** Finds voters whose logs may be newer than all copies. A forecast does not depend on that. */
+  public void checkMajority(Set<Integer> voters) {
+    Set<Integer> absent = new TreeSet<>(voters);
+    copies.forEach(copy -> absent.remove(copy.identity().nodeId()));
+    if (2 * absent.size() >= voters.size()) {
       findings.obstacle(
-          "Kafka's quorum is static. Add its controller.quorum.voters to the settings.");
-    } else if (2 * present.size() <= voters.size()) {
-      findings.obstacle(
-          ("The plan needs the metadata of a majority of the controllers %s, and has that of %s."
-                  + " Copy the others' metadata directories, and name each with"
+          ("The plan needs the metadata of a majority of the controllers %s, and lacks that of %s."
+                  + " Copy the metadata directories of all that still exist, and name each with"
                   + " 'barnabas takeover plan --controller-data DIR'.")
-              .formatted(voters, present.isEmpty() ? "none" : present));
+              .formatted(new TreeSet<>(voters), absent));
+    } else if (!absent.isEmpty()) {
+      findings.note(
+          ("The plan lacks the metadata of the controllers %s, and a controller with newer metadata"
+                  + " refuses it. Unless their disks are lost, plan again with --controller-data"
+                  + " DIR for each, before you apply.")
+              .formatted(absent));
     }
   }
 }

@@ -50,6 +50,35 @@ public final class KraftLog {
     return readSegments(_ -> {});
   }
 
+  /**
+   * Whether the log may have metadata that a log which ends at this position lacks. The controller
+   * that stops last goes on writing for a while, but usually only no-op records and its election.
+   */
+  public boolean hasChangesAfter(Position position) throws IOException {
+    Tail tail = new Tail(position, !snapshots.isEmpty() && snapshots.lastKey().equals(position));
+    return readSegments(tail).compareTo(position) > 0 && !tail.changesNothing;
+  }
+
+  /** Judges the batches after a position. A log that lacks that position has diverged before it. */
+  private static final class Tail implements Reader {
+    private final Position start;
+
+    /** False until the start is found, and from the first change after it on. */
+    private boolean changesNothing;
+
+    Tail(Position start, boolean isAtStart) {
+      this.start = start;
+      changesNothing = isAtStart;
+    }
+
+    @Override
+    public void take(RecordBatch batch) {
+      changesNothing =
+          start.equals(new Position(batch.partitionLeaderEpoch(), batch.nextOffset()))
+              || (changesNothing && KraftState.changesNothing(batch));
+    }
+  }
+
   /** How many bytes the last read has found behind that end. */
   long tornBytes() {
     return tornBytes;

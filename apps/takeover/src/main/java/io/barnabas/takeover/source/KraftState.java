@@ -5,6 +5,7 @@ import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.metadata.recovery.IsrTrust;
+import io.barnabas.settings.ListenerAddress;
 import io.barnabas.takeover.source.KafkaMetadata.Broker;
 import io.barnabas.takeover.source.KafkaMetadata.Position;
 import io.barnabas.takeover.source.KafkaMetadata.Security;
@@ -18,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -28,6 +28,7 @@ import org.apache.kafka.common.metadata.BeginTransactionRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.EndTransactionRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.metadata.NoOpRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.RemoveUserScramCredentialRecord;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
@@ -67,7 +68,7 @@ final class KraftState {
   private final Map<ScramUser, StoredScramCredential> credentials = new HashMap<>();
 
   private Optional<List<ApiMessage>> transaction = Optional.empty();
-  private Optional<Set<Integer>> voters = Optional.empty();
+  private final Map<Integer, List<ListenerAddress>> voters = new TreeMap<>();
   private boolean isMigrating;
 
   void take(RecordBatch batch) throws IOException {
@@ -76,11 +77,7 @@ final class KraftState {
         if (!batch.isControlBatch()) {
           take(decode(record));
         } else if (ControlRecordType.parse(record.key()) == ControlRecordType.KRAFT_VOTERS) {
-          voters =
-              Optional.of(
-                  ControlRecordUtils.deserializeVotersRecord(record).voters().stream()
-                      .map(VotersRecord.Voter::voterId)
-                      .collect(Collectors.toSet()));
+          replaceVoters(ControlRecordUtils.deserializeVotersRecord(record));
         }
       }
     } catch (RuntimeException e) {
@@ -89,6 +86,36 @@ final class KraftState {
                   + " (%s). Barnabas takes over Kafka 3.3 to 4.4")
               .formatted(batch.baseOffset(), e.getMessage()),
           e);
+    }
+  }
+
+  /** Whether a batch has only records that change no metadata: an election, or no-op records. */
+  static boolean changesNothing(RecordBatch batch) {
+    try {
+      for (Record record : batch) {
+        boolean isNoChange =
+            batch.isControlBatch()
+                ? ControlRecordType.parse(record.key()) == ControlRecordType.LEADER_CHANGE
+                : decode(record) instanceof NoOpRecord;
+        if (!isNoChange) {
+          return false;
+        }
+      }
+      return true;
+    } catch (RuntimeException _) {
+      // A record of an unknown type may change anything.
+      return false;
+    }
+  }
+
+  private void replaceVoters(VotersRecord record) {
+    voters.clear();
+    for (VotersRecord.Voter voter : record.voters()) {
+      voters.put(
+          voter.voterId(),
+          voter.endpoints().stream()
+              .map(each -> new ListenerAddress(each.name(), each.host(), each.port()))
+              .toList());
     }
   }
 
@@ -152,11 +179,6 @@ final class KraftState {
     return new ScramUser(name, ScramMechanism.fromType(mechanism));
   }
 
-  /** Empty if the quorum is static, so that only the settings name its voters. */
-  Optional<Set<Integer>> voters() {
-    return voters;
-  }
-
   boolean isMigrating() {
     return isMigrating;
   }
@@ -173,7 +195,8 @@ final class KraftState {
         configs,
         features,
         Math.max(0, image.producerIds().nextProducerId()),
-        security(image));
+        security(image),
+        voters);
   }
 
   private static Broker broker(BrokerRegistration broker) {

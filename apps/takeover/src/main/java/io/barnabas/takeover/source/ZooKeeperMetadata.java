@@ -50,20 +50,24 @@ public final class ZooKeeperMetadata {
             connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", ""));
   }
 
+  /** Finds signs that the files are not the newest, which does no harm to a mere forecast. */
+  public void checkCurrent() {
+    checkMajority();
+    checkStopped();
+  }
+
   /**
-   * Finds signs that the files are not the newest, which does no harm to a mere forecast.
+   * Finds folders that a takeover would leave out, perhaps only because the files are outdated.
    *
    * @param storedTopics those that have folders on this broker
    */
-  public void checkCurrent(Set<String> storedTopics) {
-    checkMajority();
-    checkStopped();
+  public void checkKnows(Set<String> storedTopics) {
     List<String> unknown =
         storedTopics.stream().filter(topic -> !znodes.has(TOPICS + "/" + topic)).toList();
     if (!unknown.isEmpty()) {
       findings.obstacle(
-          ("ZooKeeper's files lack the topics %s, which have folders here. Use its files from after"
-                  + " Kafka's last run. If the topics were deleted, move their folders elsewhere.")
+          ("ZooKeeper's files lack the topics %s, which have folders here. Use its newest files. If"
+                  + " the topics were deleted, move their folders elsewhere.")
               .formatted(unknown));
     }
   }
@@ -127,7 +131,8 @@ public final class ZooKeeperMetadata {
             .read("/latest_producer_id_block", Znodes.ProducerIdBlock.class, 1)
             .map(block -> block.block_end() + 1)
             .orElse(0L),
-        new ZooKeeperSecurity(znodes, findings).read());
+        new ZooKeeperSecurity(znodes, findings).read(),
+        Map.of());
   }
 
   private List<Topic> topics() throws IOException {

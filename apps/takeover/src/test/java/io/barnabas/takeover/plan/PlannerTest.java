@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.partition.RestoredMetadata;
 import io.barnabas.metadata.recovery.IsrTrust;
 import io.barnabas.settings.SettingCatalog;
@@ -15,10 +17,12 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -82,6 +86,30 @@ class PlannerTest {
     }
   }
 
+  @Test
+  void aPlanOfTheFirstFormatIsRead() throws Exception {
+    Plan plan = plan(new PartitionImage(ALL, ALL, 1, 0, 0), Map.of());
+    RecordOutput out = new RecordOutput();
+    out.blob(ImageCodec.encode(plan.image()));
+    out.int32(4);
+    out.int64(5);
+    out.map(Map.of(1, 6L), RecordOutput::int32, RecordOutput::int64);
+    out.bool(true);
+    byte[] body = out.toByteArray();
+    CRC32C crc = new CRC32C();
+    crc.update(body);
+    ByteBuffer bytes = ByteBuffer.allocate(body.length + 100);
+    bytes.put("Barnabas takeover plan 1\n".getBytes(StandardCharsets.US_ASCII));
+    Path file = Path.of("/takeover.plan");
+    AtomicFiles.replace(world.disk(), file, bytes.putInt((int) crc.getValue()).put(body).flip());
+
+    Plan read = Plan.read(world.disk(), file);
+
+    assertThat(read.name()).isEqualTo(plan.name());
+    assertThat(read.brokerEpochs()).isEqualTo(Map.of(1, 6L));
+    assertThat(read.madeAtMs()).isEmpty();
+  }
+
   private PartitionImage planned(List<Integer> isr, List<Integer> elr, List<Integer> lastKnownElr)
       throws SettingsException {
     var kafkas =
@@ -112,7 +140,8 @@ class PlannerTest {
             Map.of(TOPIC, settings),
             Map.of(),
             0,
-            new KafkaMetadata.Security(List.of(), Map.of(), Map.of(), List.of()));
+            new KafkaMetadata.Security(List.of(), Map.of(), Map.of(), List.of()),
+            Map.of());
     return Planner.plan(world, kafka, NodeFile.of(SettingCatalog.of(), Map.of()), findings);
   }
 }

@@ -44,7 +44,6 @@ import org.apache.kafka.common.metadata.AccessControlEntryRecord;
 import org.apache.kafka.common.metadata.BeginTransactionRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
-import org.apache.kafka.common.metadata.NoOpRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.metadata.ZkMigrationStateRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -185,7 +184,7 @@ class TakeoverStepsTest {
         .noneMatch(
             path -> path.toString().contains("/.kafka/") || path.toString().contains("-finished"));
     assertThat(copy.call(finish).directories()).isEmpty();
-    assertThatThrownBy(() -> copy.call(UNDO)).hasStackTraceContaining("there is no way back");
+    assertThat(copy.call(UNDO)).matches(undo -> !undo.isDone() && !undo.hasKafkaFiles());
   }
 
   @Test
@@ -285,7 +284,7 @@ class TakeoverStepsTest {
   @Test
   void aPlanFromBeforeKafkasLastRunIsRefused() throws Exception {
     Plan early = plan(copy);
-    append(new NoOpRecord(), 0);
+    append(new TopicRecord().setName("later").setTopicId(Uuid.randomUuid()), 0);
     assertRefused((world, node) -> new Takeover(world, node).apply(early), "newer than the plan");
   }
 
@@ -301,7 +300,7 @@ class TakeoverStepsTest {
     assertRefused(TAKE_OVER, "its original is gone");
     assertRefused(TAKE_OVER, "has no folder of its replica orders-0");
     copy.disk.delete(data.resolveSibling("data2/meta.properties"));
-    assertRefused(TAKE_OVER, "Mount its disk");
+    assertRefused(TAKE_OVER, "no meta.properties of Kafka");
   }
 
   @Test

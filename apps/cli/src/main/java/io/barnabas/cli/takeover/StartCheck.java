@@ -1,0 +1,220 @@
+package io.barnabas.cli.takeover;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.console.ConsoleSettings;
+import io.barnabas.net.tls.TlsEngines;
+import io.barnabas.net.tls.TlsException;
+import io.barnabas.security.controller.ControllerPort;
+import io.barnabas.security.listeners.ListenerNetworks;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.plan.NodeFile;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tries what a node does at its start and what depends on its machine: it loads the key stores,
+ * binds the ports for a moment, and connects to the voters. The steps plan and apply leave this
+ * out, because they may run elsewhere than the node, such as in a container of their own.
+ */
+final class StartCheck {
+  private static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final String HTTP_LISTENER = "http.listener";
+  private static final String REGISTRY_LISTENER = "schema.registry.listener";
+
+  /** What it means if a port is in use during the check. */
+  private enum InUse {
+    /** Kafka has the port until it stops, or the node can do without it. */
+    EXPECTED,
+    /**
+     * A program that stops with Kafka may have it, such as a metrics agent or a schema registry.
+     */
+    NOTE,
+    OBSTACLE
+  }
+
+  /**
+   * An address that the node binds.
+   *
+   * @param setting the setting that names it
+   */
+  private record Binding(String setting, ListenerAddress address, InUse inUse) {
+    @Override
+    public String toString() {
+      return "%s of %s".formatted(address, setting);
+    }
+  }
+
+  private final World world;
+  private final NodeFile file;
+  private final NodeSettings settings;
+  private final Findings findings = new Findings();
+
+  private StartCheck(World world, NodeFile file) {
+    this.world = world;
+    this.file = file;
+    settings = file.settings();
+  }
+
+  /**
+   * Checks a node whose Kafka may still have its ports.
+   *
+   * @param hasZooKeeper whether the controller's port is new
+   */
+  static Findings whileKafkaRuns(World world, NodeFile file, boolean hasZooKeeper) {
+    // With ZooKeeper, Kafka has that port only if it is the one of its control plane.
+    boolean isPortNew =
+        hasZooKeeper
+            && file.text("control.plane.listener.name")
+                .filter(file.settings().controllerListenerName()::equalsIgnoreCase)
+                .isEmpty();
+    return new StartCheck(world, file)
+        .run(InUse.EXPECTED, isPortNew ? InUse.OBSTACLE : InUse.EXPECTED, InUse.NOTE);
+  }
+
+  /** Checks a node that starts next. */
+  static Findings afterKafkaHasStopped(World world, NodeFile file) {
+    return new StartCheck(world, file).run(InUse.OBSTACLE, InUse.OBSTACLE, InUse.OBSTACLE);
+  }
+
+  private Findings run(InUse ofClients, InUse ofController, InUse ofHttp) {
+    if (!file.refusals().isEmpty()) {
+      return findings;
+    }
+    List<Binding> http = httpBindings(ofHttp);
+    List<Binding> all = new ArrayList<>();
+    settings.listeners().forEach(each -> all.add(new Binding("listeners", each, ofClients)));
+    settings
+        .cluster()
+        .quorumListener()
+        .ifPresent(each -> all.add(new Binding("the quorum", each, ofController)));
+    all.addAll(http);
+    for (int i = 0; i < all.size(); i++) {
+      checkBinding(all.get(i), all.subList(0, i));
+    }
+    loadKeyStores(http);
+    settings.cluster().voters().stream()
+        .filter(voter -> voter.nodeId() != settings.nodeId())
+        .forEach(this::connect);
+    return findings;
+  }
+
+  /** A node starts without the default HTTP port if another process has that. */
+  private List<Binding> httpBindings(InUse inUse) {
+    List<Binding> bindings = new ArrayList<>();
+    InUse ofMetrics = file.text(HTTP_LISTENER).isPresent() ? inUse : InUse.EXPECTED;
+    ConsoleSettings.listener(settings)
+        .ifPresent(each -> bindings.add(new Binding(HTTP_LISTENER, each, ofMetrics)));
+    ConsoleSettings.ownListener(settings)
+        .ifPresent(each -> bindings.add(new Binding("console.http.listener", each, inUse)));
+    file.text(REGISTRY_LISTENER)
+        .filter(_ -> settings.cluster().isBroker())
+        .flatMap(ListenerAddress::parse)
+        .ifPresent(each -> bindings.add(new Binding(REGISTRY_LISTENER, each, inUse)));
+    return bindings;
+  }
+
+  private void checkBinding(Binding binding, List<Binding> earlier) {
+    ListenerAddress address = binding.address();
+    try {
+      bind(address, 0);
+    } catch (IOException _) {
+      findings.obstacle(
+          ("The host in %s is not an address of this machine. Name one that is. Behind NAT, bind a"
+                  + " local address in listeners.")
+              .formatted(binding));
+      return;
+    }
+    Optional<Binding> same =
+        earlier.stream().filter(other -> overlap(other.address(), address)).findFirst();
+    if (same.isPresent()) {
+      findings.obstacle(
+          "%s and %s have the same port. Give one of them another.".formatted(same.get(), binding));
+    } else if (binding.inUse() != InUse.EXPECTED) {
+      checkPortIsFree(binding);
+    }
+  }
+
+  private void checkPortIsFree(Binding binding) {
+    try {
+      bind(binding.address(), binding.address().port());
+    } catch (IOException e) {
+      String problem = "%s cannot be bound: %s.".formatted(binding, e.getMessage());
+      if (binding.inUse() == InUse.NOTE) {
+        findings.note(problem + " Stop the program that has the port before Barnabas starts.");
+      } else {
+        findings.obstacle(problem + " Name another port, or stop the program that has it.");
+      }
+    }
+  }
+
+  private void bind(ListenerAddress address, int port) throws IOException {
+    InetSocketAddress local =
+        address.isAnyAddress()
+            ? new InetSocketAddress(port)
+            : new InetSocketAddress(resolve(address), port);
+    world.network().listen(local).close();
+  }
+
+  private InetAddress resolve(ListenerAddress address) throws UnknownHostException {
+    return world.network().addresses(address.host()).getFirst();
+  }
+
+  private boolean overlap(ListenerAddress one, ListenerAddress other) {
+    try {
+      return one.port() != 0
+          && one.port() == other.port()
+          && (one.isAnyAddress() || other.isAnyAddress() || resolve(one).equals(resolve(other)));
+    } catch (UnknownHostException _) {
+      // The unknown host is an obstacle of its own.
+      return false;
+    }
+  }
+
+  /** Uses the node's own code, so the same files are accepted. */
+  private void loadKeyStores(List<Binding> http) {
+    try {
+      ListenerNetworks _ = ListenerNetworks.of(world, settings, Optional.empty());
+      if (settings.cluster().hasQuorum()) {
+        new ControllerPort(world, settings).close();
+      }
+      if (http.stream().anyMatch(each -> each.address().name().equals("HTTPS"))) {
+        TlsEngines _ = TlsEngines.load(SecuritySettings.of(settings).httpsTls("HTTPS"));
+      }
+    } catch (StartupException | SettingsException | TlsException e) {
+      findings.obstacle(StartupException.sentence(e));
+    }
+  }
+
+  private void connect(Voter voter) {
+    InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
+    try {
+      List<InetAddress> _ = world.network().addresses(voter.host());
+      world.network().connect(address, CONNECT_TIMEOUT_NANOS).close();
+    } catch (UnknownHostException _) {
+      findings.obstacle(
+          ("The host %s of voter %s has no address. Correct controller.quorum.voters, or remove a"
+                  + " voter that is gone for good.")
+              .formatted(voter.host(), voter.nodeId()));
+    } catch (ConnectException _) {
+      // The machine has refused the connection, so it is reachable. The port opens at its start.
+    } catch (IOException e) {
+      findings.note(
+          ("Voter %s cannot be reached at %s:%s: %s. The cluster starts only if all nodes reach all"
+                  + " voters, so check the firewall.")
+              .formatted(voter.nodeId(), voter.host(), voter.port(), e.getMessage()));
+    }
+  }
+}
