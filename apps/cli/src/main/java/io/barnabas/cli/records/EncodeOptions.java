@@ -70,6 +70,14 @@ final class EncodeOptions {
       FieldEncoding.Encoder keys,
       FieldEncoding ofValues,
       FieldEncoding.Encoder values) {
+    boolean encodesKeys() {
+      return ofKeys.format() != FieldFormat.BYTES;
+    }
+
+    boolean encodesValues() {
+      return ofValues.format() != FieldFormat.BYTES;
+    }
+
     ProducerRecord<byte[], byte[]> encode(ProducerRecord<byte[], byte[]> record, long line) {
       ofKeys.removeSchemaHeader(RecordPart.KEY, record.headers());
       ofValues.removeSchemaHeader(RecordPart.VALUE, record.headers());

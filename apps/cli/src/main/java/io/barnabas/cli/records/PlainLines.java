@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ final class PlainLines implements LineFormat {
 
   private final String topic;
   private final byte @Nullable [] separator;
+  private final boolean encodesKeys;
+  private final boolean encodesValues;
   private String head = "";
   private long lines;
   private long carriageReturns;
@@ -26,14 +29,22 @@ final class PlainLines implements LineFormat {
    * Begins before the first line.
    *
    * @param separator between key and value; null if there are no keys
+   * @param encodesKeys whether keys are text that is encoded later, without a byte order mark
+   * @param encodesValues the same for values. A blank line then stands for no record, and a
+   *     carriage return is white space
    */
-  PlainLines(String topic, @Nullable String separator) {
+  PlainLines(String topic, @Nullable String separator, boolean encodesKeys, boolean encodesValues) {
+    this.encodesKeys = encodesKeys;
+    this.encodesValues = encodesValues;
     this.topic = topic;
     this.separator = separator == null ? null : separator.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
   public Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number) {
+    if (encodesValues && isBlank(line)) {
+      return Optional.empty();
+    }
     lines = number;
     if (number == 1) {
       head = new String(line, 0, Math.min(line.length, HEAD_BYTES), StandardCharsets.UTF_8);
@@ -45,6 +56,10 @@ final class PlainLines implements LineFormat {
     return Optional.of(new ProducerRecord<>(topic, split.key(), split.value()));
   }
 
+  private static boolean isBlank(byte[] line) {
+    return IntStream.range(0, line.length).allMatch(i -> Character.isWhitespace(line[i] & 0xff));
+  }
+
   @Override
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
@@ -53,11 +68,11 @@ final class PlainLines implements LineFormat {
           "The input looks like the output of 'consume --json', and each whole line became a value."
               + " To import its keys, values and headers, use --format json.");
     }
-    if (head.startsWith("\uFEFF")) {
+    if (!encodesKeys && head.startsWith("\uFEFF")) {
       warnings.add("The input begins with a byte order mark, which is part of the first record.");
     }
     // The last line may have no line end.
-    if (carriageReturns > 0 && carriageReturns >= lines - 1) {
+    if (!encodesValues && carriageReturns > 0 && carriageReturns >= lines - 1) {
       warnings.add("The lines end with CRLF, so the values end with a carriage return.");
     }
     return warnings;

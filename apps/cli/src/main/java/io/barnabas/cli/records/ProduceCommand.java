@@ -229,11 +229,15 @@ public final class ProduceCommand extends ClientCommand {
   private Input input(InputStream in, EncodeOptions.Encoders encoders) {
     if (format == Format.json) {
       return new Input(
-          new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic), encoders);
+          new LineReader(new Utf8Input(in), JsonLines.MAX_LINE_BYTES),
+          new JsonLines(topic),
+          encoders);
     }
     String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
     return new Input(
-        new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator), encoders);
+        new LineReader(encoders.encodesValues() ? new Utf8Input(in) : in, MAX_RECORD_BYTES),
+        new PlainLines(topic, separator, encoders.encodesKeys(), encoders.encodesValues()),
+        encoders);
   }
 
   /** Writes the lines. Returns the reason if a line or the topic cannot be used. */

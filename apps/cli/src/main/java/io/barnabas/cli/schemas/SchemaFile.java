@@ -91,7 +91,10 @@ final class SchemaFile {
       if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
         throw new AdminException(String.valueOf(SchemaLimits.tooLarge().getMessage()));
       }
-      return PropertiesFile.text(bytes);
+      String text = PropertiesFile.text(bytes);
+      SchemaKeywords.require(text);
+      // A comment ends only at a line feed, so it would take in the rest of a file that has none.
+      return text.contains("\n") ? text : text.replace('\r', '\n');
     } catch (IOException e) {
       throw new AdminException("The file cannot be read: " + e.getMessage() + ".", e);
     }

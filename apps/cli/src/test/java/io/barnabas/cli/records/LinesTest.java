@@ -1,12 +1,14 @@
 package io.barnabas.cli.records;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.AdminException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
@@ -33,6 +35,30 @@ class LinesTest {
     assertThat(lines("")).isEmpty();
     assertThat(lines("\n")).containsExactly("");
     assertThat(lines("a\r\n\n\u00ff\u0000b")).containsExactly("a\r", "", "\u00ff\u0000b");
+  }
+
+  private static byte[] asUtf8(byte[] text) throws IOException {
+    return new Utf8Input(new ByteArrayInputStream(text)).readAllBytes();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aLongTextWithAByteOrderMarkBecomesUtf8(Charset charset) throws IOException {
+    // After the first letter, a chunk of an even length ends inside a surrogate pair.
+    String text = "a" + "\ud83d\ude00".repeat(10_000);
+    assertThat(asUtf8(("\uFEFF" + text).getBytes(charset))).asString(UTF_8).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\n", "\u00ff", "\u00ef\u00bb", "\u00ef\u00bbx\u00ff\u00fe"})
+  void bytesWithoutAWholeMarkStayAsTheyAre(String bytes) throws IOException {
+    assertThat(asUtf8(bytes.getBytes(ISO_8859_1))).asString(ISO_8859_1).isEqualTo(bytes);
+  }
+
+  @Test
+  void aTruncatedTextInUtf16IsRefused() {
+    assertThatThrownBy(() -> asUtf8(new byte[] {-1, -2, 'a', 0, 'b'}))
+        .hasMessageContaining("not valid UTF-16");
   }
 
   /** Lines around the size of the buffer and far beyond it. */
