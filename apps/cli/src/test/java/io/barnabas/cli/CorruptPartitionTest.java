@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,6 +77,26 @@ class CorruptPartitionTest {
       assertThat(terminal.output("cluster elect-unclean t:1"))
           .contains("All records may be lost.", "t-1 has a leader now: node 1.");
       terminal.await("cluster status", it -> it.contains("All partitions have a leader"));
+    }
+  }
+
+  @Test
+  void theAdviceForTheRegistrysTopicNamesItsProtection() throws Exception {
+    Map<String, String> registry =
+        Map.of("schema.registry.listener", "http://127.0.0.1:" + FreePorts.one());
+    try (ServedNode node = ServedNode.start(data, registry)) {
+      node.terminal().output("schemas compatibility --set full");
+    }
+    Utils.delete(data.resolve("_schemas-0").toFile());
+    try (ServedNode node = ServedNode.start(data, registry)) {
+      Terminal terminal = node.terminal();
+      String setting = "schema.registry.protection.enable=false";
+      String elect = "cluster elect-unclean _schemas:0";
+      terminal.await(3, "cluster status", elect, setting);
+      assertThat(terminal.output(elect + " --dry-run")).contains("would be refused", setting);
+      assertThat(terminal.errors(1, elect)).contains(setting);
+      terminal.output("topics config set _schemas " + setting);
+      assertThat(terminal.output(elect)).contains("has a leader now");
     }
   }
 

@@ -157,6 +157,7 @@ class SchemaCommandsTest {
               "topics add-partitions _schemas 2",
               "topics config set _schemas cleanup.policy=compact,delete",
               "topics config unset _schemas cleanup.policy",
+              "topics config set _schemas flush.messages=1000",
               "topics config unset _schemas unclean.leader.election.enable",
               "topics config set _schemas unclean.leader.election.enable=true")) {
         assertThat(root.errors(1, command)).contains("The schema registry uses _schemas", setting);

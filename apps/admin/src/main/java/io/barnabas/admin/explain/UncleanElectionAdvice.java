@@ -1,6 +1,7 @@
 package io.barnabas.admin.explain;
 
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -19,6 +20,12 @@ public final class UncleanElectionAdvice {
       String text =
           "As a last resort, end the wait of %s with an unclean election.".formatted(id)
               + " With --dry-run, it only shows what would be lost.";
+      if (id.topic().equals(SchemasProtection.TOPIC)) {
+        text +=
+            (" If this cluster's schema registry uses the topic, set %s=false for it first, and"
+                    + " unset that afterwards. The IDs of lost schemas are given out again.")
+                .formatted(SchemasProtection.SETTING);
+      }
       if (steps.size() == MAX_PARTITIONS - 1 && partitions.size() > MAX_PARTITIONS) {
         text +=
             " Name other partitions in the same way: %s offline too."

@@ -49,6 +49,7 @@ final class ElectionPreviewText {
         partition
             .chosenReplica()
             .map(ElectionPreviewText::choice)
+            .or(() -> partition.refusal().map("The election would be refused. "::concat))
             .orElse("The election would fail: no replica can lead now."));
     List<Integer> ambiguous = nodes(partition, it -> it.state() == State.AMBIGUOUS_TAIL);
     if (!ambiguous.isEmpty()) {

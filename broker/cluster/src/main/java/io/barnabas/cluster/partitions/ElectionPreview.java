@@ -59,7 +59,8 @@ record ElectionPreview(
                   ? OptionalInt.of(find(after, name).orElseThrow().leader())
                   : OptionalInt.empty(),
               isWaiting ? preview.knownEndOffset() : OptionalLong.empty(),
-              isWaiting ? preview.replicas() : List.of()));
+              isWaiting ? preview.replicas() : List.of(),
+              result.message().filter(_ -> result.error() == Errors.POLICY_VIOLATION)));
     }
     return new ElectionPreviewReport(Json.fitting(partitions, MAX_LIST_BYTES));
   }

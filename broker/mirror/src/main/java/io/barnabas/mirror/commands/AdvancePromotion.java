@@ -8,6 +8,7 @@ import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,10 @@ public record AdvancePromotion(ClusterImage seen, Map<Uuid, MirrorTopic> next)
     }
     new TreeMap<>(next)
         .forEach((id, topic) -> records.addAll(MirrorEpochs.change(image, id, topic)));
+    image
+        .topicByName(SchemasProtection.TOPIC)
+        .filter(it -> next.containsKey(it.id()) && next.get(it.id()).phase() == Phase.PROMOTED)
+        .ifPresent(it -> records.addAll(SchemasProtection.settingsAtPromotion(image, it)));
     return new Decision<>(records, true);
   }
 

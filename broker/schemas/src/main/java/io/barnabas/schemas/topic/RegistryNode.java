@@ -36,6 +36,8 @@ public record RegistryNode(
 
   /** A setting of {@code _schemas} as it is in effect. */
   String topicSetting(String name) {
-    return TopicSettings.valueOf(name, ownTopicSettings(), live.topicDefaults(image())).trim();
+    Map<String, String> inherited =
+        TopicSettings.inheritedBy(SchemasTopic.NAME, live.topicDefaults(image()));
+    return TopicSettings.valueOf(name, ownTopicSettings(), inherited).trim();
   }
 }

@@ -79,6 +79,11 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
     if (isOwn(state)) {
       return;
     }
+    if (!node.topicSetting("flush.messages").equals("1")) {
+      throw ErrorCode.NOT_PERMITTED.because(
+          "Set flush.messages=1 for the topic %s, or a crash may lose its schemas.",
+          SchemasTopic.NAME);
+    }
     if (topic.partitions() > 1) {
       throw ErrorCode.NOT_PERMITTED.because(
           "The topic %s has %s partitions, and the registry reads only the first. Create it with"

@@ -9,6 +9,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -123,6 +124,13 @@ public record ElectLeaders(
           notAvailable(),
           Optional.of(
               partition + " had a leader while its replicas were compared. Retry the request"));
+    }
+    Optional<String> refusal =
+        type == ElectionType.UNCLEAN
+            ? SchemasProtection.refusal(image, topic.get(), "An unclean election")
+            : Optional.empty();
+    if (refusal.isPresent()) {
+      return new Result(partition, Errors.POLICY_VIOLATION, refusal);
     }
     Supplier<PartitionChange> change =
         () -> new PartitionChange(elections, topic.get(), partition.partition(), trigger());

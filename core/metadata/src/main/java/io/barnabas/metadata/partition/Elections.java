@@ -52,7 +52,7 @@ public final class Elections {
 
   private static Rules rules(ClusterImage image, String topic) {
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic));
-    Map<String, String> cluster = image.configsOf(CLUSTER);
+    Map<String, String> cluster = TopicSettings.inheritedBy(topic, image.configsOf(CLUSTER));
     return new Rules(
         Integer.parseInt(TopicSettings.valueOf(MIN_INSYNC_REPLICAS, own, cluster).trim()),
         Boolean.parseBoolean(TopicSettings.valueOf(UNCLEAN, own, cluster).trim()));

@@ -2,10 +2,14 @@ package io.barnabas.metadata.settings;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.ConfigChanged;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -23,32 +27,57 @@ public final class SchemasProtection {
       new FeatureRange("barnabas.schema.registry", (short) 0, (short) 1);
 
   /** Stored only to end the protection. So other registries and Kafka can copy all settings. */
-  private static final String SETTING = "schema.registry.protection.enable";
+  public static final String SETTING = "schema.registry.protection.enable";
 
   private static final String POLICY = "cleanup.policy";
   private static final String UNCLEAN = "unclean.leader.election.enable";
+  private static final String FLUSH = "flush.messages";
+  private static final ConfigResource RESOURCE =
+      new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
 
   private SchemasProtection() {}
 
   /**
-   * Refuses a change if the topic is protected. The registry does not begin to write one with
-   * several partitions.
+   * Refuses a change if the topic is protected.
    *
    * @param change begins the sentence, as in "Deleting it"
    * @throws PolicyViolationException with a sentence for the operator
    */
   public static void check(ClusterImage image, TopicImage topic, String change) {
-    if (topic.name().equals(TOPIC)
-        && topic.partitions().size() == 1
-        && image.mirrors().topic(topic.id()).isEmpty()
-        && !has(
-            image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC)), SETTING, "false")
-        && image.brokers().values().stream().anyMatch(it -> it.features().contains(REGISTRY))) {
-      throw new PolicyViolationException(
-          ("The schema registry uses %s. %s can lose schemas, and their IDs would then name others."
-                  + " To do it anyway, first set %s=false for this topic.")
-              .formatted(TOPIC, change, SETTING));
+    Optional<String> refusal = refusal(image, topic, change);
+    if (refusal.isPresent()) {
+      throw new PolicyViolationException(refusal.get());
     }
+  }
+
+  /** The sentences of {@link #check}; empty if the topic is not protected. */
+  public static Optional<String> refusal(ClusterImage image, TopicImage topic, String change) {
+    return isOfRegistry(image, topic) && image.mirrors().topic(topic.id()).isEmpty()
+        ? Optional.of(
+            ("The schema registry uses %s. %s can lose schemas, and their IDs would then name"
+                    + " others. To do it anyway, first set %s=false for this topic.")
+                .formatted(TOPIC, change, SETTING))
+        : Optional.empty();
+  }
+
+  /**
+   * The settings that a topic gets with its promotion. A mirror does not copy them, and the copy
+   * could be given weaker ones while it was not protected.
+   */
+  public static List<MetadataRecord> settingsAtPromotion(ClusterImage image, TopicImage topic) {
+    return isOfRegistry(image, topic)
+        ? List.of(
+            new ConfigChanged(RESOURCE, FLUSH, Optional.of("1")),
+            new ConfigChanged(RESOURCE, UNCLEAN, Optional.of("false")))
+        : List.of();
+  }
+
+  /** The registry does not begin to write a topic with several partitions. */
+  private static boolean isOfRegistry(ClusterImage image, TopicImage topic) {
+    return topic.name().equals(TOPIC)
+        && topic.partitions().size() == 1
+        && !has(image.configsOf(RESOURCE), SETTING, "false")
+        && image.brokers().values().stream().anyMatch(it -> it.features().contains(REGISTRY));
   }
 
   /**
@@ -66,10 +95,14 @@ public final class SchemasProtection {
     if (has(before, POLICY, "compact") && !has(after, POLICY, "compact")) {
       image.topicByName(name).ifPresent(topic -> check(image, topic, "Another " + POLICY));
     }
-    // Without a value of its own, the topic has the cluster's.
+    // After a downgrade, a topic without a value of its own would have the cluster's.
     if ((has(before, UNCLEAN, "false") && !has(after, UNCLEAN, "false"))
         || (!has(before, UNCLEAN, "true") && has(after, UNCLEAN, "true"))) {
       image.topicByName(name).ifPresent(topic -> check(image, topic, "An unclean election"));
+    }
+    if (TopicSettings.number(FLUSH, after, Map.of())
+        > TopicSettings.number(FLUSH, before, Map.of())) {
+      image.topicByName(name).ifPresent(topic -> check(image, topic, "A higher " + FLUSH));
     }
   }
 

@@ -154,14 +154,19 @@ public final class TopicSettings {
 
   /**
    * The values that a topic of this name inherits. An internal topic is always fsynced before each
-   * acknowledgement, and retention never deletes the state of share groups.
+   * acknowledgement, and retention never deletes the state of share groups. The schema registry's
+   * topic inherits neither deferred fsyncs nor unclean elections.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {
-    if (!TopicImage.isInternal(topic)) {
+    boolean hasSchemas = topic.equals(SchemasProtection.TOPIC);
+    if (!TopicImage.isInternal(topic) && !hasSchemas) {
       return inherited;
     }
     Map<String, String> stronger = new HashMap<>(inherited);
     stronger.remove(FLUSH_MESSAGES);
+    if (hasSchemas) {
+      stronger.remove("unclean.leader.election.enable");
+    }
     if (topic.equals(ShareStateTopic.NAME)) {
       stronger.remove(RETENTION_BYTES);
     }

@@ -1,5 +1,6 @@
 package io.barnabas.reports.replicas;
 
+import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -19,6 +20,7 @@ public record ElectionPreviewReport(List<Partition> partitions) {
    * @param knownEndOffset the newest log end offset that a replica has, or is known to have had;
    *     empty if no replica has reported a log
    * @param replicas empty unless the partition is waiting
+   * @param refusal why the topic allows no unclean election, as sentences
    */
   public record Partition(
       String topic,
@@ -26,7 +28,8 @@ public record ElectionPreviewReport(List<Partition> partitions) {
       boolean isWaiting,
       OptionalInt chosen,
       OptionalLong knownEndOffset,
-      List<Replica> replicas) {
+      List<Replica> replicas,
+      @Json.OmitEmpty Optional<String> refusal) {
     public Optional<Replica> chosenReplica() {
       return replicas.stream().filter(it -> chosen.equals(OptionalInt.of(it.node()))).findFirst();
     }
