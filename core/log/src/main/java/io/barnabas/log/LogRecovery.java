@@ -289,7 +289,7 @@ final class LogRecovery {
         isLossAccepted
             ? notes
             : reason ->
-                directory.damaged().forLoss(id, reason).withUnreadable(repair.missingBeforeEnd());
+                directory.damaged().forLoss(id, reason).withUnreadable(repair.lostBeforeEnd());
     files.bounds().put(id, evidenceOf(id).startOffset(), repair.rewrite(notes, losses, nowMs()));
   }
 

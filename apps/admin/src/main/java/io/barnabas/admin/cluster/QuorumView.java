@@ -210,7 +210,7 @@ public record QuorumView(
   }
 
   /**
-   * Whether the quorum has the voters that the nodes' files ask for, hears them all, and
+   * Whether the quorum has the voters that the nodes' files list, reaches them all, and
    * contradicts no node.
    */
   boolean isComplete() {

@@ -1,5 +1,6 @@
 package io.barnabas.log.recovery;
 
+import java.util.List;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.recovery.SetAsideFiles.Range;
 import io.barnabas.log.segment.Segment;
@@ -20,7 +21,7 @@ import java.util.OptionalInt;
  * receiver checks what it gets, because the files of an open log may change meanwhile.
  *
  * @param highWatermark of this replica
- * @param isSetAside whether the replica has given up the folder to copy its log again
+ * @param isSetAside whether the replica has set the folder aside to copy its log again
  */
 public record FolderBatches(
     Disk disk, Path folder, KnownBatches known, long highWatermark, boolean isSetAside)
@@ -118,7 +119,7 @@ public record FolderBatches(
                     batch.lastOffset(),
                     epochBefore,
                     isSetAside,
-                    batch.lastOffset() < highWatermark));
+                    batch.lastOffset() < highWatermark, List.of()));
       }
       return isWithin;
     }
@@ -141,7 +142,7 @@ public record FolderBatches(
                   batch.lastOffset(),
                   run.epochBefore(),
                   isSetAside,
-                  run.isCommitted()));
+                  run.isCommitted(), List.of()));
       return true;
     }
 

@@ -1,5 +1,9 @@
 package io.barnabas.log.recovery;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogCondition;
@@ -46,6 +50,9 @@ public final class LogRepair {
 
   /** What is still missing, by the first offsets. */
   private final NavigableMap<Long, Hole> holes = new TreeMap<>();
+
+  /** The gaps that were copied from a replica which has lost those records too. */
+  private final Set<OffsetRange> copiedLosses = new HashSet<>();
 
   private KnownBatches known;
   private Optional<LogSurvey> survey = Optional.empty();
@@ -114,11 +121,20 @@ public final class LogRepair {
     return holes.values().stream().map(this::wanted).filter(range -> range.count() > 0).toList();
   }
 
-  /** As {@link #missing}, without a lost end of the log. */
-  public List<OffsetRange> missingBeforeEnd() {
-    return holes.values().stream()
-        .filter(hole -> hole.epochAfter().isPresent())
-        .map(this::wanted)
+  /** As {@link #missing}, with the offsets that the supplying replicas have lost too. */
+  public List<OffsetRange> lost() {
+    return withCopiedLosses(missing().stream());
+  }
+
+  /** As {@link #lost}, without a lost end of the log. */
+  public List<OffsetRange> lostBeforeEnd() {
+    return withCopiedLosses(
+        holes.values().stream().filter(hole -> hole.epochAfter().isPresent()).map(this::wanted));
+  }
+
+  private List<OffsetRange> withCopiedLosses(Stream<OffsetRange> missing) {
+    return Stream.concat(missing, copiedLosses.stream())
+        .sorted(Comparator.comparingLong(OffsetRange::fromOffset).thenComparingLong(OffsetRange::toOffset))
         .toList();
   }
 
@@ -183,7 +199,8 @@ public final class LogRepair {
     if (batches.sizeBytes() > 0) {
       patches.put(batches.fromOffset(), download(source, batches));
     }
-    holes.remove(entry.getKey());
+    copiedLosses.addAll(batches.lostOffsets());
+ holes.remove(entry.getKey());
     entry.getValue().without(batches).forEach(this::addHole);
     return true;
   }
@@ -284,7 +301,7 @@ public final class LogRepair {
     // If the scan has failed in the background, its error now reaches the data directory.
     survey(() -> {});
     LogRewrite rewrite = new LogRewrite(disk, folder, survey.orElseThrow(), patches, nowMs);
-    rewrite.setAside(missing(), notes, losses);
+    rewrite.setAside(lost(), notes, losses);
     return rewrite.run(listing, knownEndOffset);
   }
 }

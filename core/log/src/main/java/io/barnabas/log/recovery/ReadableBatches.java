@@ -1,5 +1,6 @@
 package io.barnabas.log.recovery;
 
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -14,6 +15,7 @@ import java.util.OptionalInt;
  * @param epochBefore of the batch that ends at the first offset; empty if that one is not readable
  * @param isSetAside whether the segment is in the folder that the replica has set aside
  * @param isCommitted whether the batches are below the replica's high watermark
+ * @param lostOffsets the gaps in the stretch that are a loss which no operator has accepted yet
  */
 public record ReadableBatches(
     long segmentBaseOffset,
@@ -25,4 +27,10 @@ public record ReadableBatches(
     long witnessOffset,
     OptionalInt epochBefore,
     boolean isSetAside,
-    boolean isCommitted) {}
+    boolean isCommitted,
+    List<OffsetRange> lostOffsets) {
+  /** Returns a copy with other {@code lostOffsets}. */
+  public ReadableBatches withLostOffsets(List<OffsetRange> offsets) {
+    return new ReadableBatches(segmentBaseOffset, position, sizeBytes, fromOffset, endOffset, leaderEpoch, witnessOffset, epochBefore, isSetAside, isCommitted, List.copyOf(offsets));
+  }
+}

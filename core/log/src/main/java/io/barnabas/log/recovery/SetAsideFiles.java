@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/** Fills a folder with what a log gives up at one time. For one thread. */
+/** Fills a folder with the bytes that leave a log at one time. For one thread. */
 public final class SetAsideFiles {
   /** A file in the folder with a sentence that says why it exists. */
   public static final String REASON = "reason.txt";
@@ -45,7 +45,7 @@ public final class SetAsideFiles {
   /** Positions in a segment's file. */
   record Range(int from, int to) {}
 
-  /** Hears of a folder when it is complete. */
+  /** Is notified of a folder when it is complete. */
   public interface Listener {
     void complete(Path folder) throws IOException;
   }

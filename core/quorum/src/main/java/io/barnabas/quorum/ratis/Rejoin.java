@@ -31,14 +31,13 @@ import java.util.stream.Collectors;
 
 /**
  * A node that starts with a directory of its cluster asks the others before it votes or follows.
- * Only with a majority could it do either, so it waits until it has heard one, and learns on the
- * way whether the cluster was re-bootstrapped without it. Then it sets its own files aside and
- * joins as a new member.
+ * It needs a majority for either, so it waits for a majority's responses. If they show that the
+ * cluster was re-bootstrapped without it, it sets its own files aside and joins as a new member.
  *
  * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
  * two older copies would overrule the newest. So they do not vote: if enough others go on, they
  * join these as new members. Else the one with the newest entries re-bootstraps the cluster, once
- * each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link #voters}.
+ * each voter has responded. For the supervisor's thread, except {@link #end} and {@link #voters}.
  */
 final class Rejoin {
   private static final long ASK_TIMEOUT_MS = 8_000;
@@ -122,7 +121,7 @@ final class Rejoin {
     }
     Optional<Claim> claim =
         stored.filter(_ -> own.begun()).flatMap(StoredGroup::committed).map(conflict::claim);
-    Map<Voter, Response> responses = hear(own, claim);
+    Map<Voter, Response> responses = collectResponses(own, claim);
     if (claim.isPresent()) {
       boolean _ = conflict.note(claim.get(), responses.values());
     }
@@ -163,7 +162,7 @@ final class Rejoin {
   }
 
   /** Before a majority goes on without a leader: a node that is slow may know that it must not. */
-  private Map<Voter, Response> hear(ClusterFile own, Optional<Claim> claim) {
+  private Map<Voter, Response> collectResponses(ClusterFile own, Optional<Claim> claim) {
     MembershipQuery greeting = MembershipQuery.of(Kind.GREET, own, self);
     MembershipQuery query = claim.map(greeting::with).orElse(greeting);
     List<Voter> others = controllers(own);

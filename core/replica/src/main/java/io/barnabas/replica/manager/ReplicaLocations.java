@@ -53,7 +53,7 @@ final class ReplicaLocations {
 
   /**
    * Reports the directory of an open replica if the metadata has another one. A replica that was
-   * moved away and back has kept its files, but the controller has placed it anew.
+   * moved away and back has kept its files, but the controller has reset its directory.
    */
   void reportIfElsewhere(TopicIdPartition id, PartitionImage known, LogDirectory directory) {
     Uuid said = known.directoryOf(nodeId);

@@ -1,5 +1,7 @@
 package io.barnabas.replica.recovery;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.recovery.BatchSource;
@@ -58,8 +60,19 @@ public final class BatchSupplier {
             // it.
             var _ = replica.served().get().verify(offsets.fromOffset(), 1);
           }
-          return found;
+          return found.map(it -> it.withLostOffsets(lostOffsets(replica.directory(), id, it)));
         });
+  }
+
+  /** The receiver reports these too, so that consumers stop there whichever replica leads. */
+  private static List<OffsetRange> lostOffsets(
+      LogDirectory directory, TopicIdPartition id, ReadableBatches batches) {
+    return Stream.iterate(
+            directory.unreadableFrom(id, batches.fromOffset()),
+            next -> next.isPresent() && next.get().fromOffset() < batches.endOffset(),
+            last -> directory.unreadableFrom(id, last.orElseThrow().toOffset()))
+        .map(Optional::orElseThrow)
+        .toList();
   }
 
   /** As {@link BatchSource#read}. */

@@ -245,7 +245,7 @@ public final class ReplicaRecovery {
     LogRepair repair = replica.takeRepair();
     PartitionLog log =
         replica.directory().finishRepair(replica.id(), config, repair, isLossAccepted);
-    if (repair.missing().isEmpty()) {
+    if (repair.lost().isEmpty()) {
       LOG.info(
           "{} is repaired, and lacks nothing that the other replicas have",
           replica.id().topicPartition());
@@ -312,7 +312,7 @@ public final class ReplicaRecovery {
       String next =
           goesOn
               ? "It recovers by itself unless a node with a replica is down; then %s ends the wait."
-              : "%s gives up what is unreadable.";
+              : "%s discards what is unreadable.";
       return "its data is corrupt, and no other replica is known to have all of it. %s %s"
           .formatted(next.formatted(command), replica.describe());
     }

@@ -162,7 +162,7 @@ final class UnservedReplica {
     String found =
         inspection instanceof Inspection.Damaged(CorruptLogException finding)
             ? finding.getMessage()
-            : "An unclean election has given up records of this partition";
+            : "An unclean election has discarded records of this partition";
     return found + search.flatMap(BatchSearch::problem).map(problem -> ". " + problem).orElse("");
   }
 

@@ -42,11 +42,10 @@ class SkippedRecordsTest {
           corruptOnBoth(it, 7);
           it.write(1);
           for (int node : List.of(1, 2)) {
-            it.await(
-                "it has all other records",
-                () -> it.read(node).records().equals(it.acknowledgedExcept(7)));
+            Read expected = new Read(it.acknowledgedExcept(7), List.of(7L), Errors.NONE);
+            it.await("only that batch fails", () -> it.read(node).equals(expected));
+            assertThat(it.lossMarkers(node)).hasSize(1);
           }
-          assertThat(it.lossMarkers(1).size() + it.lossMarkers(2).size()).isPositive();
         });
   }
 
