@@ -562,6 +562,8 @@ public final class ReplicationState {
         }
       }
     }
+    // A truncation in the old role may have ended without having lowered the high watermark yet.
+    highWatermark = Math.min(highWatermark, log.view().logEndOffset());
     role = changed;
     if (changes) {
       // Collected last: a listener that was added before has seen the old role.

@@ -68,4 +68,22 @@ class ConsistencyChecksTest extends LeaderFixture {
       assertThat(replica.highWatermark()).isZero();
     });
   }
+
+  @Test
+  void aFollowerThatIsElectedDuringItsTruncationLeadsWithItsLogEndAsHighWatermark() {
+    run(replica -> {
+      append(replica);
+      sleep(100);
+      change(replica, follower(1));
+      replica.replication().followed(1, 1);
+      assertThat(replica.highWatermark()).isOne();
+      replica.log().truncateTo(0, 1);
+
+      change(replica, leader(2, 2, 1, 2));
+      append(replica);
+      replica.replication().truncated();
+
+      assertThat(replica.highWatermark()).as("node 2 lacks the new record").isZero();
+    });
+  }
 }

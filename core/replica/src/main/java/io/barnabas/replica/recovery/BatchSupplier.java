@@ -1,7 +1,5 @@
 package io.barnabas.replica.recovery;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.recovery.BatchSource;
@@ -10,9 +8,11 @@ import io.barnabas.log.recovery.ReadableBatches;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
