@@ -335,6 +335,30 @@ class RecoveryTest {
     });
   }
 
+  /** The epochs are saved with a raised log start offset, which a crash can then take back. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0\n2\n0 2\n7 3\n", "0\n1\n7 3\n", "0\n1\n7 5\n", "0\n0\n"})
+  void epochsThatBeginAboveTheLogStartAreCompletedFromTheBatches(String content) {
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, FOUR_A_SEGMENT);
+        fill(log, 3);
+        for (int offset = 3; offset < 7; offset++) {
+          log.append(batch("value-" + offset), new AppendContext(7, Origin.CLIENT));
+        }
+      }
+      overwrite(world, FOLDER.resolve("leader-epoch-checkpoint"), content);
+    });
+    run(world -> {
+      try (LogDirectory logs = open(world)) {
+        PartitionLog log = logs.openOrCreate(ID, FOUR_A_SEGMENT);
+        assertThat(log.epochOf(0).value()).isZero();
+        assertThat(log.endOffsetForEpoch(0)).isEqualTo(new EpochEnd(0, 3));
+        assertThat(log.endOffsetForEpoch(7)).isEqualTo(new EpochEnd(7, 7));
+      }
+    });
+  }
+
   @Test
   void whereLogsStartIsNotedThreeTimes() {
     closedLog();

@@ -159,6 +159,7 @@ public final class LogLoader {
     try {
       NavigableMap<Long, Path> files = findSegments();
       List<Long> unread = loadSegments(files);
+      restoreFirstEpochs();
       checkEnd(unread);
       repair();
       complete();
@@ -338,7 +339,30 @@ public final class LogLoader {
     return good;
   }
 
-  /** Judges what follows the last good batch, and gives it up if that is allowed. */
+  /**
+   * Reads the epochs that the file lacks at the beginning of the log. The file loses them when the
+   * log start offset is raised, and a crash before the next checkpoint lowers that offset again.
+   */
+  private void restoreFirstEpochs() throws IOException {
+    long notedFrom = Math.min(epochs.firstOffset().orElse(logEndOffset), logEndOffset);
+    if (notedFrom <= evidence.startOffset()) {
+      return;
+    }
+    EpochCache earlier = new EpochCache();
+    for (Segment segment : segments.stream().takeWhile(it -> it.baseOffset < notedFrom).toList()) {
+      BatchCursor cursor = segment.scan(0);
+      // Batches from before Kafka 0.11 have no epoch, and must not be scanned at every start.
+      while (cursor.advance()
+          && cursor.baseOffset() < notedFrom
+          && cursor.leaderEpoch() >= 0
+          && cursor.crcHolds()) {
+        earlier.assign(cursor.leaderEpoch(), cursor.baseOffset());
+      }
+    }
+    epochs.prepend(earlier);
+  }
+
+  /** Judges what follows the last good batch, and discards it if that is allowed. */
   private void checkEnd(List<Long> unread) throws IOException {
     Optional<Segment> last =
         segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());

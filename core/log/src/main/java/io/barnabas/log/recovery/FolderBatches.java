@@ -1,6 +1,5 @@
 package io.barnabas.log.recovery;
 
-import java.util.List;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.recovery.SetAsideFiles.Range;
 import io.barnabas.log.segment.Segment;
@@ -9,6 +8,7 @@ import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -119,7 +119,8 @@ public record FolderBatches(
                     batch.lastOffset(),
                     epochBefore,
                     isSetAside,
-                    batch.lastOffset() < highWatermark, List.of()));
+                    batch.lastOffset() < highWatermark,
+                    List.of()));
       }
       return isWithin;
     }
@@ -142,7 +143,8 @@ public record FolderBatches(
                   batch.lastOffset(),
                   run.epochBefore(),
                   isSetAside,
-                  run.isCommitted(), List.of()));
+                  run.isCommitted(),
+                  List.of()));
       return true;
     }
 

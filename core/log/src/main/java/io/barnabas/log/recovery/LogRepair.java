@@ -1,9 +1,5 @@
 package io.barnabas.log.recovery;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.Set;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogCondition;
@@ -12,13 +8,17 @@ import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Repairs a damaged log in place. Every readable batch stays where it is, and only the holes are
@@ -134,7 +134,9 @@ public final class LogRepair {
 
   private List<OffsetRange> withCopiedLosses(Stream<OffsetRange> missing) {
     return Stream.concat(missing, copiedLosses.stream())
-        .sorted(Comparator.comparingLong(OffsetRange::fromOffset).thenComparingLong(OffsetRange::toOffset))
+        .sorted(
+            Comparator.comparingLong(OffsetRange::fromOffset)
+                .thenComparingLong(OffsetRange::toOffset))
         .toList();
   }
 
@@ -200,7 +202,7 @@ public final class LogRepair {
       patches.put(batches.fromOffset(), download(source, batches));
     }
     copiedLosses.addAll(batches.lostOffsets());
- holes.remove(entry.getKey());
+    holes.remove(entry.getKey());
     entry.getValue().without(batches).forEach(this::addHole);
     return true;
   }

@@ -31,6 +31,17 @@ public record ReadableBatches(
     List<OffsetRange> lostOffsets) {
   /** Returns a copy with other {@code lostOffsets}. */
   public ReadableBatches withLostOffsets(List<OffsetRange> offsets) {
-    return new ReadableBatches(segmentBaseOffset, position, sizeBytes, fromOffset, endOffset, leaderEpoch, witnessOffset, epochBefore, isSetAside, isCommitted, List.copyOf(offsets));
+    return new ReadableBatches(
+        segmentBaseOffset,
+        position,
+        sizeBytes,
+        fromOffset,
+        endOffset,
+        leaderEpoch,
+        witnessOffset,
+        epochBefore,
+        isSetAside,
+        isCommitted,
+        List.copyOf(offsets));
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** The offsets at which leader epochs begin. Used under the log's lock. */
@@ -128,6 +129,21 @@ public final class EpochCache {
       starts.put(last.getKey(), startOffset);
       dirty = true;
     }
+  }
+
+  /** The offset at which the oldest epoch begins, if there is one. */
+  public OptionalLong firstOffset() {
+    return starts.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(starts.firstEntry().getValue());
+  }
+
+  /** Adds the epochs of the batches that precede all noted ones. */
+  public void prepend(EpochCache earlier) {
+    int oldest = starts.isEmpty() ? Integer.MAX_VALUE : starts.firstKey();
+    Map<Integer, Long> added = earlier.starts.headMap(oldest, true);
+    starts.putAll(added);
+    dirty |= !added.isEmpty();
   }
 
   public void clear() {
