@@ -210,8 +210,8 @@ public record QuorumView(
   }
 
   /**
-   * Whether the quorum has the voters that the nodes' files list, reaches them all, and
-   * contradicts no node.
+   * Whether the quorum has the voters that the nodes' files list, reaches them all, and contradicts
+   * no node.
    */
   boolean isComplete() {
     return withoutVote().isEmpty() && !lacksVoters() && silent().isEmpty() && conflicting.isEmpty();

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A node that starts with a directory of its cluster asks the others before it votes or follows.
- * It needs a majority for either, so it waits for a majority's responses. If they show that the
+ * A node that starts with a directory of its cluster asks the others before it votes or follows. It
+ * needs a majority for either, so it waits for a majority's responses. If they show that the
  * cluster was re-bootstrapped without it, it sets its own files aside and joins as a new member.
  *
  * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and

@@ -5,9 +5,11 @@ import io.barnabas.replica.isr.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The open replicas of one partition, and the invariants between them. */
 final class WatchedPartition {
@@ -91,8 +93,27 @@ final class WatchedPartition {
   }
 
   void changed(PartitionImage newer) {
+    if (metadata.filter(older -> replacesShortened(older, newer)).isPresent()) {
+      mayLoseRecordsIn(newer.leaderEpoch());
+    }
     metadata = Optional.of(newer);
     checkInSync();
+  }
+
+  /**
+   * Whether a replica that was out of sync has won a comparison, because accepted faults had
+   * shortened the candidates that reported. It has more records than they, but need not have all.
+   */
+  private boolean replacesShortened(PartitionImage older, PartitionImage newer) {
+    List<Integer> candidates = Stream.concat(older.isr().stream(), older.elr().stream()).toList();
+    return newer.leader() != PartitionImage.NO_LEADER
+        && older.leader() == PartitionImage.NO_LEADER
+        && !candidates.contains(newer.leader())
+        && acceptsLosses.getAsBoolean()
+        && candidates.stream()
+            .map(replicas::get)
+            .filter(Objects::nonNull)
+            .anyMatch(each -> each.loss != Loss.NONE);
   }
 
   void changed(WatchedReplica replica, WatchedReplica.Change change) {

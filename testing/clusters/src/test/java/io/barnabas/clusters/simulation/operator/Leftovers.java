@@ -10,6 +10,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -56,7 +57,7 @@ public final class Leftovers {
   /** The replicas that the cluster has taken from a node. */
   private final Set<String> taken = new HashSet<>();
 
-  /** The replicas that were begun anew, perhaps in another data directory. */
+  /** The replicas that were created again, perhaps in another data directory. */
   private final Set<String> lost = new HashSet<>();
 
   /** The partitions whose metadata has not always proved that a moved replica is needless. */
@@ -79,7 +80,7 @@ public final class Leftovers {
           for (int id : state.replicas()) {
             if (next.filter(it -> it.replicas().contains(id)).isEmpty()) {
               taken.add(id + ":" + partition);
-            } else if (next.orElseThrow().needsRepair(id)) {
+            } else if (next.orElseThrow().healthOf(id) != ReplicaHealth.INTACT) {
               lost.add(id + ":" + partition);
             }
           }
