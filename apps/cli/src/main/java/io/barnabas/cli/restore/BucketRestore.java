@@ -7,6 +7,7 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.RestoreReport.Origin;
@@ -179,12 +180,17 @@ final class BucketRestore {
   private static void printTopics(Source source, Output out) {
     Table table = new Table("TOPIC", ">PARTITIONS", "RECORDS");
     for (RestoreReport.Topic each : source.topics()) {
-      table.add(each.name(), each.partitions(), each.isTiered() ? "those uploaded" : NOT_TIERED);
+      if (!(source.hasSchemas() && each.name().equals(SchemasProtection.TOPIC))) {
+        table.add(each.name(), each.partitions(), each.isTiered() ? "those uploaded" : NOT_TIERED);
+      }
     }
     out.line("");
     out.line("Topics of %s:".formatted(source.name()));
     out.show(source.topics(), table, "None is listed.");
     source.note().ifPresent(out::line);
+    if (source.hasSchemas()) {
+      out.line("Its schemas are backed up too.");
+    }
   }
 
   private static void print(Outcome outcome, Output out) {
@@ -208,6 +214,9 @@ final class BucketRestore {
         table,
         "No topic was restored.");
     outcome.notes().forEach(out::line);
+    if (outcome.hasSchemas()) {
+      out.line("Restored the schemas with their IDs.");
+    }
     out.line(
         "Restored %s, %s and the offsets of %s from %s."
             .formatted(

@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
           + " may have given out since the backup, because its clients may still have them.",
       "",
       "With --from-bucket, a running, empty cluster restores another cluster's topics, settings,"
-          + " ACLs and groups' offsets from tiered storage. All options belong to this form."
+          + " schemas, ACLs and groups' offsets from tiered storage. All options belong to this"
+          + " form."
     })
 public final class RestoreCommand extends ClientCommand {
   private static final String IDENTITY = "meta.properties";

@@ -1,6 +1,7 @@
 package io.barnabas.schemas.topic;
 
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.RestoredSchemas;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.state.Registry;
 import java.util.List;
@@ -20,7 +21,14 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
 
   /** As sentences; empty if this cluster has written last, or nothing else has. */
   public Optional<String> whyReadOnly(Snapshot state) {
-    return whyMirrored(state).or(() -> whyForeign(state));
+    return whyCopied(state).or(() -> whyForeign(state));
+  }
+
+  /** No take-over ends this, because the records that are still to come have IDs too. */
+  private Optional<String> whyCopied(Snapshot state) {
+    return RestoredSchemas.isUnderWay(node.image())
+        ? Optional.of("The registry is read-only until the restore from the bucket has ended.")
+        : whyMirrored(state);
   }
 
   private Optional<String> whyMirrored(Snapshot state) {
@@ -34,7 +42,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   }
 
   private Optional<String> whyForeign(Snapshot state) {
-    return state.offset() == 0 || endsAtPromotion(state) || isOwn(state)
+    return state.offset() == 0 || endsAtPromotion(state) || endsAtRestore(state) || isOwn(state)
         ? Optional.empty()
         : Optional.of(
             ("The registry is read-only, because another one has written %s last. Stop that one,"
@@ -47,9 +55,23 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
     return promoted != null && promoted.endOffsets().equals(List.of(state.offset()));
   }
 
-  /** What a change builds on. Copied records may have IDs that the mirror had yet to copy. */
+  private boolean endsAtRestore(Snapshot state) {
+    return RestoredSchemas.of(node.image())
+        .filter(it -> it.endOffset() == state.offset())
+        .isPresent();
+  }
+
+  /**
+   * What a change builds on. Copied records may have IDs that the mirror had yet to copy, and
+   * restored ones may have IDs that no backup has.
+   */
   Registry registryOf(Snapshot state) {
-    return endsAtPromotion(state) ? state.registry().withGap(PROMOTION_GAP) : state.registry();
+    int skippedIds =
+        RestoredSchemas.of(node.image())
+            .filter(restored -> state.offset() <= restored.endOffset() || !isOwn(state))
+            .map(RestoredSchemas::skippedIds)
+            .orElse(0);
+    return state.registry().withGap(skippedIds + (endsAtPromotion(state) ? PROMOTION_GAP : 0));
   }
 
   private boolean isOwn(Snapshot state) {
@@ -60,7 +82,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
    * Throws a {@link RestException} unless records may follow this state. May ask another broker.
    */
   void check(SchemasTopic topic, Snapshot state, boolean takesOver) {
-    Optional<String> reason = takesOver ? whyMirrored(state) : whyReadOnly(state);
+    Optional<String> reason = takesOver ? whyCopied(state) : whyReadOnly(state);
     if (reason.isPresent()) {
       throw ErrorCode.NOT_PERMITTED.because("%s", reason.get());
     }

@@ -1,8 +1,11 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.log.PartitionLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.replica.Replica;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.SegmentSettings;
@@ -12,14 +15,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Copies the states that this node coordinates to the bucket when they have changed. The first
- * coordinator of remote segments also copies the metadata, changed or not, as a sign of life. For
- * one thread.
+ * Copies the states that this node coordinates, and the schemas if it leads their topic, to the
+ * bucket when they have changed. The first coordinator of remote segments also copies the metadata,
+ * changed or not, as a sign of life. For one thread.
  */
 public final class BackupWriter {
   private record Written(Object state, long atNanos) {}
@@ -35,7 +38,14 @@ public final class BackupWriter {
    *
    * @param source the partition whose leader copies it
    */
-  private record Value(TopicPartition source, Object state, Supplier<byte[]> bytes) {}
+  private record Value(TopicPartition source, Object state, Encoder encoder) {}
+
+  private interface Encoder {
+    byte[] encode() throws IOException;
+  }
+
+  /** The state of a topic whose records are copied. */
+  private record Replicated(int leaderEpoch, long endOffset) {}
 
   public BackupWriter(TieringNode node, Backups backups, SegmentCoordinator segments) {
     this.node = node;
@@ -70,7 +80,7 @@ public final class BackupWriter {
       if (led.isPresent() && isDue(entry.getKey(), value)) {
         try {
           backups.write(
-              namespace.get(), entry.getKey(), led.get().leaderEpoch(), value.bytes().get());
+              namespace.get(), entry.getKey(), led.get().leaderEpoch(), value.encoder().encode());
           written.put(entry.getKey(), new Written(value.state(), backups.clock().nanoTime()));
           hasWritten = true;
         } catch (IOException e) {
@@ -117,6 +127,7 @@ public final class BackupWriter {
                     new TopicPartition(RemoteSegmentsTopic.NAME, number),
                     logs,
                     () -> SegmentsBackup.encode(logs))));
+    SchemasBackup.topicIn(image).ifPresent(topic -> addSchemas(image, topic, values));
     if (values.containsKey(Backups.SEGMENTS + 0)) {
       values.put(
           Backups.METADATA,
@@ -128,12 +139,36 @@ public final class BackupWriter {
     return values;
   }
 
-  /** States are immutable, so an unchanged one is the same object. */
+  private void addSchemas(ClusterImage image, TopicImage topic, Map<String, Value> values) {
+    TopicIdPartition id = new TopicIdPartition(topic.id(), 0, topic.name());
+    int epoch = image.partition(topic.id(), 0).orElseThrow().leaderEpoch();
+    Optional<Replica> replica = node.replicas().get(id).filter(each -> each.leadsIn(epoch));
+    if (replica.isEmpty()) {
+      return;
+    }
+    PartitionLog log = replica.get().log();
+    long endOffset = replica.get().highWatermark();
+    // A new leader's high watermark may be below records that the previous backup has.
+    if (endOffset >= log.endOffsetForEpoch(epoch - 1).endOffset()) {
+      values.put(
+          SchemasBackup.nameOf(topic),
+          new Value(
+              id.topicPartition(),
+              new Replicated(epoch, endOffset),
+              () -> SchemasBackup.encode(image, log, endOffset)));
+    }
+  }
+
+  /** A coordinator's states are large and immutable, so an unchanged one is the same object. */
   @SuppressWarnings("ReferenceEquality")
+  private static boolean isSame(Object state, Object other) {
+    return state instanceof Replicated ? state.equals(other) : state == other;
+  }
+
   private boolean isDue(String name, Value value) {
     Written last = written.get(name);
     return last == null
-        || (last.state() != value.state()
+        || (!isSame(last.state(), value.state())
             && backups.clock().nanoTime() - last.atNanos()
                 >= node.nanosOf(SegmentSettings.BACKUP_INTERVAL_MS));
   }

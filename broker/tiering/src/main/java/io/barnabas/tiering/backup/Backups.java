@@ -41,6 +41,7 @@ public final class Backups {
   static final String METADATA = "metadata";
   static final String OFFSETS = "offsets-";
   static final String SEGMENTS = "segments-";
+  static final String SCHEMAS = "schemas-";
   static final String ANCESTRY = "ancestry";
   static final String OUTCOME = "outcome";
 
@@ -140,14 +141,22 @@ public final class Backups {
 
   /** The names of the values that have a version. */
   Set<String> names(String namespace) throws IOException {
-    return keys(namespace, "").stream()
-        .map(key -> key.substring(folder(namespace).length(), key.lastIndexOf('/')))
-        .collect(Collectors.toSet());
+    return keys(namespace, "").stream().map(Backups::nameIn).collect(Collectors.toSet());
+  }
+
+  /** The name of the value of which a key is a version. */
+  static String nameIn(String key) {
+    int end = key.lastIndexOf('/');
+    return key.substring(key.lastIndexOf('/', end - 1) + 1, end);
+  }
+
+  /** The size of the largest value that this node reads. */
+  static int maxBytes() {
+    return Math.clamp(HeapShare.GROUPS.bytes(), 0, 1 << 30);
   }
 
   byte[] read(String key) throws IOException {
-    int maxBytes = Math.clamp(HeapShare.GROUPS.bytes(), 0, 1 << 30);
-    return ChecksumFrame.read(key, store.get(key, maxBytes), Utils::toArray);
+    return ChecksumFrame.read(key, store.get(key, maxBytes()), Utils::toArray);
   }
 
   <T> Optional<T> readJson(String namespace, String name, Class<T> type) throws IOException {

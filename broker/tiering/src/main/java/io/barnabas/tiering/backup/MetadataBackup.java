@@ -4,6 +4,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.ConfigChanged;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.RestoredSchemas;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.settings.TopicSettings;
@@ -29,6 +31,12 @@ record MetadataBackup(ClusterImage image) {
   private static final List<String> RETENTION =
       List.of("cleanup.policy", "retention.ms", "retention.bytes");
 
+  /** Marks the backup of a cluster whose {@code _schemas} has a backup too. */
+  private static final String HAS_SCHEMAS = "backup.has.schemas";
+
+  /** The number of partitions of {@code __remote_segments}, each of which has a backup. */
+  private static final String LIST_COUNT = "backup.list.count";
+
   private static final long AS_TOTAL = -2;
   private static final Pattern LEFT_OUT =
       Pattern.compile("ssl\\.|sasl\\.|log\\.dirs|^remote\\.storage\\.");
@@ -40,6 +48,15 @@ record MetadataBackup(ClusterImage image) {
         .forEach((name, level) -> records.add(new MetadataRecord.FeatureLevelSet(name, level)));
     records.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
     addSettings(DEFAULTS, retention(node.live().topicDefaults(image)), records);
+    TopicImage lists = image.topicByName(RemoteSegmentsTopic.NAME).orElseThrow();
+    addSettings(
+        RemoteSegmentsTopic.RESOURCE,
+        new TreeMap<>(
+            Map.of(
+                HAS_SCHEMAS, Boolean.toString(SchemasBackup.topicIn(image).isPresent()),
+                LIST_COUNT, Integer.toString(lists.partitions().size()))),
+        records);
+    RestoredSchemas.of(image).ifPresent(restored -> records.addAll(restored.records()));
     for (TopicImage topic : usersTopics(node, image)) {
       records.add(new MetadataRecord.TopicCreated(topic.name(), topic.id()));
       new TreeMap<>(topic.partitions())
@@ -78,6 +95,18 @@ record MetadataBackup(ClusterImage image) {
     return records;
   }
 
+  /** Whether the cluster had {@code _schemas}. Empty if an earlier release wrote the backup. */
+  Optional<Boolean> hasSchemas() {
+    return Optional.ofNullable(image.configsOf(RemoteSegmentsTopic.RESOURCE).get(HAS_SCHEMAS))
+        .map(Boolean::parseBoolean);
+  }
+
+  /** How many backups list the segments. Empty if an earlier release wrote the backup. */
+  Optional<Integer> listCount() {
+    return Optional.ofNullable(image.configsOf(RemoteSegmentsTopic.RESOURCE).get(LIST_COUNT))
+        .map(Integer::parseInt);
+  }
+
   boolean isTiered(TopicImage topic) {
     return TieredTopicSettings.isTiered(image.configsOf(topic(topic.name())));
   }
@@ -87,12 +116,16 @@ record MetadataBackup(ClusterImage image) {
     Map<String, String> settings = new TreeMap<>(image.configsOf(DEFAULTS));
     settings.entrySet().removeAll(retention(defaults).entrySet());
     settings.putAll(image.configsOf(topic(topic.name())));
-    // These name the brokers of the old cluster.
-    settings.keySet().removeIf(name -> name.endsWith(".throttled.replicas"));
+    settings.keySet().removeIf(MetadataBackup::namesBrokers);
     if (isTiered(topic)) {
       resolveConflicts(settings, defaults);
     }
     return settings;
+  }
+
+  /** Whether a topic's setting names brokers, which are those of the old cluster. */
+  static boolean namesBrokers(String setting) {
+    return setting.endsWith(".throttled.replicas");
   }
 
   /** Later changes of the source's defaults may have led to settings that no new topic may have. */

@@ -23,6 +23,11 @@ record MissingSegments(
   /** Retention by size also counted records that were not uploaded: about so many segments. */
   private static final int UNKNOWN_SEGMENTS = 2;
 
+  /** Whether the bucket has neither an entry nor a complete upload of the partition. */
+  boolean isUnknown() {
+    return copied.head().leaderEpoch() < 0 && chain.segments().isEmpty();
+  }
+
   /** What is missing, for the operator. */
   List<String> sentences(TopicPartition partition, TotalRetention retention, long nowMs) {
     List<String> sentences = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.metadata.topic.PresetTopic;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.Json;
@@ -41,8 +42,9 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Brings a cluster back from its namespace: first settings and ACLs, then each topic after its
- * segments, then the groups' offsets. Every step can be repeated, also by another controller.
+ * Brings a cluster back from its namespace: first settings and ACLs, then the schemas, then each
+ * topic after its segments, then the groups' offsets. Every step can be repeated, also by another
+ * controller.
  */
 final class Restore {
   /** The source may have given out more epochs since its last backup. */
@@ -55,25 +57,32 @@ final class Restore {
   private final SegmentsBackup segments;
   private final MetadataBackup metadata;
   private final String metadataKey;
+  private final SchemasRestore schemas;
   private final Deque<TopicImage> topicsLeft;
   private final Map<TopicPartition, Partition> partitions = new LinkedHashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final List<String> emptyTopics = new ArrayList<>();
   private final Set<String> missing = new LinkedHashSet<>();
   private boolean hasAllSegments = true;
+  private boolean hasSchemas;
 
   private Restore(
       TieringNode node,
       RestoreTarget target,
       SegmentsBackup segments,
       MetadataBackup metadata,
-      String metadataKey) {
+      String metadataKey)
+      throws IOException {
     this.node = node;
     this.target = target;
     this.segments = segments;
     this.metadata = metadata;
     this.metadataKey = metadataKey;
+    schemas =
+        new SchemasRestore(
+            node, target, metadata, SchemasBackup.read(segments.backups(), segments.namespace()));
     topicsLeft = new ArrayDeque<>(MetadataBackup.usersTopics(node, metadata.image()));
+    topicsLeft.removeIf(topic -> schemas.restores(topic.name()));
   }
 
   /**
@@ -93,14 +102,21 @@ final class Restore {
       throw new InvalidRequestException("The bucket has no other cluster of this name.");
     }
     MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(key.get())));
+    Restore restore =
+        new Restore(node, target, SegmentsBackup.read(backups, source), metadata, key.get());
     for (TopicImage topic : MetadataBackup.usersTopics(node, node.image())) {
-      if (!isRestored(topic, metadata.image(), node.image())) {
-        throw new InvalidRequestException(
-            "A restore needs an empty cluster, and this one has the topic %s."
-                .formatted(topic.name()));
+      if (!isRestored(topic, metadata.image(), node.image())
+          && !restore.schemas.restores(topic.name())) {
+        throw notEmpty(topic.name());
       }
     }
-    return new Restore(node, target, SegmentsBackup.read(backups, source), metadata, key.get());
+    restore.schemas.checkCluster();
+    return restore;
+  }
+
+  static InvalidRequestException notEmpty(String topic) {
+    return new InvalidRequestException(
+        "A restore needs an empty cluster, and this one has the topic %s.".formatted(topic));
   }
 
   /** Whether an earlier attempt has created a topic. A mirror's copy has the source's id too. */
@@ -115,6 +131,7 @@ final class Restore {
 
   Outcome complete() throws IOException {
     restoreSettingsAndRules();
+    restoreSchemas();
     while (!topicsLeft.isEmpty()) {
       restore(topicsLeft.getFirst());
       topicsLeft.removeFirst();
@@ -150,7 +167,8 @@ final class Restore {
         Json.fitting(
             Stream.concat(missing.stream(), notes.stream()).toList(), Query.MAX_REPORT_BYTES / 8),
         !missing.isEmpty(),
-        false);
+        false,
+        hasSchemas);
   }
 
   private void restoreSettingsAndRules() throws IOException {
@@ -172,22 +190,47 @@ final class Restore {
         && image.security().acls().containsValue(added.binding());
   }
 
+  private void restoreSchemas() throws IOException {
+    schemas.skipIds();
+    if (schemas.backup().isEmpty()) {
+      noteLackOfSchemas();
+      return;
+    }
+    SchemasBackup backup = schemas.backup().get();
+    PresetTopic preset =
+        new PresetTopic(
+            SchemasBackup.TOPIC, backup.topicId(), List.of(nextEra(backup.leaderEpoch())));
+    Optional<String> refusal = create(preset, backup.replicationFactor(), backup.settings());
+    if (refusal.isEmpty()) {
+      refusal = schemas.produce();
+    }
+    hasSchemas = refusal.isEmpty();
+    refusal.ifPresent(reason -> missing.add("The schemas are NOT restored: " + reason));
+  }
+
+  private void noteLackOfSchemas() {
+    String remedy = "Import them with their IDs, or records that have those IDs cannot be decoded.";
+    if (metadata.hasSchemas().orElse(SchemasBackup.topicIn(metadata.image()).isPresent())) {
+      missing.add("The schemas are NOT restored: the bucket has no backup of them. " + remedy);
+    } else if (metadata.hasSchemas().isEmpty()
+        && node.image().brokers().values().stream()
+            .anyMatch(broker -> broker.features().contains(SchemasProtection.REGISTRY))) {
+      notes.add("The source ran an earlier release, which did not back up schemas. " + remedy);
+    }
+  }
+
   private void restore(TopicImage topic) throws IOException {
     List<Integer> epochs = new ArrayList<>();
     for (PartitionImage old : new TreeMap<>(topic.partitions()).values()) {
       int uploaderEpoch = metadata.isTiered(topic) ? restoreSegments(topic, epochs.size()) : 0;
-      // In a new era the log forgets the source's producers, whose ids clients here may have.
-      epochs.add(
-          LeaderEpoch.firstOfNextEra(Math.max(old.leaderEpoch(), uploaderEpoch) + SKIPPED_EPOCHS));
+      epochs.add(nextEra(Math.max(old.leaderEpoch(), uploaderEpoch)));
     }
-    int replicas = replicationFactor(topic);
-    Map<String, String> defaults = node.live().topicDefaults(node.image());
-    PresetTopic preset = new PresetTopic(topic.name(), topic.id(), epochs);
+    PartitionImage first = metadata.image().partition(topic.id(), 0).orElseThrow();
     Optional<String> refusal =
-        target.change(image ->
-            image.topicById(topic.id()).isPresent()
-                ? List.of()
-                : preset.create(image, replicas, metadata.settingsOf(topic, defaults), defaults));
+        create(
+            new PresetTopic(topic.name(), topic.id(), epochs),
+            first.replicas().size() - first.removingReplicas().size(),
+            metadata.settingsOf(topic, node.live().topicDefaults(node.image())));
     if (refusal.isPresent()) {
       missing.add("The topic %s is NOT restored: %s".formatted(topic.name(), refusal.get()));
       partitions.keySet().removeIf(each -> each.topic().equals(topic.name()));
@@ -196,9 +239,23 @@ final class Restore {
     }
   }
 
-  private int replicationFactor(TopicImage topic) throws IOException {
-    PartitionImage first = metadata.image().partition(topic.id(), 0).orElseThrow();
-    int wanted = first.replicas().size() - first.removingReplicas().size();
+  /** In a new era a log forgets the source's producers, whose ids clients here may have. */
+  private static int nextEra(int sourceEpoch) {
+    return LeaderEpoch.firstOfNextEra(sourceEpoch + SKIPPED_EPOCHS);
+  }
+
+  /** Creates a topic, unless an earlier attempt has done so. Returns the controller's refusal. */
+  private Optional<String> create(
+      PresetTopic topic, int sourceReplicas, Map<String, String> settings) throws IOException {
+    int replicas = replicationFactor(sourceReplicas);
+    Map<String, String> defaults = node.live().topicDefaults(node.image());
+    return target.change(image ->
+        image.topicById(topic.id()).isPresent()
+            ? List.of()
+            : topic.create(image, replicas, settings, defaults));
+  }
+
+  private int replicationFactor(int wanted) throws IOException {
     Collection<BrokerImage> brokers = node.image().brokers().values();
     if (brokers.stream().noneMatch(BrokerImage::isActive)) {
       throw new IOException("no broker is active");
@@ -211,22 +268,27 @@ final class Restore {
 
   /** Returns the epoch of the last uploader. */
   private int restoreSegments(TopicImage topic, int number) throws IOException {
-    MissingSegments found = segments.inspect(LogKey.in(metadata.image(), topic.id(), number));
+    LogKey key = LogKey.in(metadata.image(), topic.id(), number);
+    TopicPartition partition = new TopicPartition(topic.name(), number);
+    MissingSegments found = segments.inspect(key);
     SegmentsBackup.Chain chain = found.chain();
     Map<String, String> defaults = node.live().topicDefaults(node.image());
     List<String> gaps =
         found.sentences(
-            new TopicPartition(topic.name(), number),
+            partition,
             TotalRetention.of(metadata.settingsOf(topic, defaults), defaults),
             node.world().clock().wallTimeMillis());
     missing.addAll(gaps);
     hasAllSegments &= gaps.isEmpty();
+    if (gaps.isEmpty() && found.isUnknown()) {
+      noteEmpty(key, partition);
+    }
     long endOffset =
         node.image().topicById(topic.id()).isPresent()
             ? chain.endOffset()
             : target.commit(new LogKey(topic.id(), number, 0), chain).endOffset();
     partitions.put(
-        new TopicPartition(topic.name(), number),
+        partition,
         new Partition(
             topic.name(),
             number,
@@ -234,6 +296,22 @@ final class Restore {
             endOffset,
             chain.last().map(RemoteSegment::maxTimestampMs).orElse(-1L)));
     return chain.last().map(last -> last.id().leaderEpoch()).orElse(0);
+  }
+
+  /** A list that exists lacks a partition only if that was tiered after the list's backup. */
+  private void noteEmpty(LogKey key, TopicPartition partition) {
+    if (segments.lacksListOf(key, metadata.listCount())) {
+      hasAllSegments = false;
+      missing.add(
+          ("%s is NOT restored: the bucket has neither its segments nor the backup that lists"
+                  + " them. It is empty, and new records may reuse its offsets.")
+              .formatted(partition));
+    } else {
+      notes.add(
+          ("%s is empty: the bucket has no segment of it, and no backup lists it. That is to be"
+                  + " expected only if it was created or tiered just before the last backup.")
+              .formatted(partition));
+    }
   }
 
   /** Returns the number of groups. */

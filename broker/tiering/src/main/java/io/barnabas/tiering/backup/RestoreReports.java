@@ -57,6 +57,7 @@ public final class RestoreReports {
       return known;
     }
     MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(listing.key())));
+    boolean hasSchemas = metadata.hasSchemas().orElse(false);
     List<RestoreReport.Topic> all =
         MetadataBackup.usersTopics(node, metadata.image()).stream()
             .map(it ->
@@ -67,7 +68,7 @@ public final class RestoreReports {
         listed.size() < all.size()
             ? Optional.of("Only %s of %s topics are listed.".formatted(listed.size(), all.size()))
             : Optional.empty();
-    return new RestoreReport.Source(name, Backups.timeMs(listing.key()), listed, note);
+    return new RestoreReport.Source(name, Backups.timeMs(listing.key()), listed, note, hasSchemas);
   }
 
   /** One cluster's unreadable metadata must not prevent the restore of another. */
@@ -88,7 +89,8 @@ public final class RestoreReports {
       } catch (IOException | RuntimeException e) {
         Optional<String> note =
             Optional.of("Its topics cannot be read: " + StoreFailures.reason(e));
-        sources.add(new RestoreReport.Source(name, Backups.timeMs(key.get()), List.of(), note));
+        sources.add(
+            new RestoreReport.Source(name, Backups.timeMs(key.get()), List.of(), note, false));
       }
     }
     cached = readable;

@@ -7,6 +7,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.replica.remote.TieredRange;
@@ -19,6 +20,7 @@ import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieringNode;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -28,12 +30,18 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Changes the cluster that is being restored. Calls block, and are safe to repeat. */
 final class RestoreTarget implements AutoCloseable {
   private static final short COMMIT_VERSION = 9;
+  private static final short PRODUCE_VERSION = 12;
   private static final int COMMIT_TIMEOUT_MS = 10_000;
   private static final int SEGMENTS_PER_APPEND = 200;
 
@@ -115,6 +123,44 @@ final class RestoreTarget implements AutoCloseable {
       throw new IOException("a group's offsets were not committed: " + error);
     }
     return error;
+  }
+
+  /**
+   * Appends a batch to a topic's only partition. After a failure it may be there nevertheless.
+   *
+   * @return the offset after it
+   * @throws ApiException if a repetition would be refused too
+   */
+  long produce(String topic, MemoryRecords batch) throws IOException {
+    if (!node.controller().isActive()) {
+      throw new IOException("another controller continues the restore");
+    }
+    int leader =
+        node.image()
+            .topicByName(topic)
+            .map(found -> found.partitions().get(0))
+            .map(PartitionImage::leader)
+            .filter(id -> id != PartitionImage.NO_LEADER)
+            .orElseThrow(() -> new IOException(topic + " has no leader"));
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(COMMIT_TIMEOUT_MS);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName(topic)
+                .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
+    int count = Objects.requireNonNull(batch.firstBatch().countOrNull());
+    var response =
+        (ProduceResponseData)
+            StoreFailures.await(
+                brokers.send(leader, ApiKeys.PRODUCE, PRODUCE_VERSION, request, COMMIT_TIMEOUT_MS));
+    var result = response.responses().iterator().next().partitionResponses().getFirst();
+    Errors error = Errors.forCode(result.errorCode());
+    if (error.exception() instanceof RetriableException) {
+      throw new IOException("records of %s were not written: %s".formatted(topic, error));
+    }
+    error.maybeThrow();
+    return result.baseOffset() + count;
   }
 
   @Override

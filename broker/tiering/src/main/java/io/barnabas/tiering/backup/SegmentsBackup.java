@@ -3,6 +3,7 @@ package io.barnabas.tiering.backup;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.FieldReader;
 import io.barnabas.coordinator.FieldWriter;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
@@ -15,9 +16,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +32,10 @@ import org.apache.kafka.common.Uuid;
  * A cluster's list of remote segments as it was last copied. Segments were uploaded and deleted
  * since, so the objects in the bucket decide. The copy adds the log starts and the segments in
  * other namespaces, and saves reading most manifests.
+ *
+ * @param lists the partitions of {@code __remote_segments} whose copies the bucket has
  */
-record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
+record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<Integer> lists) {
 
   private static final Comparator<SegmentId> UPLOAD_ORDER =
       Comparator.comparingInt(SegmentId::leaderEpoch)
@@ -61,7 +66,9 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
 
   static SegmentsBackup read(Backups backups, String namespace) throws IOException {
     TieredLogs logs = TieredLogs.EMPTY;
+    Set<Integer> lists = new HashSet<>();
     for (String key : backups.newestOfEach(namespace, Backups.SEGMENTS)) {
+      lists.add(Integer.parseInt(Backups.nameIn(key).substring(Backups.SEGMENTS.length())));
       ByteBuffer bytes = ByteBuffer.wrap(backups.read(key));
       FieldReader in = new FieldReader(bytes, 0, 0);
       while (bytes.hasRemaining()) {
@@ -69,7 +76,18 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
             SegmentRecords.replay(logs, new CoordinatorRecord(in.bytes(), Optional.of(in.bytes())));
       }
     }
-    return new SegmentsBackup(backups, namespace, logs);
+    return new SegmentsBackup(backups, namespace, logs, lists);
+  }
+
+  /**
+   * Whether the bucket lacks the copy that would list a partition's segments.
+   *
+   * @param listCount how many copies there should be. If that is unknown, any gap among them counts
+   */
+  boolean lacksListOf(LogKey key, Optional<Integer> listCount) {
+    return listCount
+        .map(count -> !lists.contains(Coordinator.partitionOf(key.coordinatorKey(), count)))
+        .orElseGet(() -> lists.isEmpty() || Collections.max(lists) >= lists.size());
   }
 
   /** What the bucket has of a partition, and what it lacks. */

@@ -46,7 +46,9 @@ public final class SegmentSettings {
   public static final Setting<Long> BACKUP_INTERVAL_MS =
       DECLARE
           .ofLong("remote.storage.backup.interval.ms", 60_000, atLeast(100))
-          .doc("How often topics, settings, ACLs and groups' offsets are copied to the bucket.");
+          .doc(
+              "How often topics, settings, ACLs, schemas and groups' offsets are copied to the"
+                  + " bucket.");
   public static final Setting<String> RESTORE_FROM =
       DECLARE
           .ofString(RestoreQuery.FROM, "")

@@ -1,5 +1,6 @@
 package io.barnabas.tiering.upload;
 
+import io.barnabas.tiering.state.CommittedSegments;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.tiering.state.SharedStore;
@@ -28,6 +29,7 @@ public final class Uploaders {
 
   private final TieringNode node;
   private final SegmentUploader uploader;
+  private final RestoredTransactions restored;
   private final Signal stopped;
   private final RareLog warnings;
   private final Monitor monitor;
@@ -42,6 +44,7 @@ public final class Uploaders {
     this.node = node;
     stopped = new Signal(node.world());
     uploader = new SegmentUploader(node, client, objects, store, stopped);
+    restored = new RestoredTransactions(new CommittedSegments(client, node::image));
     warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 2);
     monitor = node.world().threads().newMonitor();
   }
@@ -97,6 +100,7 @@ public final class Uploaders {
       if (wasFailing) {
         uploader.commit(partition, partition.claim());
       }
+      restored.abort(partition);
       uploader.followLocalStart(partition);
       boolean hasExpired = uploader.expireOldest(partition);
       boolean hasUploaded = uploader.uploadNext(partition);

@@ -34,8 +34,10 @@ public record RestoreReport(
    * @param copiedMs when it last copied its metadata to the bucket
    * @param topics the first by name, as many as fit
    * @param note why topics are not listed
+   * @param hasSchemas whether it has backed up the schema registry's topic
    */
-  public record Source(String name, long copiedMs, List<Topic> topics, Optional<String> note) {}
+  public record Source(
+      String name, long copiedMs, List<Topic> topics, Optional<String> note, boolean hasSchemas) {}
 
   /** A topic of a source. Only a tiered one has records in the bucket. */
   public record Topic(String name, int partitions, boolean isTiered) {}
@@ -48,8 +50,10 @@ public record RestoreReport(
    * @param partitions the tiered ones
    * @param emptyTopics those that were not tiered, as many as fit
    * @param notes what was changed or left out
-   * @param isIncomplete whether records, topics or offsets are left out. The first notes name them
+   * @param isIncomplete whether records, topics, schemas or offsets are left out. The first notes
+   *     name them
    * @param isLateAdoption whether an earlier restore's source was adopted, and nothing restored
+   * @param hasSchemas whether the schema registry's topic was restored
    */
   public record Outcome(
       long id,
@@ -62,10 +66,22 @@ public record RestoreReport(
       List<String> emptyTopics,
       List<String> notes,
       boolean isIncomplete,
-      boolean isLateAdoption) {
+      boolean isLateAdoption,
+      boolean hasSchemas) {
     public static Outcome refused(long id, String source, String reason) {
       return new Outcome(
-          id, source, Optional.of(reason), 0, 0, 0, List.of(), List.of(), List.of(), false, false);
+          id,
+          source,
+          Optional.of(reason),
+          0,
+          0,
+          0,
+          List.of(),
+          List.of(),
+          List.of(),
+          false,
+          false,
+          false);
     }
 
     public Outcome withId(long other) {
@@ -80,12 +96,24 @@ public record RestoreReport(
           emptyTopics,
           notes,
           isIncomplete,
-          isLateAdoption);
+          isLateAdoption,
+          hasSchemas);
     }
 
     public static Outcome adoptedLater(long id, String source) {
       return new Outcome(
-          id, source, Optional.empty(), 0, 0, 0, List.of(), List.of(), List.of(), false, true);
+          id,
+          source,
+          Optional.empty(),
+          0,
+          0,
+          0,
+          List.of(),
+          List.of(),
+          List.of(),
+          false,
+          true,
+          false);
     }
   }
 

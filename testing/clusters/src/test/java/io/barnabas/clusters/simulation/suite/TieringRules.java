@@ -88,7 +88,7 @@ final class TieringRules {
     ClassDesc allocated = ClassDesc.of("io.barnabas.metadata.MetadataRecord$ProducerIdsAllocated");
     return Mutation.call(
             restore,
-            "restore",
+            "nextEra",
             ClassDesc.of(LeaderEpoch.class.getName()),
             "firstOfNextEra",
             CodeBuilder::nop)

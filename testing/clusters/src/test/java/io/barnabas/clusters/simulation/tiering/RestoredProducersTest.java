@@ -4,12 +4,19 @@ import static io.barnabas.clusters.simulation.tiering.TieringCluster.BACKUP_MS;
 import static io.barnabas.clusters.simulation.tiering.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.clusters.simulation.tools.CommittedNames;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
+import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.world.simulated.SimulatedBucket;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The producers of a cluster that is restored from a bucket, and those of its source. */
 class RestoredProducersTest {
@@ -68,6 +75,46 @@ class RestoredProducersTest {
 
           cluster.assertHas(old.producer().acknowledged());
           cluster.assertHasAllFrom(0);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionThatWasOpenAtTheRestoredEndHoldsNoConsumerBack(boolean leaderCrashes) {
+    script(
+        2,
+        Map.of(),
+        old -> {
+          old.create(List.of(1, 2), Map.of());
+          old.write(1);
+          old.awaitUploaded();
+          SimpleProducer open = new SimpleProducer(old, "open", true);
+          old.await("a transaction is open", () -> open.write(TieringCluster.PARTITION));
+          long end = old.logEnd();
+          old.bucket()
+              .refuse((_, key) ->
+                  SegmentId.parse(key).filter(it -> it.baseOffset() >= end).isPresent());
+          old.sleep(300);
+          assertThat(open.endTransaction(true)).isTrue();
+          old.awaitState("only its marker is left", state -> state.tieredEndOffset() == end);
+          old.sleep(2 * BACKUP_MS);
+          String source = Namespaces.of(old.nodes().newest()).orElseThrow();
+          old.destroy();
+          old.bucket().refuse(SimulatedBucket.Requests.NONE);
+          TieringCluster cluster = old.startOther(2, Map.of());
+
+          assertThat(cluster.client().restore(source, false).notes()).isEmpty();
+          if (leaderCrashes) {
+            int leader = cluster.leader(TieringCluster.TOPIC, 0).orElseThrow();
+            cluster.nodes().crash(leader, CrashMode.LOSE_UNFLUSHED, 500);
+          }
+          cluster.write(1);
+
+          assertThat(
+                  CommittedNames.readAll(cluster, cluster.client().raw(), TieringCluster.PARTITION))
+              .contains("producer1-0", "producer11-0")
+              .noneMatch(name -> name.startsWith(open.name()));
+          cluster.awaitUploaded();
         });
   }
 

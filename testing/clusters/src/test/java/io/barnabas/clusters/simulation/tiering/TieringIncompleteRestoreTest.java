@@ -108,6 +108,43 @@ class TieringIncompleteRestoreTest {
         });
   }
 
+  @Test
+  void aPartitionThatLacksBothItsListAndItsObjectsIsReported() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old, Map.of());
+          TieringCluster cluster = replace(old);
+          remove(old, 0, 9);
+          old.bucket().objects().keySet().removeIf(key -> key.contains("/_meta/segments-"));
+
+          Outcome outcome = cluster.client().restore(source, true);
+
+          assertThat(outcome.notes()).anyMatch(it -> it.startsWith(PARTITION + " is NOT restored"));
+          assertThat(outcome.isIncomplete()).isTrue();
+          assertThat(adoption(cluster)).isEqualTo(Adoption.NONE);
+        });
+  }
+
+  @Test
+  void aPartitionThatIsNewerThanTheBackupOfItsListIsNamedButNotMissing() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old, Map.of());
+          old.bucket().refuse((_, key) -> key.contains("/_meta/segments-"));
+          old.client().create("new", List.of(1), TieringCluster.TIERED);
+          old.sleep(2 * BACKUP_MS);
+
+          Outcome outcome = replace(old).client().restore(source, true);
+
+          assertThat(outcome.notes()).singleElement().asString().startsWith("new-0 is empty");
+          assertThat(outcome.isIncomplete()).isFalse();
+        });
+  }
+
   @ParameterizedTest
   @CsvSource({"retention.ms, 6000", "retention.bytes, 1000"})
   void whatRetentionHasDeletedSinceTheBackupIsNotMissing(String setting, String limit) {

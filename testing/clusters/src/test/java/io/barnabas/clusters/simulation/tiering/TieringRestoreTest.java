@@ -269,7 +269,7 @@ class TieringRestoreTest {
         });
   }
 
-  private static void commit(TieringCluster cluster, String group, long offset) {
+  static void commit(TieringCluster cluster, String group, long offset) {
     var find = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group));
     var topic =
         new OffsetCommitRequestTopic()
@@ -292,7 +292,7 @@ class TieringRestoreTest {
                 .isPresent());
   }
 
-  private static long committed(TieringCluster cluster, String group) {
+  static long committed(TieringCluster cluster, String group) {
     var request =
         new OffsetFetchRequestData()
             .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(null)));
