@@ -101,11 +101,13 @@ public final class SchemaRegistry implements AutoCloseable {
   Supplier<SchemaStats> stats() {
     return () -> {
       Optional<Snapshot> loaded = follower.loaded();
-      SchemaIndex index = loaded.map(Snapshot::registry).orElse(Registry.EMPTY).index();
+      Registry registry = loaded.map(Snapshot::registry).orElse(Registry.EMPTY);
+      SchemaIndex index = registry.index();
       return new SchemaStats(
           index.ids().size(),
           index.versions().size(),
           loaded.map(Snapshot::skippedRecords).orElse(0L),
+          registry.unsupported().count(),
           loaded.filter(each -> guard.whyReadOnly(each).isEmpty()).isPresent());
     };
   }

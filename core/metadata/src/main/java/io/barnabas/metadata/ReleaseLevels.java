@@ -41,6 +41,9 @@ public final class ReleaseLevels {
   /** The level from which on topics may have the schema IDs of their records checked. */
   public static final short SCHEMA_VALIDATION = 3;
 
+  /** The level from which on the schema registry writes contexts, aliases and further configs. */
+  public static final short SCHEMA_CONTEXTS = 4;
+
   /**
    * The level from which on the metadata has the health and the generation of each replica, and
    * crashed replicas are compared before one is elected.

@@ -29,8 +29,13 @@ final class SchemaMetrics {
     text.single(
         "barnabas_schema_registry_skipped_records",
         MetricType.GAUGE,
-        "Malformed records in _schemas.",
+        "Records of _schemas that this node has skipped.",
         (double) stats.skippedRecords());
+    text.single(
+        "barnabas_schema_registry_unsupported_records",
+        MetricType.GAUGE,
+        "Records in _schemas that are not served in full, and need an operator.",
+        (double) stats.unsupportedRecords());
     text.begin(
         "barnabas_schema_registry_responses_total",
         MetricType.COUNTER,

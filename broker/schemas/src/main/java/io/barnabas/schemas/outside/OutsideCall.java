@@ -8,6 +8,7 @@ import io.barnabas.reports.json.InvalidJsonException;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.schemas.rest.SubjectAcls;
+import io.barnabas.schemas.state.Subject;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Arrays;
@@ -22,16 +23,11 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * One user's request for the outside registry. Its path and its body are built anew from what was
+ * One user's request for the outside registry. Its path and its body are built from what was
  * checked, so the registry cannot read them in another way.
  */
 record OutsideCall(
-    OutsideClient client,
-    KnownReferences known,
-    KafkaPrincipal user,
-    Access access,
-    long deadlineNanos) {
-  private static final String DEFAULT_CONTEXT = ":.:";
+    Sender client, KnownReferences known, KafkaPrincipal user, Access access, long deadlineNanos) {
   private static final int DENIED = 403;
   private static final int NOT_ALLOWED = 405;
   private static final int INVALID = 422;
@@ -46,8 +42,15 @@ record OutsideCall(
               + FLAG);
   private static final Pattern SUBJECTS =
       Pattern.compile("GET /subjects\\?offset=([0-9]{1,9})&limit=([0-9]{1,9})");
-  private static final Pattern OF_ID = Pattern.compile("GET /schemas/ids/([0-9]{1,10})");
+  private static final Pattern OF_ID =
+      Pattern.compile("GET (/schemas/ids/[0-9]{1,10})(?:\\?subject=([^&]+))?");
   private static final Pattern OF_GUID = Pattern.compile("GET /schemas/guids/([0-9a-f-]{36})");
+
+  /** Sends a request as {@link OutsideClient#send} does. */
+  @FunctionalInterface
+  interface Sender {
+    String send(String path, String body, long deadlineNanos);
+  }
 
   private record Names(List<String> body) {}
 
@@ -55,13 +58,13 @@ record OutsideCall(
 
   private record Uses(List<Use> body) {}
 
-  private record Id(int id) {}
+  private record Id(Optional<String> context, int id) {}
 
   private record Ids(List<Id> body) {}
 
   private record Reference(String name, String subject, int version) {}
 
-  private record Referring(List<Reference> references) {}
+  private record Referring(Optional<String> subject, List<Reference> references) {}
 
   private record Trial(
       String schema, @Json.OmitEmpty Optional<String> schemaType, List<Reference> references) {}
@@ -79,8 +82,10 @@ record OutsideCall(
     return match(SUBJECTS, line)
         .map(it -> subjects(Integer.parseInt(it.group(1)), Integer.parseInt(it.group(2))))
         .or(() -> match(OF_SUBJECT, line).map(it -> ofSubject(it, request.body())))
-        .or(() -> match(OF_ID, line).map(it -> schema(request.path(), () -> List.of(it.group(1)))))
-        .or(() -> match(OF_GUID, line).map(_ -> schema(request.path(), () -> ids(request.path()))))
+        .or(() -> match(OF_ID, line).map(it -> ofId(it.group(1), Optional.ofNullable(it.group(2)))))
+        .or(() ->
+            match(OF_GUID, line)
+                .map(_ -> schema(request.path(), () -> versionPaths(request.path()))))
         .orElseThrow(() ->
             new Refusal(
                 NOT_ALLOWED,
@@ -110,27 +115,37 @@ record OutsideCall(
     String path =
         start[1]
             + "/"
-            + URLEncoder.encode(subject, UTF_8).replace("+", "%20")
+            + encoded(subject)
             + versions
             + Objects.requireNonNullElse(parts.group(4), "");
     if (start[1].equals("/subjects") && versions.startsWith("/versions/")) {
       String version = versions.substring("/versions/".length());
       String readable = known.referrer(user, subject, version).filter(this::shows).orElse(subject);
       require(readable);
-      return withReferences(get(path), readable);
+      return withReferences(get(path), subject, readable);
     }
     require(subject);
     return start[0].equals("GET") ? get(path) : client.send(path, trial(body), deadlineNanos);
   }
 
-  /** Returns a schema's JSON, and lets the user read its references. */
-  private String withReferences(String schema, String readable) {
+  /**
+   * Returns a schema's JSON, and lets the user read its references.
+   *
+   * @param subject in whose context the references are, unless the JSON names another subject
+   */
+  private String withReferences(String schema, String subject, String readable) {
     if (!access.equals(Access.UNLIMITED)) {
-      for (Reference each : parse(schema, Referring.class).references()) {
-        known.add(user, each.subject(), each.version(), readable);
+      Referring referring = parse(schema, Referring.class);
+      String context = Subject.of(referring.subject().orElse(subject)).context();
+      for (Reference each : referring.references()) {
+        known.add(user, Subject.in(context, each.subject()).qualified(), each.version(), readable);
       }
     }
     return schema;
+  }
+
+  private static String encoded(String subject) {
+    return URLEncoder.encode(subject, UTF_8).replace("+", "%20");
   }
 
   /** A proxy in front of the registry may resolve dots between slashes, even escaped ones. */
@@ -157,18 +172,37 @@ record OutsideCall(
     }
   }
 
-  private List<String> ids(String guidPath) {
-    return read(guidPath + "/ids", Ids.class).body().stream().map(it -> "" + it.id()).toList();
+  /** The subject chooses the context, so the ACLs are checked for the same one. */
+  private String ofId(String path, Optional<String> subject) {
+    Optional<String> parameter = subject.map(it -> "subject=" + encoded(decoded(it)));
+    return schema(
+        path + parameter.map(it -> "?" + it).orElse(""),
+        () -> List.of(versionsPath(path, parameter)));
   }
 
-  private String schema(String path, Supplier<List<String>> ids) {
+  private static String versionsPath(String idPath, Optional<String> parameter) {
+    return idPath + "/versions?deleted=true" + parameter.map(it -> "&" + it).orElse("");
+  }
+
+  private List<String> versionPaths(String guidPath) {
+    return read(guidPath + "/ids", Ids.class).body().stream()
+        .map(id ->
+            versionsPath(
+                "/schemas/ids/" + id.id(),
+                id.context()
+                    .filter(context -> !context.equals(Subject.DEFAULT_CONTEXT))
+                    .map(context -> "subject=" + encoded(new Subject(context, "").qualified()))))
+        .toList();
+  }
+
+  /** Each of the further paths lists versions that have the schema. */
+  private String schema(String path, Supplier<List<String>> versionPaths) {
     if (access.equals(Access.UNLIMITED)) {
       return get(path);
     }
     String readable =
-        ids.get().stream()
-            .flatMap(id ->
-                read("/schemas/ids/" + id + "/versions?deleted=true", Uses.class).body().stream())
+        versionPaths.get().stream()
+            .flatMap(each -> read(each, Uses.class).body().stream())
             .map(Use::subject)
             .filter(this::shows)
             .findFirst()
@@ -177,14 +211,15 @@ record OutsideCall(
                     DENIED,
                     "This schema needs an ACL that allows DESCRIBE on the topic of one of its"
                         + " subjects."));
-    return withReferences(get(path), readable);
+    return withReferences(get(path), readable, readable);
   }
 
-  /** Empty for a subject of another context, whose topic is not known. */
+  /** Empty for a whole context, or a wildcard that stands for all contexts. */
   private static Optional<String> topicOf(String subject) {
-    String plain =
-        subject.startsWith(DEFAULT_CONTEXT) ? subject.substring(DEFAULT_CONTEXT.length()) : subject;
-    return Optional.of(plain).filter(it -> !it.startsWith(":")).map(SubjectAcls::topicOf);
+    String name = Subject.of(subject).name();
+    return name.isEmpty() || name.startsWith(":")
+        ? Optional.empty()
+        : Optional.of(SubjectAcls.topicOf(subject));
   }
 
   private boolean shows(String subject) {
@@ -198,8 +233,7 @@ record OutsideCall(
     }
     String topic =
         topicOf(subject)
-            .orElseThrow(() ->
-                new Refusal(DENIED, "The ACLs cover only the subjects of the default context."));
+            .orElseThrow(() -> new Refusal(DENIED, "The ACLs cover only single subjects."));
     if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
       throw new Refusal(
           DENIED,

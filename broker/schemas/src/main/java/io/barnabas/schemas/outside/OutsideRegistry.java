@@ -37,7 +37,7 @@ public final class OutsideRegistry implements AutoCloseable {
   public CompletableFuture<SchemaResponse> serve(
       SchemaRequest request, KafkaPrincipal user, Access access) {
     OutsideCall call =
-        new OutsideCall(client, known, user, access, world.clock().nanoTime() + LIMIT_NANOS);
+        new OutsideCall(client::send, known, user, access, world.clock().nanoTime() + LIMIT_NANOS);
     CompletableFuture<SchemaResponse> response = new CompletableFuture<>();
     world
         .threads()

@@ -1,136 +1,179 @@
 package io.barnabas.schemas.rest;
 
 import io.barnabas.api.audit.Change;
+import io.barnabas.schemas.state.Config;
 import io.barnabas.schemas.state.JsonObject;
-import io.barnabas.schemas.state.Registry;
+import io.barnabas.schemas.state.RuleSet;
 import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.schemas.state.Subject;
+import io.barnabas.world.Printable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** The configs of subjects, and the global one. Stored fields that are unknown here are kept. */
+/** The configs of subjects and contexts. Stored fields that are unknown here are kept. */
 final class Configs {
-  private static final String STORED_LEVEL = "compatibilityLevel";
+  /** Requests have another name for the level than responses and records have. */
   private static final String LEVEL = "compatibility";
-  private static final String NORMALIZE = "normalize";
 
-  /** Accepting one of these would promise behaviour that this registry lacks. */
-  private static final List<String> UNSUPPORTED =
-      List.of(
-          "alias",
-          "compatibilityGroup",
-          "compatibilityPolicy",
-          "defaultMetadata",
-          "overrideMetadata",
-          "defaultRuleSet",
-          "overrideRuleSet");
+  private static final int MAX_AUDITED_CHARACTERS = 2_000;
 
   private Configs() {}
 
-  static Level level(Registry registry, String subject) {
-    return inherited(registry, subject, STORED_LEVEL)
-        .map(name -> Level.named(name.toString()))
-        .orElse(Level.BACKWARD);
-  }
-
-  static boolean normalizes(Registry registry, String subject) {
-    return inherited(registry, subject, NORMALIZE).equals(Optional.of(true));
-  }
-
-  private static Optional<Object> inherited(Registry registry, String subject, String field) {
-    return Stream.of(subject, Registry.GLOBAL)
-        .flatMap(each -> own(registry, each).stream())
-        .filter(config -> config.has(field))
-        .findFirst()
-        .map(config -> config.fields().get(field));
-  }
-
-  private static Optional<JsonObject> own(Registry registry, String subject) {
-    return registry.configs().get(subject).map(JsonObject::parse);
-  }
-
   static Outcome get(RestCall call) {
-    String subject = call.namesSubject() ? call.subject(AclOperation.DESCRIBE) : Registry.GLOBAL;
-    if (call.namesSubject()
-        && !call.flag("defaultToGlobal")
-        && own(call.registry(), subject).isEmpty()) {
-      throw ErrorCode.NO_SUBJECT_CONFIG.because(
-          "Subject '%s' has no config of its own. Ask with defaultToGlobal=true.", subject);
+    Subject scope = call.scope();
+    if (!scope.isWholeContext()) {
+      call.acls().require(AclOperation.DESCRIBE, scope.qualified());
     }
-    return inEffect(call.registry(), subject);
+    Config inEffect = call.registry().configInEffect(scope.qualified());
+    if (call.flag("defaultToGlobal") || alwaysHasSettings(scope)) {
+      return response(inEffect, inEffect);
+    }
+    Config own =
+        call.registry()
+            .ownConfig(scope.qualified())
+            .orElseThrow(() ->
+                ErrorCode.NO_SUBJECT_CONFIG.because(
+                    "Subject '%s' has no config of its own. Ask with defaultToGlobal=true.",
+                    scope.qualified()));
+    return response(own, inEffect);
   }
 
-  private static Outcome inEffect(Registry registry, String subject) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    inherited(registry, subject, NORMALIZE).ifPresent(value -> fields.put(NORMALIZE, value));
-    fields.put(STORED_LEVEL, level(registry, subject));
+  /** The default context and the global one report the defaults if nothing is stored for them. */
+  static boolean alwaysHasSettings(Subject scope) {
+    return scope.isWholeContext()
+        && (scope.isInDefaultContext() || scope.context().equals(Subject.GLOBAL_CONTEXT));
+  }
+
+  /** The level and normalize are always those in effect. */
+  private static Outcome response(Config shown, Config inEffect) {
+    Map<String, Object> fields =
+        new LinkedHashMap<>(shown.settings().without(List.of(Config.LEVEL)).fields());
+    Optional.ofNullable(inEffect.settings().fields().get(Config.NORMALIZE))
+        .ifPresent(value -> fields.put(Config.NORMALIZE, value));
+    fields.put(Config.LEVEL, inEffect.level().orElse(Level.DEFAULT.name()));
     return Outcome.of(fields);
   }
 
+  /** Changes the fields that the body has. A null removes one, except the level and normalize. */
   static Outcome put(RestCall call) {
-    String subject = changed(call);
+    Subject scope = changed(call);
     JsonObject body = call.body();
-    for (String name : UNSUPPORTED) {
-      if (body.has(name)) {
-        throw ErrorCode.INVALID_REQUEST.because(
-            "This registry has no config %s. Leave it out.", name);
-      }
+    if (body.fields().isEmpty()) {
+      return Outcome.of(Map.of(LEVEL, Level.of(call.registry().configInEffect(scope.qualified()))));
     }
+    JsonObject stored =
+        call.registry().ownConfig(scope.qualified()).map(Config::json).orElse(JsonObject.EMPTY);
+    List<String> removed =
+        body.fields().keySet().stream()
+            .filter(name -> !body.has(name))
+            .filter(name -> Config.FURTHER_FIELDS.contains(name) || stored.has(name))
+            .filter(name -> !name.equals(Config.LEVEL) && !name.equals(Config.NORMALIZE))
+            .toList();
+    JsonObject given = furtherFields(call, scope, body);
+    Optional<Boolean> normalize = RestCall.read(() -> body.bool(Config.NORMALIZE));
+    if (normalize.isPresent()) {
+      given = given.with(Config.NORMALIZE, normalize.get());
+    }
+    JsonObject after = stored.without(removed).withAll(given);
     Optional<Level> level = RestCall.read(() -> body.string(LEVEL)).map(Level::named);
-    Optional<Boolean> normalize = RestCall.read(() -> body.bool(NORMALIZE));
-    if (level.isEmpty() && normalize.isEmpty()) {
-      throw ErrorCode.INVALID_COMPATIBILITY.because(
-          "The body needs the field compatibility or normalize.");
-    }
-    JsonObject given = JsonObject.EMPTY;
-    JsonObject stored = own(call.registry(), subject).orElse(JsonObject.EMPTY);
     if (level.isPresent()) {
       given = given.with(LEVEL, level.get());
-      stored = stored.with(STORED_LEVEL, level.get());
+      after = after.with(Config.LEVEL, level.get());
     }
-    if (normalize.isPresent()) {
-      given = given.with(NORMALIZE, normalize.get());
-      stored = stored.with(NORMALIZE, normalize.get());
+    if (given.fields().isEmpty() && removed.isEmpty()) {
+      throw ErrorCode.INVALID_COMPATIBILITY.because(
+          "The body needs the field compatibility, normalize, or one of %s.",
+          Config.FURTHER_FIELDS);
     }
+    String detail = given.text() + (removed.isEmpty() ? "" : " without " + removed);
     return Outcome.of(given.fields())
         .after(
-            List.of(SchemaRecord.config(subject, Optional.of(stored))),
+            List.of(SchemaRecord.config(scope.qualified(), Optional.of(after))),
             Change.Deed.CONFIGURE,
-            described(subject),
-            ": " + given.text());
+            described(scope.qualified()),
+            ": " + Printable.shortened(detail, MAX_AUDITED_CHARACTERS));
+  }
+
+  /** The valid fields that the body sets besides the level and normalize. */
+  private static JsonObject furtherFields(RestCall call, Subject scope, JsonObject body) {
+    JsonObject fields =
+        body.withoutNulls()
+            .without(
+                body.fields().keySet().stream()
+                    .filter(name -> !Config.FURTHER_FIELDS.contains(name))
+                    .toList());
+    Config config = new Config(fields);
+    if (!config.unsupportedFields().isEmpty()) {
+      throw ErrorCode.INVALID_REQUEST.because(
+          "This registry does not support the given %s. Leave that out.",
+          String.join(", ", config.unsupportedFields()));
+    }
+    if (config.changesDefaultBehaviour()) {
+      call.requireContexts("This config");
+    }
+    for (String name : List.of(Config.DEFAULT_RULES, Config.OVERRIDE_RULES)) {
+      fields.object(name).map(RuleSet::new).ifPresent(Registration::requireValid);
+    }
+    config.alias().ifPresent(alias -> requireValidAlias(call, scope, alias));
+    return fields;
+  }
+
+  private static void requireValidAlias(RestCall call, Subject subject, String alias) {
+    Subject target = Subject.in(subject.context(), alias);
+    if (subject.isWholeContext() || target.isWholeContext()) {
+      throw ErrorCode.INVALID_SUBJECT.because("Only a subject can be an alias, or have one.");
+    }
+    RestCall.requireValid(target.qualified());
+    call.acls().require(AclOperation.DESCRIBE, target.qualified());
+    // Clients fetch a reference by its subject, and would get the target's version instead.
+    if (call.index()
+        .newestOf(subject.qualified(), true)
+        .anyMatch(each -> call.index().referringTo(each.key(), true).findAny().isPresent())) {
+      throw ErrorCode.STILL_REFERENCED.because(
+          "Other schemas refer to versions of '%s', which an alias would hide. Use another name.",
+          subject.qualified());
+    }
   }
 
   static Outcome delete(RestCall call) {
-    String subject = changed(call);
-    Outcome before = inEffect(call.registry(), subject);
-    if (own(call.registry(), subject).isPresent()) {
-      return before.after(
-          List.of(SchemaRecord.config(subject, Optional.empty())),
-          Change.Deed.CONFIGURE,
-          described(subject),
-          ": default config");
+    Subject scope = changed(call);
+    Config inEffect = call.registry().configInEffect(scope.qualified());
+    Optional<Config> own = call.registry().ownConfig(scope.qualified());
+    if (own.isPresent()) {
+      return response(own.get(), inEffect)
+          .after(
+              List.of(SchemaRecord.config(scope.qualified(), Optional.empty())),
+              Change.Deed.CONFIGURE,
+              described(scope.qualified()),
+              ": default config");
     }
-    if (call.namesSubject()) {
-      throw ErrorCode.NO_SUCH_SUBJECT.because("Subject '%s' has no config of its own.", subject);
+    if (!alwaysHasSettings(scope)) {
+      throw ErrorCode.NO_SUCH_SUBJECT.because(
+          "Subject '%s' has no config of its own.", scope.qualified());
     }
-    return before;
+    return response(inEffect, inEffect);
   }
 
-  private static String changed(RestCall call) {
-    if (!call.namesSubject()) {
+  private static Subject changed(RestCall call) {
+    Subject scope = call.scope();
+    if (scope.isWholeContext()) {
       call.acls().requireClusterConfigs();
+    } else {
+      call.acls().require(AclOperation.ALTER_CONFIGS, scope.qualified());
     }
-    String subject =
-        call.namesSubject() ? call.subject(AclOperation.ALTER_CONFIGS) : Registry.GLOBAL;
-    Modes.requireChangeable(call.registry(), subject);
-    return subject;
+    var _ = Modes.requireChangeable(call, scope.qualified());
+    return scope;
   }
 
   /** For the audit. */
   static String described(String subject) {
-    return subject.equals(Registry.GLOBAL) ? "schema registry" : "subject " + subject;
+    Subject scope = Subject.of(subject);
+    if (!scope.isWholeContext()) {
+      return "subject " + subject;
+    }
+    return scope.isInDefaultContext() ? "schema registry" : "context " + scope.context();
   }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * Deletes versions and subjects. A soft delete keeps the IDs readable, and must precede a permanent
- * one. A subject's config and mode go with its last version.
+ * one. A subject keeps its config and mode until its last version is deleted permanently.
  */
 final class Deletion {
   private static final int MAX_NAMED_REFERRERS = 5;
@@ -27,7 +27,7 @@ final class Deletion {
     boolean isPermanent = call.flag("permanent");
     SchemaVersion version =
         call.version(subject, isPermanent || call.versionNumber() != RestCall.LATEST);
-    var _ = Modes.requireChangeable(call.registry(), subject);
+    var _ = Modes.requireChangeable(call, subject);
     if (version.isDeleted() && !isPermanent) {
       throw ErrorCode.VERSION_SOFT_DELETED.because(
           "Version %s of the subject '%s' is soft-deleted already. Add permanent=true to remove"
@@ -39,11 +39,11 @@ final class Deletion {
           "Delete version %s of the subject '%s' without permanent=true first.",
           version.version(), subject);
     }
-    requireUnreferenced(call, List.of(version), isPermanent);
+    requireDeletable(call, List.of(version), isPermanent);
     List<SchemaRecord> records = new ArrayList<>();
     records.add(
         isPermanent ? SchemaRecord.tombstone(version.key()) : SchemaRecord.of(version.asDeleted()));
-    if (!isPermanent && call.index().newestOf(subject, false).limit(2).count() == 1) {
+    if (isPermanent && call.index().newestOf(subject, true).limit(2).count() == 1) {
       records.addAll(withoutSettings(call.registry(), subject));
     }
     return Outcome.of(version.version())
@@ -54,7 +54,7 @@ final class Deletion {
     String subject = call.subject(AclOperation.DELETE);
     boolean isPermanent = call.flag("permanent");
     SchemaVersion last = call.latest(subject, true);
-    var _ = Modes.requireChangeable(call.registry(), subject);
+    var _ = Modes.requireChangeable(call, subject);
     boolean isDeleted = call.index().newestOf(subject, false).findAny().isEmpty();
     if (isDeleted && !isPermanent) {
       throw ErrorCode.SUBJECT_SOFT_DELETED.because(
@@ -65,14 +65,14 @@ final class Deletion {
           "Delete the subject '%s' without permanent=true first.", subject);
     }
     List<SchemaVersion> versions = call.index().newestOf(subject, isPermanent).toList().reversed();
-    requireUnreferenced(call, versions, isPermanent);
+    requireDeletable(call, versions, isPermanent);
     List<SchemaRecord> records = new ArrayList<>();
     if (isPermanent) {
       versions.forEach(each -> records.add(SchemaRecord.tombstone(each.key())));
+      records.addAll(withoutSettings(call.registry(), subject));
     } else {
       // It replaces an earlier such record, so it must also cover the versions of that one.
       records.add(SchemaRecord.subjectDeleted(last.key()));
-      records.addAll(withoutSettings(call.registry(), subject));
     }
     return Outcome.of(versions.stream().map(SchemaVersion::version).toList())
         .after(records, Change.Deed.DELETE, Configs.described(subject), detail(isPermanent));
@@ -98,10 +98,11 @@ final class Deletion {
   }
 
   /** A soft-deleted referrer's ID is still read, and a freed version may get another schema. */
-  private static void requireUnreferenced(
+  private static void requireDeletable(
       RestCall call, List<SchemaVersion> deleted, boolean isPermanent) {
     Set<VersionKey> keys = deleted.stream().map(SchemaVersion::key).collect(Collectors.toSet());
     for (SchemaVersion version : deleted) {
+      Unsupported.requireNoSkippedRecord(call, version.schemaId());
       List<String> referrers =
           call.index()
               .referringTo(version.key(), isPermanent)
@@ -115,7 +116,7 @@ final class Deletion {
               .toList();
       if (!referrers.isEmpty()) {
         throw ErrorCode.STILL_REFERENCED.because(
-            "Other schemas refer to %s. Delete them%s first: %s.",
+            "Other schemas have a reference to %s. Delete them%s first: %s.",
             Registration.described(version), detail(isPermanent), String.join(", ", referrers));
       }
     }

@@ -31,6 +31,8 @@ public enum ErrorCode {
   STILL_REFERENCED(42206),
   INVALID_SUBJECT(42208),
   SCHEMA_TOO_LARGE(42209),
+  INVALID_RULES(42210),
+  CONTEXT_NOT_EMPTY(42211),
   /** Nothing was changed. */
   UNAVAILABLE(50301),
   /** The change may have been made, or may still be. */
@@ -53,7 +55,7 @@ public enum ErrorCode {
   /** Whether a newer state could lead to another response. */
   public boolean dependsOnState() {
     return switch (this) {
-      case INCOMPATIBLE, INVALID_SCHEMA, NOT_PERMITTED, STILL_REFERENCED -> true;
+      case INCOMPATIBLE, INVALID_SCHEMA, NOT_PERMITTED, STILL_REFERENCED, CONTEXT_NOT_EMPTY -> true;
       default -> this != NO_SUCH_PATH && status() == 404;
     };
   }

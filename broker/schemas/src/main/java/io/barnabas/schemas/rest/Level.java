@@ -3,6 +3,7 @@ package io.barnabas.schemas.rest;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.Schema;
+import io.barnabas.schemas.state.Config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,6 +17,12 @@ enum Level {
   FORWARD_TRANSITIVE,
   FULL,
   FULL_TRANSITIVE;
+
+  static final Level DEFAULT = BACKWARD;
+
+  static Level of(Config config) {
+    return config.level().map(Level::named).orElse(DEFAULT);
+  }
 
   static Level named(String name) {
     return Stream.of(values())

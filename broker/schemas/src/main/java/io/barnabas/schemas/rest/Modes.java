@@ -2,108 +2,114 @@ package io.barnabas.schemas.rest;
 
 import io.barnabas.api.audit.Change;
 import io.barnabas.schemas.state.JsonObject;
-import io.barnabas.schemas.state.Registry;
+import io.barnabas.schemas.state.Mode;
 import io.barnabas.schemas.state.SchemaRecord;
-import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.Subject;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
-/**
- * The modes of subjects, and the global one. An import chooses IDs, so changes concern the cluster.
- */
+/** The modes of subjects and contexts. An import chooses IDs, so changes concern the cluster. */
 final class Modes {
-  static final String IMPORT = "IMPORT";
-
-  private static final String READWRITE = "READWRITE";
-  private static final String READONLY = "READONLY";
-  private static final String READONLY_OVERRIDE = "READONLY_OVERRIDE";
-  private static final List<String> ALL = List.of(READWRITE, READONLY, READONLY_OVERRIDE, IMPORT);
-
   private Modes() {}
-
-  private static String inEffect(Registry registry, String subject) {
-    String global = registry.modes().get(Registry.GLOBAL).orElse(READWRITE);
-    return global.equals(READONLY_OVERRIDE) ? global : registry.modes().get(subject).orElse(global);
-  }
 
   /**
    * Returns the mode. One that another registry has stored and that is unknown here is read-only.
    */
-  static String requireChangeable(Registry registry, String subject) {
-    String mode = inEffect(registry, subject);
-    if (!mode.equals(READWRITE) && !mode.equals(IMPORT)) {
-      throw ErrorCode.NOT_PERMITTED.because(
-          "The %s is in the mode %s. Set READWRITE with PUT /mode.",
-          Configs.described(subject), mode);
-    }
-    return mode;
+  static Mode requireChangeable(RestCall call, String subject) {
+    call.requireKnownToAllNodes(subject);
+    String name = call.registry().modeInEffect(subject);
+    return Mode.named(name)
+        .filter(mode -> mode == Mode.READWRITE || mode == Mode.IMPORT)
+        .orElseThrow(() ->
+            ErrorCode.NOT_PERMITTED.because(
+                "The %s is in the mode %s. Set READWRITE with PUT /mode.",
+                Configs.described(subject), name));
   }
 
   static Outcome get(RestCall call) {
-    String subject = call.namesSubject() ? call.subject(AclOperation.DESCRIBE) : Registry.GLOBAL;
-    if (call.namesSubject()
+    Subject scope = call.scope();
+    String subject = scope.qualified();
+    if (!scope.isWholeContext()) {
+      call.acls().require(AclOperation.DESCRIBE, subject);
+    }
+    if (!Configs.alwaysHasSettings(scope)
         && !call.flag("defaultToGlobal")
         && call.registry().modes().get(subject).isEmpty()) {
-      var _ = call.latest(subject, true);
       throw ErrorCode.NO_SUBJECT_MODE.because(
           "Subject '%s' has no mode of its own. Ask with defaultToGlobal=true.", subject);
     }
-    return response(call.isWritable() ? inEffect(call.registry(), subject) : READONLY);
+    return response(
+        call.service().isWritable() ? call.registry().modeInEffect(subject) : Mode.READONLY.name());
   }
 
   static Outcome put(RestCall call) {
-    String subject = changed(call);
+    Subject scope = changed(call);
+    String subject = scope.qualified();
     String given =
         RestCall.read(
             () -> call.body().string("mode").orElseThrow(() -> JsonObject.missing("mode")));
-    String mode =
-        ALL.stream()
-            .filter(given::equalsIgnoreCase)
-            .findFirst()
-            .orElseThrow(
-                () -> ErrorCode.INVALID_MODE.because("The mode '%s' is none of %s.", given, ALL));
-    Stream<SchemaVersion> existing =
-        call.namesSubject()
-            ? call.index().newestOf(subject, false)
-            : call.index().withPrefix("", false);
-    if (mode.equals(IMPORT)
+    Mode mode =
+        Mode.named(given)
+            .orElseThrow(() ->
+                ErrorCode.INVALID_MODE.because(
+                    "The mode '%s' is none of %s.", given, List.of(Mode.values())));
+    if (mode == Mode.IMPORT
         && !call.flag("force")
-        && !inEffect(call.registry(), subject).equals(IMPORT)
-        && existing.findAny().isPresent()) {
+        && !call.registry().modeInEffect(subject).equals(Mode.IMPORT.name())
+        && call.index().within(scope, false).findAny().isPresent()) {
       throw ErrorCode.NOT_PERMITTED.because(
           "The %s has schemas already. Add force=true to import more.", Configs.described(subject));
     }
-    return response(mode)
+    boolean takesOver =
+        Configs.alwaysHasSettings(scope) && mode == Mode.READWRITE && call.flag("force");
+    Map<String, Object> fields = new LinkedHashMap<>(Map.of("mode", mode));
+    if (takesOver && call.registry().unsupported().count() > 0) {
+      fields.put("unsupported", Unsupported.report(call));
+    }
+    return Outcome.of(fields)
         .after(
-            List.of(SchemaRecord.mode(subject, Optional.of(mode))),
+            List.of(SchemaRecord.mode(subject, Optional.of(mode.name()))),
             Change.Deed.CONFIGURE,
             Configs.described(subject),
             ": mode " + mode)
-        .takingOver(!call.namesSubject() && mode.equals(READWRITE) && call.flag("force"));
+        .takingOver(takesOver);
   }
 
+  /** With recursive=true, a context's subjects lose their modes too. */
   static Outcome delete(RestCall call) {
-    String subject = changed(call);
-    String before =
-        call.registry()
-            .modes()
-            .get(subject)
-            .orElseThrow(() ->
-                ErrorCode.NO_SUCH_SUBJECT.because("Subject '%s' has no mode of its own.", subject));
-    return response(before)
-        .after(
-            List.of(SchemaRecord.mode(subject, Optional.empty())),
+    Subject scope = changed(call);
+    String subject = scope.qualified();
+    boolean isRecursive = call.flag("recursive") && scope.isWholeContext();
+    Optional<String> own = call.registry().modes().get(subject);
+    if (own.isEmpty() && !isRecursive && !Configs.alwaysHasSettings(scope)) {
+      throw ErrorCode.NO_SUCH_SUBJECT.because("Subject '%s' has no mode of its own.", subject);
+    }
+    List<SchemaRecord> records =
+        call.registry().modes().texts().keySet().stream()
+            .filter(each ->
+                isRecursive
+                    ? Subject.of(each).context().equals(scope.context())
+                    : each.equals(subject))
+            .map(each -> SchemaRecord.mode(each, Optional.empty()))
+            .toList();
+    Outcome before = response(own.orElseGet(() -> call.registry().modeInEffect(subject)));
+    return records.isEmpty()
+        ? before
+        : before.after(
+            records,
             Change.Deed.CONFIGURE,
             Configs.described(subject),
-            ": default mode");
+            isRecursive ? ": default mode, also for its subjects" : ": default mode");
   }
 
-  private static String changed(RestCall call) {
+  private static Subject changed(RestCall call) {
     call.acls().requireClusterConfigs();
-    return call.namesSubject() ? call.subject() : Registry.GLOBAL;
+    Subject scope = call.scope();
+    call.requireKnownToAllNodes(scope.qualified());
+    return scope;
   }
 
   private static Outcome response(String mode) {

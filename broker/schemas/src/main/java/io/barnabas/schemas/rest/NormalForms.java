@@ -1,5 +1,6 @@
 package io.barnabas.schemas.rest;
 
+import io.barnabas.schemas.state.SchemaId;
 import io.barnabas.schemas.state.SchemaVersion;
 import java.util.Map;
 import java.util.UUID;
@@ -11,15 +12,15 @@ import java.util.function.Supplier;
  * subject's versions again. Thread-safe.
  */
 public final class NormalForms {
-  /** About 1 MiB. One more makes it begin anew. */
+  /** About 1 MiB. One more clears them all. */
   private static final int MAX_ENTRIES = 8_000;
 
   private final Map<Key, UUID> hashes = new ConcurrentHashMap<>();
 
-  private record Key(int id, UUID guid) {}
+  private record Key(SchemaForm form, SchemaId id, UUID guid) {}
 
-  UUID of(SchemaVersion version, Supplier<UUID> computed) {
-    Key key = new Key(version.id(), version.guid());
+  UUID of(SchemaForm form, SchemaVersion version, Supplier<UUID> computed) {
+    Key key = new Key(form, version.schemaId(), version.guid());
     UUID hash = hashes.get(key);
     if (hash == null) {
       hash = computed.get();

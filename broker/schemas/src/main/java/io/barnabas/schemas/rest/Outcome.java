@@ -13,19 +13,21 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param change for the audit; present if there are records
  * @param takesOver whether the records may follow those of another registry
+ * @param isFixed whether a newer state would give the same schema
  */
 public record Outcome(
     SchemaResponse response,
     List<SchemaRecord> records,
     Optional<Change> change,
-    boolean takesOver) {
+    boolean takesOver,
+    boolean isFixed) {
 
   static Outcome of(Object json) {
     return ofText(Json.of(json));
   }
 
   static Outcome ofText(String body) {
-    return new Outcome(new SchemaResponse(200, body), List.of(), Optional.empty(), false);
+    return new Outcome(new SchemaResponse(200, body), List.of(), Optional.empty(), false, false);
   }
 
   Outcome after(List<SchemaRecord> written, Change.Deed deed, String what, String detail) {
@@ -34,10 +36,15 @@ public record Outcome(
         response,
         List.copyOf(written),
         Optional.of(new Change(deed, what, detail, Errors.NONE)),
+        false,
         false);
   }
 
   Outcome takingOver(boolean takes) {
-    return new Outcome(response, records, change, takes);
+    return new Outcome(response, records, change, takes, isFixed);
+  }
+
+  Outcome fixed(boolean holds) {
+    return new Outcome(response, records, change, takesOver, holds);
   }
 }

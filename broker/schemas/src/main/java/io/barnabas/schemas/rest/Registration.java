@@ -3,112 +3,83 @@ package io.barnabas.schemas.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.api.audit.Change;
-import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.Schema;
+import io.barnabas.reports.json.Json;
+import io.barnabas.schemas.state.DataContract;
 import io.barnabas.schemas.state.JsonObject;
-import io.barnabas.schemas.state.Reference;
+import io.barnabas.schemas.state.Mode;
+import io.barnabas.schemas.state.RuleSet;
 import io.barnabas.schemas.state.SchemaContent;
+import io.barnabas.schemas.state.SchemaId;
 import io.barnabas.schemas.state.SchemaIndex.Identified;
 import io.barnabas.schemas.state.SchemaRecord;
 import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.VersionKey;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
-/**
- * The endpoints that take a schema: they register it, look it up, or try it out. A subject has a
- * schema already if a version has the same normalized form, so no client's spelling makes a new
- * one.
- */
+/** Registers or imports a schema. */
 final class Registration {
-  private static final int MAX_MESSAGES = 20;
   private static final int MAX_IMPORTED_ID = 2_000_000_000;
+
+  /** These ask the registry to change the tags in a schema's text, which decide what rules do. */
+  private static final List<String> TAG_EDITS =
+      List.of("schemaTagsToAdd", "schemaTagsToRemove", "propagateSchemaTags");
 
   private final RestCall call;
   private final String subject;
   private final JsonObject body;
+  private final Submission submission;
   private final SchemaContent given;
+  private final String context;
 
-  private Registration(RestCall call, AclOperation needed) {
+  private Registration(RestCall call) {
     this.call = call;
-    subject = call.subject(needed);
+    subject = call.subject(AclOperation.WRITE);
     body = call.body();
-    SchemaContent sent = RestCall.read(() -> SchemaContent.read(body));
-    given = sent.with(sent.text(), sent.references().stream().map(this::resolved).toList());
+    submission = Submission.of(call, subject, body.has("schema") ? body : withLatestSchema());
+    given = submission.content();
+    context = submission.context();
   }
 
-  private Reference resolved(Reference sent) {
-    String target = RestCall.checked(sent.subject());
-    call.acls().require(AclOperation.DESCRIBE, target);
-    int version =
-        sent.version() != RestCall.LATEST
-            ? sent.version()
-            : call.index()
-                .newestOf(target, false)
-                .findFirst()
-                .orElseThrow(() -> SchemaParser.missing(sent))
-                .version();
-    return new Reference(sent.name(), target, version);
-  }
-
-  static Outcome lookUp(RestCall call) {
-    Registration request = new Registration(call, AclOperation.DESCRIBE);
-    boolean withDeleted = call.flag("deleted");
-    var _ = call.latest(request.subject, withDeleted);
-    SchemaVersion found =
-        request
-            .existing(_ -> true, false)
-            .or(() ->
-                withDeleted ? request.existing(SchemaVersion::isDeleted, true) : Optional.empty())
-            .orElseThrow(() -> ErrorCode.NO_SUCH_SCHEMA.because("Schema not found"));
-    return Outcome.of(call.fields(found));
-  }
-
-  static Outcome tryOut(RestCall call) {
-    Registration request = new Registration(call, AclOperation.DESCRIBE);
-    int number = call.versionNumber();
-    Stream<SchemaVersion> earlier =
-        number == RestCall.LATEST
-            ? call.index().newestOf(request.subject, false)
-            : Stream.of(
-                call.index()
-                    .version(new VersionKey(request.subject, number))
-                    .filter(each -> !each.isDeleted())
-                    .orElseThrow(() -> RestCall.noSuchVersion(number)));
-    List<String> problems = request.problems(call.parser().strictly(request.given), earlier);
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("is_compatible", problems.isEmpty());
-    if (call.flag("verbose")) {
-      fields.put("messages", problems);
-    }
-    return Outcome.of(fields);
+  /** A body without a schema changes only the metadata or the rules of the latest version. */
+  private JsonObject withLatestSchema() {
+    SchemaContent latest =
+        call.index()
+            .newestOf(subject, false)
+            .findFirst()
+            .orElseThrow(() ->
+                ErrorCode.INVALID_SCHEMA.because(
+                    "The field schema is missing, and the subject '%s' has no version to take it"
+                        + " from.",
+                    subject))
+            .content();
+    return body.without(List.of("schemaType", "references"))
+        .withAll(JsonObject.parse(Json.of(latest.withoutContract().fields())));
   }
 
   static Outcome register(RestCall call) {
-    return new Registration(call, AclOperation.WRITE).register();
+    return new Registration(call).register();
   }
 
   private Outcome register() {
+    refuseTagEdits();
     // Clients send 0 or -1 for none.
     Optional<Integer> id = RestCall.read(() -> body.integer("id")).filter(each -> each > 0);
     Optional<Integer> version =
         RestCall.read(() -> body.integer("version")).filter(each -> each > 0);
-    Optional<SchemaVersion> existing =
-        existing(
-            each ->
-                each.id() == id.orElse(each.id())
-                    && each.version() == version.orElse(each.version()),
-            false);
+    Optional<SchemaVersion> existing = existing(id, version);
     if (existing.isPresent()) {
       return response(existing.get());
     }
-    boolean imports = Modes.requireChangeable(call.registry(), subject).equals(Modes.IMPORT);
+    boolean imports = Modes.requireChangeable(call, subject) == Mode.IMPORT;
     if (imports != id.isPresent()) {
       throw imports
           ? ErrorCode.NOT_PERMITTED.because(
@@ -118,35 +89,42 @@ final class Registration {
           : ErrorCode.NOT_PERMITTED.because(
               "Only the mode IMPORT takes an id. Leave it out, or set that mode with PUT /mode.");
     }
+    given.references().forEach(each -> call.requireKnownToAllNodes(each.target(context).subject()));
     SchemaVersion added =
         imports ? imported(id.orElseThrow(), version.orElseGet(this::nextVersion)) : added(version);
+    List<SchemaRecord> records = new ArrayList<>();
+    if (!context.equals(Subject.DEFAULT_CONTEXT)
+        && call.registry().contexts().get(context).isEmpty()) {
+      records.add(SchemaRecord.context(context, true));
+    }
+    records.add(SchemaRecord.of(added));
     return response(added)
-        .after(
-            List.of(SchemaRecord.of(added)),
-            Change.Deed.CREATE,
-            described(added),
-            " with the ID " + added.id());
+        .after(records, Change.Deed.CREATE, described(added), " with the ID " + added.id());
   }
 
-  /** The newest version that has the given schema. Absent metadata and rules match any. */
-  private Optional<SchemaVersion> existing(Predicate<SchemaVersion> wanted, boolean withDeleted) {
-    List<SchemaVersion> candidates =
-        call.index()
-            .newestOf(subject, withDeleted)
-            .filter(wanted)
-            .filter(each -> each.content().type() == given.type())
-            .toList();
-    Optional<SchemaVersion> sameText =
-        candidates.stream()
-            .filter(each -> given.inheriting(each.content()).equals(each.content()))
-            .findFirst();
-    if (sameText.isPresent() || candidates.isEmpty()) {
-      return sameText;
+  private void refuseTagEdits() {
+    for (String field : TAG_EDITS) {
+      if (body.has(field) && !List.of(false, List.of()).contains(body.fields().get(field))) {
+        throw ErrorCode.INVALID_REQUEST.because(
+            "This registry does not edit tags. Leave %s out, and put the tags into the schema or"
+                + " its metadata.",
+            field);
+      }
     }
-    SchemaContent normalized = call.parser().normalForm(given);
-    return candidates.stream()
-        .filter(each -> call.parser().hasNormalForm(each, normalized.inheriting(each.content())))
-        .findFirst();
+  }
+
+  private Optional<SchemaVersion> existing(Optional<Integer> id, Optional<Integer> version) {
+    Predicate<SchemaVersion> wanted =
+        each ->
+            each.id() == id.orElse(each.id()) && each.version() == version.orElse(each.version());
+    if (id.isPresent()) {
+      return submission.find(wanted, false);
+    }
+    // A client asks for a new version of the same schema by naming the next number in its metadata.
+    return highestVersion() < Integer.MAX_VALUE
+            && given.contract().namesVersion(highestVersion() + 1)
+        ? Optional.empty()
+        : submission.findConfigured(wanted, false);
   }
 
   private SchemaVersion added(Optional<Integer> askedVersion) {
@@ -156,84 +134,116 @@ final class Registration {
           "The next version of the subject '%s' is %s. Leave the field version out.",
           subject, version);
     }
-    for (Reference each : given.references()) {
-      if (call.index().version(each.target()).filter(target -> !target.isDeleted()).isEmpty()) {
-        throw SchemaParser.missing(each);
-      }
-    }
-    Schema parsed = call.parser().strictly(given);
-    List<String> problems = problems(parsed, call.index().newestOf(subject, false));
+    given.contract().ruleSet().ifPresent(Registration::requireValid);
+    Compatibility check = new Compatibility(submission);
+    List<String> problems = check.problems(submission.versions().toList());
     if (!problems.isEmpty()) {
       throw ErrorCode.INCOMPATIBLE.because(
           "The schema is incompatible with the subject '%s', whose compatibility level is %s. %s",
-          subject, Configs.level(call.registry(), subject), String.join(" ", problems));
+          subject, Level.of(submission.config()), String.join(" ", problems));
     }
-    SchemaContent own = toStore(parsed);
     SchemaContent content =
-        call.index()
-            .newestOf(subject, false)
-            .findFirst()
-            .map(latest -> own.inheriting(latest.content()))
-            .orElse(own);
+        toStore(check.parsed(), submission.contractOfNewVersion().ofVersion(version));
+    // One counter serves all contexts, so a client that looks in the wrong one finds no schema.
     int id =
         call.index()
-            .byContent(content)
-            .map(Identified::id)
+            .byContent(context, content)
+            .map(known -> known.id().number())
             .orElseGet(() -> next(call.registry().highestId(), "ID"));
     return versionOf(version, id, content);
   }
 
-  /** An import keeps its source's history, so no compatibility is checked. */
-  private SchemaVersion imported(int id, int version) {
-    // All subjects share the IDs.
+  static void requireValid(RuleSet rules) {
+    try {
+      rules.validate();
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INVALID_RULES.because("%s", String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** An import keeps its source's history, so it gets no check and nothing from the config. */
+  private SchemaVersion imported(int number, int version) {
+    // All subjects of a context share the IDs.
     call.acls().requireClusterConfigs();
-    if (id > MAX_IMPORTED_ID) {
+    if (number > MAX_IMPORTED_ID) {
       throw ErrorCode.NOT_PERMITTED.because(
           "Import IDs up to %s, so that some are left for new schemas.", MAX_IMPORTED_ID);
     }
-    Schema parsed = call.parser().stored(given);
-    SchemaContent content = toStore(parsed);
+    SchemaId id = new SchemaId(number, context);
+    Schema parsed = call.parser().stored(context, given);
     Optional<SchemaContent> known = call.index().byId(id).map(Identified::content);
     if (known.isPresent()
-        && !call.parser().normalForm(known.get()).equals(SchemaParser.normalized(given, parsed))) {
+        && !call.parser()
+            .normalForm(context, known.get())
+            .isSameAs(SchemaForm.NORMALIZED.of(given, parsed))) {
       throw ErrorCode.NOT_PERMITTED.because(
-          "The ID %s belongs to another schema, and an ID never changes.", id);
+          "The ID %s belongs to another schema, and an ID never changes.", number);
     }
-    if (call.index()
-        .version(new VersionKey(subject, version))
-        .filter(each -> each.id() != id)
-        .isPresent()) {
+    Optional<SchemaVersion> replaced = call.index().version(new VersionKey(subject, version));
+    if (replaced.filter(each -> each.id() != number).isPresent()) {
       throw ErrorCode.NOT_PERMITTED.because(
           "Version %s of the subject '%s' has another ID. Delete it permanently first.",
           version, subject);
     }
-    return versionOf(version, id, known.orElse(content));
+    Unsupported.requireNoSkippedRecord(call, id);
+    return versionOf(version, number, toStore(parsed, given.contract()));
   }
 
-  private SchemaContent toStore(Schema parsed) {
-    return call.flag("normalize") || Configs.normalizes(call.registry(), subject)
-        ? SchemaParser.normalized(given, parsed)
-        : given.with(SchemaParser.valid(parsed::canonical), given.references());
+  private SchemaContent toStore(Schema parsed, DataContract contract) {
+    SchemaContent content =
+        (submission.normalizes()
+                ? SchemaForm.NORMALIZED.of(given, parsed)
+                : given.with(SchemaParser.valid(parsed::canonical), given.references()))
+            .with(contract);
+    // Defaults and overrides can make the contract larger than a record may be.
+    var _ = RestCall.read(content::contract);
+    return content;
   }
 
   private SchemaVersion versionOf(int version, int id, SchemaContent content) {
-    UUID guid = call.index().byId(id).map(Identified::guid).orElseGet(() -> newGuid(id, content));
+    Optional<Identified> known = call.index().byId(new SchemaId(id, context));
     return new SchemaVersion(
-        new VersionKey(subject, version), id, guid, content, false, Optional.empty());
+        new VersionKey(subject, version),
+        id,
+        known.map(Identified::guid).orElseGet(() -> newGuid(id, content)),
+        true,
+        known.map(Identified::content).orElse(content),
+        false,
+        Optional.empty());
   }
 
-  /** The same text may be a schema of two types, and MD5 has collisions. */
+  /**
+   * The hash, unless another schema has it: the same text may be a schema of two types, the same
+   * references may name other schemas in another context, and MD5 has collisions.
+   */
   private UUID newGuid(int id, SchemaContent content) {
     UUID hash = content.hash();
-    return call.index().byGuid(hash).allMatch(each -> each.content().equals(content))
-        ? hash
-        : UUID.nameUUIDFromBytes((hash + " " + id).getBytes(UTF_8));
+    List<Optional<UUID>> referenced = referencedGuids(context, content);
+    boolean isFree =
+        call.index().byGuid(hash).stream()
+            .allMatch(each ->
+                each.content().isSameAs(content)
+                    && referencedGuids(each.id().context(), each.content()).equals(referenced));
+    return isFree ? hash : UUID.nameUUIDFromBytes((hash + " " + id + context).getBytes(UTF_8));
   }
 
+  private List<Optional<UUID>> referencedGuids(String inContext, SchemaContent content) {
+    return content.references().stream()
+        .map(each -> call.index().version(each.target(inContext)).map(SchemaVersion::guid))
+        .toList();
+  }
+
+  private int highestVersion() {
+    return call.index().newestOf(subject, true).findFirst().map(SchemaVersion::version).orElse(0);
+  }
+
+  /** Leaves out the numbers of skipped records, which a new record would replace. */
   private int nextVersion() {
-    return next(
-        call.index().newestOf(subject, true).findFirst().map(SchemaVersion::version).orElse(0),
-        "version");
+    int version = highestVersion();
+    do {
+      version = next(version, "version");
+    } while (call.registry().unsupported().hasSkipped(new VersionKey(subject, version)));
+    return version;
   }
 
   private static int next(int highest, String what) {
@@ -244,43 +254,17 @@ final class Registration {
     return highest + 1;
   }
 
-  /** The problems with the newest of these versions that has any, as far as the level looks. */
-  private List<String> problems(Schema parsed, Stream<SchemaVersion> newestFirst) {
-    Level level = Configs.level(call.registry(), subject);
-    for (SchemaVersion earlier : newestFirst.limit(level.versions()).toList()) {
-      call.parser().charge(given.text().length());
-      List<Incompatibility> problems =
-          call.parser().comparing(() -> level.problems(parsed, parseEarlier(earlier)));
-      if (!problems.isEmpty()) {
-        return problems.stream()
-            .map(each -> "Against version %s: %s".formatted(earlier.version(), each.message()))
-            .distinct()
-            .limit(MAX_MESSAGES)
-            .toList();
-      }
-    }
-    return List.of();
-  }
-
-  private Schema parseEarlier(SchemaVersion earlier) {
-    try {
-      return call.parser().stored(earlier.content());
-    } catch (RestException e) {
-      if (e.code() != ErrorCode.INVALID_SCHEMA) {
-        throw e;
-      }
-      throw ErrorCode.INVALID_SCHEMA.because(
-          "The stored %s cannot be compared. Delete it, or set the compatibility level NONE. %s",
-          described(earlier), String.valueOf(e.getMessage()));
-    }
-  }
-
+  /**
+   * Serializers take the rules from this response, and only if it has the schema too. The oldest
+   * clients fail on any field besides the ID, but they cannot read a version with rules anyway.
+   */
   private Outcome response(SchemaVersion version) {
+    boolean takesNewFields = call.target().request().takesNewFields();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("id", version.id());
-    if (call.target().request().takesNewFields()) {
+    if (takesNewFields || version.content().hasContract()) {
       fields.put("version", version.version());
-      fields.put("guid", version.guid().toString());
+      fields.putAll(call.fields(version.context(), version.content(), version.guid()));
     }
     return Outcome.of(fields);
   }

@@ -1,30 +1,32 @@
 package io.barnabas.schemas.rest;
 
 import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.reports.json.Json;
 import io.barnabas.schemas.state.JsonObject;
 import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaContent;
 import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.VersionKey;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
-/**
- * A routed request, with the state that it is decided on.
- *
- * @param isWritable false while the topic is mirrored, or another registry's
- */
+/** A routed request, with the state that it is decided on. Subjects are qualified. */
 public record RestCall(
-    Target target, Registry registry, boolean isWritable, SubjectAcls acls, SchemaParser parser) {
+    Target target, Registry registry, ServiceState service, SubjectAcls acls, SchemaParser parser) {
   static final int LATEST = -1;
 
   private static final int MAX_SUBJECT_CHARACTERS = 1_000;
-  private static final String DEFAULT_CONTEXT = ":.:";
+  private static final int MAX_LIST_CHARACTERS = 8 << 20;
 
   SchemaIndex index() {
     return registry.index();
@@ -37,33 +39,81 @@ public record RestCall(
     return subject;
   }
 
-  String subject() {
-    String subject = checked(target.variables().getOrDefault("subject", ""));
-    if (subject.isEmpty()) {
-      throw ErrorCode.INVALID_SUBJECT.because("The subject must not be empty.");
+  private String subject() {
+    Subject subject = scope();
+    if (subject.isWholeContext()) {
+      throw emptySubject();
     }
-    return subject;
+    return subject.qualified();
   }
 
-  boolean namesSubject() {
-    return target.variables().containsKey("subject");
+  /**
+   * The path's subject for a read. Deserializers name no context, so a name that the default
+   * context lacks stands for the subject of the only other context that has it.
+   */
+  String subjectInAnyContext() {
+    String subject = subject();
+    if (!Subject.of(subject).isInDefaultContext() || index().has(subject)) {
+      return subject;
+    }
+    List<String> found =
+        index()
+            .contexts()
+            .map(context -> new Subject(context, subject).qualified())
+            .filter(index()::has)
+            .limit(2)
+            .toList();
+    return found.size() == 1 ? found.getFirst() : subject;
   }
 
-  /** A subject, or a prefix of one, without the name of the default context. */
-  static String checked(String given) {
-    String subject =
-        given.startsWith(DEFAULT_CONTEXT) ? given.substring(DEFAULT_CONTEXT.length()) : given;
-    if (subject.startsWith(Registry.CONTEXT_PREFIX)) {
-      throw ErrorCode.INVALID_SUBJECT.because(
-          "This registry has no contexts. Leave the prefix out of '%s'.", given);
+  /** The subject or the whole context that the path names. */
+  Subject scope() {
+    // A script's unset variable must not change the config of all subjects.
+    if (target.variables().getOrDefault("subject", "none").isEmpty()) {
+      throw emptySubject();
     }
+    Subject scope = target.subject();
+    requireValid(scope.qualified());
+    return scope;
+  }
+
+  private static RestException emptySubject() {
+    return ErrorCode.INVALID_SUBJECT.because("The subject must not be empty.");
+  }
+
+  static void requireValid(String subject) {
     if (subject.length() > MAX_SUBJECT_CHARACTERS
         || subject.chars().anyMatch(Character::isISOControl)) {
       throw ErrorCode.INVALID_SUBJECT.because(
           "A subject may have at most %s characters, and no control characters.",
           MAX_SUBJECT_CHARACTERS);
     }
-    return subject;
+    Subject parsed = Subject.of(subject);
+    if (parsed.context().equals(Subject.GLOBAL_CONTEXT) && !parsed.isWholeContext()) {
+      throw ErrorCode.INVALID_SUBJECT.because(
+          "The context %s has only a config and a mode. Use another one for subjects.",
+          Subject.GLOBAL_CONTEXT);
+    }
+  }
+
+  /** Refuses a change that involves a context while some nodes may not know contexts. */
+  void requireKnownToAllNodes(String subject) {
+    if (!Subject.of(subject).isInDefaultContext()) {
+      requireContexts("A change in a context");
+    }
+  }
+
+  void requireContexts(String change) {
+    if (!service.hasContexts()) {
+      throw ErrorCode.NOT_PERMITTED.because(
+          "%s needs barnabas.version %s. Finalize the cluster's upgrade first.",
+          change, ReleaseLevels.SCHEMA_CONTEXTS);
+    }
+  }
+
+  /** A client that may read a schema may read its references too, or it could decode nothing. */
+  boolean mayRead(VersionKey version) {
+    return acls.shows(version.subject()) || index().isPartOf(version, acls::shows);
   }
 
   /** The path's version, or {@link #LATEST}, which also stands for none. */
@@ -107,11 +157,25 @@ public record RestCall(
     return target.parameter(name).filter("true"::equalsIgnoreCase).isPresent();
   }
 
-  /** The part of a list that offset and limit ask for. A negative limit means all. */
+  /** The part of a list that offset and limit ask for. A limit below 1 means all. */
   <T> Stream<T> page(Stream<T> all) {
     int limit = number("limit", -1);
     Stream<T> rest = all.skip(Math.max(0, number("offset", 0)));
-    return limit < 0 ? rest : rest.limit(limit);
+    return limit <= 0 ? rest : rest.limit(limit);
+  }
+
+  /** A list that is too long is refused, because no client would notice a truncated one. */
+  <T> Outcome list(Stream<T> all, Function<T, Object> json) {
+    StringJoiner text = new StringJoiner(",", "[", "]");
+    page(all)
+        .forEachOrdered(each -> {
+          if (text.add(Json.of(json.apply(each))).length() > MAX_LIST_CHARACTERS) {
+            throw ErrorCode.INVALID_REQUEST.because(
+                "The list is longer than %s bytes. Ask for parts with offset and limit.",
+                MAX_LIST_CHARACTERS);
+          }
+        });
+    return Outcome.ofText(text.toString());
   }
 
   private int number(String name, int byDefault) {
@@ -137,14 +201,14 @@ public record RestCall(
   }
 
   /** A schema's fields in a response. Only newer clients take a GUID, and Avro's type. */
-  Map<String, Object> fields(SchemaContent content, UUID guid) {
+  Map<String, Object> fields(String context, SchemaContent content, UUID guid) {
     Map<String, Object> fields = new LinkedHashMap<>();
     if (target.request().takesNewFields()) {
       fields.put("guid", guid.toString());
       fields.put("schemaType", content.type());
     }
     fields.putAll(content.fields());
-    fields.put("schema", text(content));
+    fields.put("schema", text(context, content));
     return fields;
   }
 
@@ -153,7 +217,7 @@ public record RestCall(
     fields.put("subject", version.subject());
     fields.put("version", version.version());
     fields.put("id", version.id());
-    fields.putAll(fields(version.content(), version.guid()));
+    fields.putAll(fields(version.context(), version.content(), version.guid()));
     if (version.isDeleted() && target.request().takesNewFields()) {
       fields.put("deleted", true);
     }
@@ -161,9 +225,15 @@ public record RestCall(
   }
 
   /** The schema's text in the format that the client asks for. */
-  String text(SchemaContent content) {
-    return content.type() == SchemaType.PROTOBUF && target.isSerialized()
-        ? SchemaParser.valid(parser.stored(content)::serialized)
+  String text(String context, SchemaContent content) {
+    String format = target.parameter("format").orElse("");
+    if (content.type() == SchemaType.PROTOBUF && format.equals("serialized")) {
+      return SchemaParser.valid(parser.stored(context, content)::serialized);
+    }
+    return content.type() == SchemaType.AVRO
+            && format.equals("resolved")
+            && !content.references().isEmpty()
+        ? SchemaParser.valid(parser.stored(context, content)::resolved)
         : content.text();
   }
 }

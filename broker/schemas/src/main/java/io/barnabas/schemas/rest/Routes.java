@@ -3,10 +3,15 @@ package io.barnabas.schemas.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.reports.schemas.SchemaRequest;
+import io.barnabas.schemas.state.Registry;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,16 +23,23 @@ public final class Routes {
   private static final List<Route> ALL =
       List.of(
           route("GET", "/", _ -> Outcome.of(Map.of())),
-          route("GET", "/contexts", _ -> Outcome.of(List.of("."))),
+          route("GET", "/v1/metadata/id", ServerMetadata::id),
+          route("GET", "/v1/metadata/version", _ -> ServerMetadata.version()),
+          route("GET", "/contexts", Contexts::list),
+          route("DELETE", "/contexts/{context}", Contexts::delete),
+          route("GET", "/unsupported", Unsupported::list),
+          route("DELETE", "/unsupported/{offset}", Unsupported::discard),
           route("GET", "/schemas", SchemaReads::schemas),
           route("GET", "/schemas/types", _ -> Outcome.of(List.of(SchemaType.values()))),
-          route("GET", "/schemas/ids/{id}", SchemaReads::byId),
-          route("GET", "/schemas/ids/{id}/schema", SchemaReads::textById),
-          route("GET", "/schemas/ids/{usedId}/subjects", SchemaReads::subjectsOfId),
-          route("GET", "/schemas/ids/{usedId}/versions", SchemaReads::versionsOfId),
-          route("GET", "/schemas/guids/{guid}", SchemaReads::byGuid),
+          route("GET", "/schemas/ids/{id}", IdReads::byId),
+          route("GET", "/schemas/ids/{id}/schema", IdReads::textById),
+          route("GET", "/schemas/ids/{id}/subjects", IdReads::subjectsOfId),
+          route("GET", "/schemas/ids/{id}/versions", IdReads::versionsOfId),
+          route("GET", "/schemas/guids/{guid}", IdReads::byGuid),
+          route("GET", "/schemas/guids/{guid}/ids", IdReads::idsOfGuid),
           route("GET", "/subjects", SchemaReads::subjects),
-          route("POST", "/subjects/{subject}", Registration::lookUp),
+          route("POST", "/subjects/{subject}", Lookups::bySchema),
+          route("GET", "/subjects/{subject}/metadata", Lookups::byMetadata),
           route("DELETE", "/subjects/{subject}", Deletion::ofSubject),
           route("GET", "/subjects/{subject}/versions", SchemaReads::versions),
           route("POST", "/subjects/{subject}/versions", Registration::register),
@@ -35,8 +47,8 @@ public final class Routes {
           route("DELETE", VERSION, Deletion::ofVersion),
           route("GET", VERSION + "/schema", SchemaReads::textOfVersion),
           route("GET", VERSION + "/referencedby", SchemaReads::referrers),
-          route("POST", "/compatibility/subjects/{subject}/versions", Registration::tryOut),
-          route("POST", "/compatibility" + VERSION, Registration::tryOut),
+          route("POST", "/compatibility/subjects/{subject}/versions", Compatibility::tryOut),
+          route("POST", "/compatibility" + VERSION, Compatibility::tryOut),
           route("GET", "/config", Configs::get),
           route("PUT", "/config", Configs::put),
           route("DELETE", "/config", Configs::delete),
@@ -45,6 +57,7 @@ public final class Routes {
           route("DELETE", "/config/{subject}", Configs::delete),
           route("GET", "/mode", Modes::get),
           route("PUT", "/mode", Modes::put),
+          route("DELETE", "/mode", Modes::delete),
           route("GET", "/mode/{subject}", Modes::get),
           route("PUT", "/mode/{subject}", Modes::put),
           route("DELETE", "/mode/{subject}", Modes::delete));
@@ -84,8 +97,13 @@ public final class Routes {
   public static Target find(RestRequest request) {
     String[] parts = request.http().path().split("\\?", 2);
     // In a path, a plus sign stands for itself.
-    List<String> path =
+    List<String> whole =
         segments(parts[0]).stream().map(each -> decoded(each.replace("+", "%2B"))).toList();
+    boolean namesContext = whole.size() >= 2 && whole.getFirst().equals("contexts");
+    Optional<String> context =
+        namesContext ? Optional.of(contextIn(whole.get(1))) : Optional.empty();
+    boolean isOfContext = whole.size() == 2 && request.http().method().equals("DELETE");
+    List<String> path = namesContext && !isOfContext ? whole.subList(2, whole.size()) : whole;
     List<Route> matching = ALL.stream().filter(each -> each.matches(path)).toList();
     if (matching.isEmpty()) {
       throw noSuchPath();
@@ -101,8 +119,47 @@ public final class Routes {
     return new Target(
         request,
         route.endpoint(),
+        context,
+        path,
         route.variables(path),
         parameters(parts.length == 2 ? parts[1] : ""));
+  }
+
+  /** A path may spell a context as eu, .eu or :.eu:. */
+  private static String contextIn(String segment) {
+    String name = segment.replaceAll("^:|:$", "");
+    if (segment.isEmpty() || name.contains(":")) {
+      throw ErrorCode.BAD_REQUEST.because("A context's name must not be empty, or have a colon.");
+    }
+    return name.startsWith(".") ? name : "." + name;
+  }
+
+  /**
+   * The same request for the subject that its subject is an alias of. The leader gets this request,
+   * and follows no alias itself, so it changes the subject whose ACLs were checked.
+   */
+  public static Target followingAlias(Target target, Registry registry) {
+    if (!target.variables().containsKey("subject")
+        || List.of("config", "mode").contains(target.path().getFirst())) {
+      return target;
+    }
+    String named = target.subject().qualified();
+    String actual = registry.followingAlias(named);
+    if (actual.equals(named)) {
+      return target;
+    }
+    List<String> path = new ArrayList<>(target.path());
+    path.set(path.indexOf("subjects") + 1, actual);
+    SchemaRequest sent = target.request().http();
+    String address =
+        path.stream()
+                .map(each -> URLEncoder.encode(each, UTF_8).replace("+", "%20"))
+                .collect(Collectors.joining("/", "/", ""))
+            + (sent.path().contains("?") ? sent.path().substring(sent.path().indexOf('?')) : "");
+    return find(
+        new RestRequest(
+            new SchemaRequest(sent.method(), address, sent.body()),
+            target.request().takesNewFields()));
   }
 
   static RestException noSuchPath() {
@@ -124,11 +181,13 @@ public final class Routes {
     return all.subList(from, to);
   }
 
-  private static Map<String, String> parameters(String query) {
-    Map<String, String> parameters = new HashMap<>();
+  private static Map<String, List<String>> parameters(String query) {
+    Map<String, List<String>> parameters = new HashMap<>();
     for (String pair : query.split("&", -1)) {
       String[] parts = pair.split("=", 2);
-      parameters.putIfAbsent(decoded(parts[0]), parts.length == 2 ? decoded(parts[1]) : "");
+      parameters
+          .computeIfAbsent(decoded(parts[0]), _ -> new ArrayList<>())
+          .add(parts.length == 2 ? decoded(parts[1]) : "");
     }
     return parameters;
   }

@@ -10,12 +10,11 @@ import io.barnabas.schemas.state.SchemaContent;
 import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.state.SchemaVersion;
 import io.barnabas.world.heap.HeapLease;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -34,50 +33,81 @@ public final class SchemaParser {
   /** Serializers go on while other shares have borrowed all. Only three threads parse. */
   private static final int SMALL_BYTES = 4 << 20;
 
+  /** The request needs a parsed schema, and the calling thread must not spend that much time. */
+  public static final class ParsingNeededException extends RuntimeException {
+    private ParsingNeededException() {
+      super(null, null, false, false);
+    }
+  }
+
   private final SchemaIndex index;
   private final NormalForms normalForms;
   private final HeapLease heap;
-  private final Map<SchemaContent, UUID> hashes = new HashMap<>();
+  private final boolean mayParse;
   private long parsedCharacters;
 
-  public SchemaParser(SchemaIndex index, NormalForms normalForms, HeapLease heap) {
+  /**
+   * Has parsed nothing yet.
+   *
+   * @param mayParse if false, each attempt throws a {@link ParsingNeededException}
+   */
+  public SchemaParser(
+      SchemaIndex index, NormalForms normalForms, HeapLease heap, boolean mayParse) {
     this.heap = heap;
     this.index = index;
     this.normalForms = normalForms;
+    this.mayParse = mayParse;
   }
 
-  /** Applies all rules for a new schema. */
-  Schema strictly(SchemaContent content) {
-    return parse(content, true);
+  /** Applies all rules for a new schema, but takes the flaws that the latest version has. */
+  Schema strictly(String context, SchemaContent content, Optional<SchemaVersion> latest) {
+    List<Referenced> references = prepare(context, content);
+    Supplier<Optional<Schema>> earlier =
+        () -> latest.flatMap(each -> unlessInvalid(() -> stored(context, each.content())));
+    return valid(() -> Schemas.parse(content.type(), content.text(), references, earlier));
   }
 
   /** Takes what another registry may have accepted. */
-  Schema stored(SchemaContent content) {
-    return parse(content, false);
+  Schema stored(String context, SchemaContent content) {
+    List<Referenced> references = prepare(context, content);
+    return valid(() -> Schemas.parseStored(content.type(), content.text(), references));
   }
 
-  /** Whether a version has this normalized form. False if the version cannot be parsed. */
-  boolean hasNormalForm(SchemaVersion version, SchemaContent normalized) {
-    SchemaContent content = version.content();
-    // Half is left for the compatibility check. The older versions then match only by their text.
-    if (parsedCharacters > MAX_CHARACTERS / 2) {
-      return false;
+  /** The first of these versions whose schema has the same form. Skips those that are invalid. */
+  Optional<SchemaVersion> firstWithSameForm(
+      SchemaForm form, String context, SchemaContent content, List<SchemaVersion> versions) {
+    Optional<UUID> wanted = Optional.of(hash(form, context, content));
+    for (SchemaVersion each : versions) {
+      // Half is left for the compatibility check. The older versions then match only by their text.
+      if (parsedCharacters > MAX_CHARACTERS / 2) {
+        break;
+      }
+      if (unlessInvalid(() -> normalForms.of(form, each, () -> hash(form, context, each.content())))
+          .equals(wanted)) {
+        return Optional.of(each);
+      }
     }
+    return Optional.empty();
+  }
+
+  private static <T> Optional<T> unlessInvalid(Supplier<T> parsing) {
     try {
-      return normalForms
-          .of(version, () -> normalForm(content).hash())
-          .equals(hashes.computeIfAbsent(normalized, this::chargedHash));
+      return Optional.of(parsing.get());
     } catch (RestException e) {
       // A busy moment must not make a second version of the same schema.
       if (e.code() == ErrorCode.UNAVAILABLE) {
         throw e;
       }
-      return false;
+      return Optional.empty();
     }
   }
 
-  SchemaContent normalForm(SchemaContent content) {
-    return briefly(() -> normalized(content, stored(content)));
+  private UUID hash(SchemaForm form, String context, SchemaContent content) {
+    return briefly(() -> form.of(content.withoutContract(), stored(context, content))).hash();
+  }
+
+  SchemaContent normalForm(String context, SchemaContent content) {
+    return briefly(() -> SchemaForm.NORMALIZED.of(content, stored(context, content)));
   }
 
   /** Runs a comparison, and then gives back the heap of the schemas that it has parsed. */
@@ -115,11 +145,6 @@ public final class SchemaParser {
         : ErrorCode.UNAVAILABLE.because("The heap has no space for another schema now. Try again.");
   }
 
-  private UUID chargedHash(SchemaContent content) {
-    parsedCharacters += content.text().length();
-    return content.hash();
-  }
-
   /** Counts work on so much text, and refuses the request once it has had its share. */
   void charge(long characters) {
     parsedCharacters += characters;
@@ -131,22 +156,17 @@ public final class SchemaParser {
     }
   }
 
-  static SchemaContent normalized(SchemaContent content, Schema parsed) {
-    return content.with(
-        valid(parsed::normalized),
-        content.references().stream().sorted(Comparator.comparing(Reference::name)).toList());
-  }
-
-  private Schema parse(SchemaContent content, boolean isStrict) {
+  /** Returns the schema's references, and counts the work and the heap for parsing it. */
+  private List<Referenced> prepare(String context, SchemaContent content) {
+    if (!mayParse) {
+      throw new ParsingNeededException();
+    }
     Map<String, Referenced> resolved = new LinkedHashMap<>();
-    resolve(content, new HashSet<>(), resolved);
+    resolve(context, content, new HashSet<>(), resolved);
     List<Referenced> references = List.copyOf(resolved.values());
     charge(MIN_CHARACTERS + SchemaLimits.characters(content.text(), references));
     take(valid(() -> Schemas.heapBytes(content.type(), content.text(), references)));
-    return valid(() ->
-        isStrict
-            ? Schemas.parse(content.type(), content.text(), references)
-            : Schemas.parseStored(content.type(), content.text(), references));
+    return references;
   }
 
   /** Another form of a valid schema can still exceed a limit. */
@@ -159,7 +179,8 @@ public final class SchemaParser {
   }
 
   /** Adds each reference after those that it needs. Of several with one name, the first counts. */
-  private void resolve(SchemaContent content, Set<String> seen, Map<String, Referenced> resolved) {
+  private void resolve(
+      String context, SchemaContent content, Set<String> seen, Map<String, Referenced> resolved) {
     for (Reference each : content.references()) {
       if (seen.add(each.name())) {
         if (seen.size() > SchemaLimits.MAX_REFERENCES) {
@@ -167,10 +188,9 @@ public final class SchemaParser {
               "A schema may have at most %s references, with those of its references.",
               SchemaLimits.MAX_REFERENCES);
         }
-        SchemaContent target =
-            index.version(each.target()).orElseThrow(() -> missing(each)).content();
-        resolve(target, seen, resolved);
-        resolved.put(each.name(), new Referenced(each.name(), target.text()));
+        SchemaVersion target = index.version(each.target(context)).orElseThrow(() -> missing(each));
+        resolve(target.context(), target.content(), seen, resolved);
+        resolved.put(each.name(), new Referenced(each.name(), target.content().text()));
       }
     }
   }

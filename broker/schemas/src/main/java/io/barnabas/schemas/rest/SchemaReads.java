@@ -1,82 +1,17 @@
 package io.barnabas.schemas.rest;
 
-import io.barnabas.reports.json.Json;
-import io.barnabas.schemas.state.SchemaIndex.Identified;
 import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.VersionKey;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.StringJoiner;
-import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
-/**
- * The endpoints that read subjects, versions and schemas. Lists hide what the client may not see.
- */
+/** The endpoints that read subjects and versions. Lists hide what the client may not see. */
 final class SchemaReads {
-  private static final int MAX_LIST_CHARACTERS = 8 << 20;
+  /** Stands for each context at the beginning of a prefix. */
+  private static final String ALL_CONTEXTS = ":*:";
 
   private SchemaReads() {}
-
-  static Outcome byId(RestCall call) {
-    Identified schema = identified(call, "id");
-    Map<String, Object> fields = call.fields(schema.content(), schema.guid());
-    if (call.flag("fetchMaxId")) {
-      fields.put("maxId", call.registry().highestId());
-    }
-    return Outcome.of(fields);
-  }
-
-  static Outcome textById(RestCall call) {
-    return Outcome.ofText(call.text(identified(call, "id").content()));
-  }
-
-  static Outcome byGuid(RestCall call) {
-    String given = call.target().variables().getOrDefault("guid", "");
-    List<Identified> found = guid(given).stream().flatMap(call.index()::byGuid).toList();
-    if (found.isEmpty()) {
-      throw ErrorCode.NO_SUCH_SCHEMA.because("Schema %s not found", given);
-    }
-    Identified schema = call.acls().requireAny(found);
-    return Outcome.of(call.fields(schema.content(), schema.guid()));
-  }
-
-  private static Optional<UUID> guid(String text) {
-    try {
-      return Optional.of(UUID.fromString(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
-  }
-
-  private static Identified identified(RestCall call, String variable) {
-    int id =
-        Target.natural(call.target().variables().getOrDefault(variable, ""))
-            .orElseThrow(Routes::noSuchPath);
-    Identified schema =
-        call.index()
-            .byId(id)
-            .orElseThrow(() -> ErrorCode.NO_SUCH_SCHEMA.because("Schema %s not found", id));
-    return call.acls().requireAny(List.of(schema));
-  }
-
-  static Outcome subjectsOfId(RestCall call) {
-    return list(call, usersOfId(call).map(VersionKey::subject).distinct(), each -> each);
-  }
-
-  static Outcome versionsOfId(RestCall call) {
-    return list(call, usersOfId(call), each -> each);
-  }
-
-  private static Stream<VersionKey> usersOfId(RestCall call) {
-    return call.index()
-        .all(identified(call, "usedId").usedBy(), call.flag("deleted"))
-        .map(SchemaVersion::key)
-        .filter(each -> call.acls().shows(each.subject()));
-  }
 
   static Outcome subjects(RestCall call) {
     boolean onlyDeleted = call.flag("deletedOnly");
@@ -86,7 +21,7 @@ final class SchemaReads {
             .distinct()
             .filter(each -> !onlyDeleted || call.index().newestOf(each, false).findAny().isEmpty())
             .filter(call.acls()::shows);
-    return list(call, subjects, each -> each);
+    return call.list(subjects, each -> each);
   }
 
   static Outcome schemas(RestCall call) {
@@ -97,13 +32,21 @@ final class SchemaReads {
             .filter(each ->
                 !onlyLatest || call.latest(each.subject(), withDeleted).key().equals(each.key()))
             .filter(each -> call.acls().shows(each.subject()));
-    return list(call, versions, call::fields);
+    return call.list(versions, call::fields);
   }
 
-  /** Confluent's clients ask for the subjects of all contexts by default. */
+  /** Without a prefix, and without a context in the path, the subjects of all contexts count. */
   private static Stream<SchemaVersion> listed(RestCall call, boolean withDeleted) {
-    String prefix = call.target().parameter("subjectPrefix").orElse("").replaceFirst("^:\\*:", "");
-    return call.index().withPrefix(RestCall.checked(prefix), withDeleted);
+    String prefix = call.target().parameter("subjectPrefix").orElse(ALL_CONTEXTS);
+    if (!prefix.startsWith(ALL_CONTEXTS)) {
+      return call.index().withPrefix(Subject.in(call.target().context(), prefix), withDeleted);
+    }
+    String ofName = prefix.substring(ALL_CONTEXTS.length());
+    return call.target()
+        .namedContext()
+        .map(Stream::of)
+        .orElseGet(call.index()::contexts)
+        .flatMap(context -> call.index().withPrefix(new Subject(context, ofName), withDeleted));
   }
 
   static Outcome versions(RestCall call) {
@@ -117,7 +60,7 @@ final class SchemaReads {
             .filter(each -> !onlyDeleted || each.isDeleted())
             .map(SchemaVersion::version)
             .sorted();
-    return list(call, numbers, each -> each);
+    return call.list(numbers, each -> each);
   }
 
   static Outcome version(RestCall call) {
@@ -125,7 +68,8 @@ final class SchemaReads {
   }
 
   static Outcome textOfVersion(RestCall call) {
-    return Outcome.ofText(call.text(named(call).content()));
+    SchemaVersion version = named(call);
+    return Outcome.ofText(call.text(version.context(), version.content()));
   }
 
   static Outcome referrers(RestCall call) {
@@ -137,31 +81,14 @@ final class SchemaReads {
             .map(SchemaVersion::id)
             .distinct()
             .sorted();
-    return list(call, ids, each -> each);
+    return call.list(ids, each -> each);
   }
 
-  /** A client that may read a schema may read its references too, or it could decode nothing. */
   private static SchemaVersion named(RestCall call) {
-    String subject = call.subject();
-    if (!call.acls().shows(subject)
-        && !call.index()
-            .isPartOf(new VersionKey(subject, call.versionNumber()), call.acls()::shows)) {
+    String subject = call.subjectInAnyContext();
+    if (!call.mayRead(new VersionKey(subject, call.versionNumber()))) {
       call.acls().require(AclOperation.DESCRIBE, subject);
     }
     return call.version(subject, call.flag("deleted"));
-  }
-
-  /** A list is refused rather than cut, because no client would notice that. */
-  private static <T> Outcome list(RestCall call, Stream<T> all, Function<T, Object> json) {
-    StringJoiner text = new StringJoiner(",", "[", "]");
-    call.page(all)
-        .forEachOrdered(each -> {
-          if (text.add(Json.of(json.apply(each))).length() > MAX_LIST_CHARACTERS) {
-            throw ErrorCode.INVALID_REQUEST.because(
-                "The list is longer than %s bytes. Ask for parts with offset and limit.",
-                MAX_LIST_CHARACTERS);
-          }
-        });
-    return Outcome.ofText(text.toString());
   }
 }

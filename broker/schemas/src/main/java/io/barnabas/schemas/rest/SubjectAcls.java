@@ -3,6 +3,7 @@ package io.barnabas.schemas.rest;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.net.Access;
 import io.barnabas.schemas.state.SchemaIndex.Identified;
+import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.VersionKey;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
@@ -12,14 +13,18 @@ import org.apache.kafka.common.resource.ResourceType;
 public record SubjectAcls(Access access) {
   private static final List<String> SUFFIXES = List.of("-value", "-key");
 
-  /** The topic of T-key and T-value is T. Any other subject counts as a topic of its own name. */
+  /**
+   * The topic of T-key and T-value is T, in any context. Any other subject counts as a topic of its
+   * own name.
+   */
   public static String topicOf(String subject) {
+    String name = Subject.of(subject).name();
     for (String suffix : SUFFIXES) {
-      if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
-        return subject.substring(0, subject.length() - suffix.length());
+      if (name.endsWith(suffix) && name.length() > suffix.length()) {
+        return name.substring(0, name.length() - suffix.length());
       }
     }
-    return subject;
+    return name;
   }
 
   void require(AclOperation operation, String subject) {
@@ -41,10 +46,14 @@ public record SubjectAcls(Access access) {
     return AccessChecks.showsTopic(access, topicOf(subject));
   }
 
+  boolean shows(Identified schema) {
+    return schema.usedBy().stream().map(VersionKey::subject).anyMatch(this::shows);
+  }
+
   /** The first of these schemas that a subject has which the client may describe. */
   Identified requireAny(List<Identified> schemas) {
     for (Identified each : schemas) {
-      if (each.usedBy().stream().map(VersionKey::subject).anyMatch(this::shows)) {
+      if (shows(each)) {
         return each;
       }
     }

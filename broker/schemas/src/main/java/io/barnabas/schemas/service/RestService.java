@@ -21,6 +21,7 @@ import io.barnabas.world.RareLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -44,11 +45,22 @@ public final class RestService {
   /** The ACLs and the audit want one of Kafka's APIs. This one carries the registry's operation. */
   private static final ApiKeys API = ApiKeys.DESCRIBE_CLUSTER;
 
+  /**
+   * An outcome on this node's copy.
+   *
+   * @param request for the subject whose ACLs were checked, which is the target of an alias
+   */
+  private record Decision(RestRequest request, Outcome outcome) {}
+
   private final RegistryNode node;
   private final TopicFollower follower;
   private final Decider decider;
   private final WriteForwarder forwarder;
-  private final Lane lane;
+  private final Lane quickLane;
+
+  /** Parsing may take seconds, so the requests that need none do not wait behind it. */
+  private final Lane parsingLane;
+
   private final RareLog defects;
 
   public RestService(
@@ -57,7 +69,8 @@ public final class RestService {
     this.follower = follower;
     this.decider = decider;
     this.forwarder = forwarder;
-    lane = new Lane(node.world(), "barnabas-schemas-decide", 2);
+    quickLane = new Lane(node.world(), "barnabas-schemas-decide", 2);
+    parsingLane = new Lane(node.world(), "barnabas-schemas-parse", 2);
     defects = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 16);
   }
 
@@ -111,7 +124,12 @@ public final class RestService {
 
   private Outcome attempt(Target target, Client client, long deadlineNanos) {
     Access access = node.admission().access(client, API);
-    Outcome local = ofFixedText(target, access).orElseGet(() -> decide(target, access));
+    Optional<Outcome> fixed = ofFixedText(target, access);
+    if (fixed.isPresent()) {
+      return fixed.get();
+    }
+    Decision decision = decide(target, access);
+    Outcome local = decision.outcome();
     if (local.change().isEmpty()) {
       return local;
     }
@@ -119,7 +137,7 @@ public final class RestService {
       throw ErrorCode.UNAVAILABLE.because("The request has waited for too long. Try again.");
     }
     try {
-      Outcome written = forwarder.write(target.request());
+      Outcome written = forwarder.write(decision.request());
       written.change().ifPresent(change -> audit(client, change, Errors.NONE));
       // So that this node's next response has the change, even if the leader fails now.
       var _ = follower.caughtUp();
@@ -137,18 +155,19 @@ public final class RestService {
     try {
       return follower
           .loaded()
-          .filter(_ -> target.readsFixedText())
-          .map(state -> decider.decide(target, state, access));
+          .filter(_ -> target.readsOneSchema())
+          .flatMap(state -> decider.decideWithoutParsing(target, state, access))
+          .filter(Outcome::isFixed);
     } catch (RestException _) {
       return Optional.empty();
     }
   }
 
   /** A refusal, above all a 404, is never given from a state that may be stale. */
-  private Outcome decide(Target target, Access access) {
+  private Decision decide(Target target, Access access) {
     Snapshot recent = follower.recent();
     try {
-      return inLane(target, recent, access);
+      return decide(target, recent, access);
     } catch (RestException e) {
       if (!e.code().dependsOnState()) {
         throw e;
@@ -159,17 +178,26 @@ public final class RestService {
           && confirmed.offset() == recent.offset()) {
         throw e;
       }
-      return inLane(target, confirmed, access);
+      return decide(target, confirmed, access);
     }
   }
 
-  private Outcome inLane(Target target, Snapshot state, Access access) {
+  private Decision decide(Target sent, Snapshot state, Access access) {
+    Target target = Routes.followingAlias(sent, state.registry());
     long deadlineNanos = nanoTime() + MAX_QUEUED_NANOS;
+    Outcome outcome =
+        inLane(quickLane, deadlineNanos, () -> decider.decideWithoutParsing(target, state, access))
+            .orElseGet(() ->
+                inLane(parsingLane, deadlineNanos, () -> decider.decide(target, state, access)));
+    return new Decision(target.request(), outcome);
+  }
+
+  private <T> T inLane(Lane lane, long deadlineNanos, Supplier<T> task) {
     return lane.call(() -> {
       if (nanoTime() - deadlineNanos > 0) {
         throw ErrorCode.UNAVAILABLE.because("Too many requests wait. Try again.");
       }
-      return decider.decide(target, state, access);
+      return task.get();
     });
   }
 

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
@@ -114,8 +117,13 @@ public record JsonObject(PSortedMap<String, Object> fields) {
     return elements.stream().map(each -> asObject(name, each)).toList();
   }
 
-  @SuppressWarnings("unchecked") // The only maps are those of readFields.
-  private static JsonObject asObject(String name, Object value) {
+  /** The elements of an array; none if the field is absent or no array. */
+  Stream<Object> elements(String name) {
+    return fields.get(name) instanceof List<?> list ? list.stream().map(each -> each) : Stream.of();
+  }
+
+  @SuppressWarnings("unchecked") // All maps in the fields have strings as keys.
+  static JsonObject asObject(String name, Object value) {
     if (value instanceof PSortedMap<?, ?> map) {
       return new JsonObject((PSortedMap<String, Object>) map);
     }
@@ -152,6 +160,30 @@ public record JsonObject(PSortedMap<String, Object> fields) {
 
   public JsonObject without(Collection<String> names) {
     return new JsonObject(fields.minusAll(names));
+  }
+
+  /** The fields of both. The other's replace those with the same name. */
+  public JsonObject withAll(JsonObject other) {
+    return new JsonObject(fields.plusAll(other.fields));
+  }
+
+  JsonObject changing(String name, UnaryOperator<Object> change) {
+    Object value = fields.get(name);
+    return value == null ? this : with(name, change.apply(value));
+  }
+
+  public JsonObject withoutNulls() {
+    return without(fields.keySet().stream().filter(name -> !has(name)).toList());
+  }
+
+  /** Leaves out nulls, empty arrays and empty objects. */
+  JsonObject withoutEmptyFields() {
+    return withoutNulls()
+        .without(
+            fields.entrySet().stream()
+                .filter(each -> List.of(List.of(), Map.of()).contains(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList());
   }
 
   public String text() {

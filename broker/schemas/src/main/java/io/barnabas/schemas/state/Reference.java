@@ -13,7 +13,8 @@ public record Reference(String name, String subject, int version) {
         json.integer("version").orElseThrow(() -> JsonObject.missing("version of a reference")));
   }
 
-  public VersionKey target() {
-    return new VersionKey(subject, version);
+  /** The version that a schema of this context means by the reference. */
+  public VersionKey target(String context) {
+    return new VersionKey(Subject.in(context, subject).qualified(), version);
   }
 }

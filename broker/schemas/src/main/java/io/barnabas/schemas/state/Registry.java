@@ -3,84 +3,67 @@ package io.barnabas.schemas.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * The state after some records of {@code _schemas}.
+ * The state after some records of {@code _schemas}. Subjects are {@link Subject#qualified}.
  *
- * @param configs a JSON object for each subject that has one
+ * @param configs a JSON object for each subject or context that has one
  * @param modes likewise, the mode's name
+ * @param contexts an empty text for each context that has a record. It may have no subjects
  * @param otherKeys for a key as it is written here, how another registry has spelled it. A
  *     tombstone must have the same bytes, or compaction would bring the old record back
- * @param highestId of all schemas that have ever been seen
+ * @param highestId of all schemas that have ever been seen, in any context
  * @param signedBy the cluster that has written the last record; empty after another registry's
  */
 public record Registry(
     SchemaIndex index,
     TextMap configs,
     TextMap modes,
+    TextMap contexts,
     TextMap otherKeys,
+    UnsupportedRecords unsupported,
     int highestId,
     Optional<String> signedBy) {
 
-  /** Stands for all subjects in configs and modes. */
-  public static final String GLOBAL = "";
-
   public static final Registry EMPTY =
       new Registry(
-          SchemaIndex.EMPTY, TextMap.EMPTY, TextMap.EMPTY, TextMap.EMPTY, 0, Optional.empty());
-
-  /** Begins the subjects of a context. Each context has IDs of its own, so they are not loaded. */
-  public static final String CONTEXT_PREFIX = ":.";
+          SchemaIndex.EMPTY,
+          TextMap.EMPTY,
+          TextMap.EMPTY,
+          TextMap.EMPTY,
+          TextMap.EMPTY,
+          UnsupportedRecords.NONE,
+          0,
+          Optional.empty());
 
   /** An upper estimate. */
   public long heapBytes() {
-    return index.heapBytes() + configs.heapBytes() + modes.heapBytes() + otherKeys.heapBytes();
+    return index.heapBytes()
+        + configs.heapBytes()
+        + modes.heapBytes()
+        + contexts.heapBytes()
+        + otherKeys.heapBytes()
+        + unsupported.heapBytes();
   }
 
-  /**
-   * The state after a record. One of an unknown type only counts as another registry's.
-   *
-   * @throws IllegalArgumentException if the record is malformed; {@link #skipping} goes on
-   */
+  /** The state after a record, which may be malformed. */
   public Registry replay(SchemaRecord record, long offset) {
-    JsonObject key = JsonObject.parse(record.key());
-    String type = key.string("keytype").orElseThrow(() -> JsonObject.missing("keytype"));
-    String subject = key.string("subject").orElse(GLOBAL);
-    Registry unsigned = signed(0, Optional.empty());
-    if (subject.startsWith(CONTEXT_PREFIX)) {
-      return unsigned;
-    }
-    Optional<JsonObject> value = record.value().map(JsonObject::parse);
-    return switch (type) {
-      case SchemaRecord.SCHEMA -> {
-        VersionKey version = new VersionKey(subject, versionIn(key));
-        yield unsigned.withVersion(version, value).spelling(SchemaRecord.keyOf(version), record);
-      }
-      case SchemaRecord.CONFIG ->
-          unsigned
-              .with(configs.with(subject, value.map(JsonObject::text)), modes)
-              .spelling(SchemaRecord.keyOf(type, subject), record);
-      case SchemaRecord.MODE ->
-          unsigned
-              .with(configs, modes.with(subject, value.flatMap(each -> each.string("mode"))))
-              .spelling(SchemaRecord.keyOf(type, subject), record);
-      case SchemaRecord.DELETE_SUBJECT ->
-          value.map(each -> unsigned.deletedUpTo(subject, versionIn(each))).orElse(unsigned);
-      case SchemaRecord.CLEAR_SUBJECT -> value.isPresent() ? unsigned.cleared(subject) : unsigned;
-      case SchemaRecord.NOOP -> value.map(each -> signed(each, offset)).orElse(unsigned);
-      default -> unsigned;
-    };
+    return replay(record, offset, _ -> {});
   }
 
-  /** The state after a malformed record. If that names an ID, the ID is not given out again. */
-  public Registry skipping(SchemaRecord record) {
-    try {
-      return signed(
-          record.value().map(JsonObject::parse).flatMap(each -> each.integer("id")).orElse(0),
-          Optional.empty());
-    } catch (IllegalArgumentException _) {
-      return signed(0, Optional.empty());
-    }
+  /** The same, and reports the record if it is not served in full. */
+  public Registry replay(
+      SchemaRecord record, long offset, Consumer<UnsupportedRecord> onUnsupported) {
+    return new Replay(this, record, offset, onUnsupported).result();
+  }
+
+  /** The state after a record whose value cannot be read for this reason. */
+  public Registry skipping(
+      String key, long offset, String reason, Consumer<UnsupportedRecord> onUnsupported) {
+    return new Replay(this, new SchemaRecord(key, Optional.of("")), offset, onUnsupported)
+        .skipping(reason);
   }
 
   /** An empty state for reading the topic again, which gives out none of the same IDs. */
@@ -93,72 +76,123 @@ public record Registry(
     return signed((int) Math.min((long) highestId + ids, Integer.MAX_VALUE), signedBy);
   }
 
-  /** The records, and a tombstone for each other spelling of a key that they delete. */
+  /** The records, each after a tombstone for another spelling of a key that it deletes. */
   public List<SchemaRecord> withOtherKeys(List<SchemaRecord> records) {
-    List<SchemaRecord> all = new ArrayList<>(records);
-    records.stream()
-        .filter(each -> each.value().isEmpty())
-        .flatMap(each -> otherKeys.get(each.key()).stream())
-        .forEach(key -> all.add(new SchemaRecord(key, Optional.empty())));
+    List<SchemaRecord> all = new ArrayList<>();
+    for (SchemaRecord each : records) {
+      if (each.value().isEmpty()) {
+        otherKeys.get(each.key()).ifPresent(key -> all.add(SchemaRecord.tombstone(key)));
+      }
+      all.add(each);
+    }
     return all;
   }
 
-  private static int versionIn(JsonObject json) {
-    return json.integer("version")
-        .filter(each -> each > 0)
-        .orElseThrow(() -> JsonObject.missing("version"));
-  }
-
-  private Registry withVersion(VersionKey key, Optional<JsonObject> value) {
-    if (value.isEmpty()) {
-      return with(index.without(key));
+  /** The record of what is served under a key; empty if nothing is, or the key is malformed. */
+  public Optional<SchemaRecord> recordOf(String key) {
+    RecordKey parsed;
+    try {
+      parsed = RecordKey.parse(key);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
     }
-    SchemaVersion version = SchemaRecord.readVersion(key, value.get());
-    return with(index.with(version)).signed(version.id(), signedBy);
+    return switch (parsed) {
+      case RecordKey.OfVersion(VersionKey version) -> index.version(version).map(SchemaRecord::of);
+      case RecordKey.OfSubject(String type, String subject) when type.equals(SchemaRecord.CONFIG) ->
+          ownConfig(subject).map(own -> SchemaRecord.config(subject, Optional.of(own.json())));
+      case RecordKey.OfSubject(String type, String subject) when type.equals(SchemaRecord.MODE) ->
+          modes.get(subject).map(own -> SchemaRecord.mode(subject, Optional.of(own)));
+      default -> Optional.empty();
+    };
   }
 
-  private Registry deletedUpTo(String subject, int last) {
-    SchemaIndex after = index;
-    for (SchemaVersion each : index.newestOf(subject, false).toList()) {
-      after = each.version() <= last ? after.with(each.asDeleted()) : after;
+  /** The version that has this key, if it is served. */
+  public Optional<SchemaVersion> versionOf(UnsupportedRecord servedInPart) {
+    return RecordKey.parse(servedInPart.key()) instanceof RecordKey.OfVersion(VersionKey version)
+        ? index.version(version)
+        : Optional.empty();
+  }
+
+  /** The names of all contexts in their order. The default one is the first. */
+  public Stream<String> contextNames() {
+    return Stream.concat(index.contexts(), contexts.texts().keySet().stream()).distinct().sorted();
+  }
+
+  public Optional<Config> ownConfig(String subject) {
+    return configs.get(subject).map(JsonObject::parse).map(Config::new);
+  }
+
+  /** Each field comes from the subject, else from its context, else from the global context. */
+  public Config configInEffect(String subject) {
+    Config config = ownConfig(subject).orElse(new Config(JsonObject.EMPTY));
+    for (String scope : scopesOf(subject)) {
+      config = ownConfig(scope).map(config::inheriting).orElse(config);
     }
-    return with(after);
+    return config;
   }
 
-  private Registry cleared(String subject) {
-    SchemaIndex after = index;
-    for (SchemaVersion each :
-        (subject.equals(GLOBAL) ? index.withPrefix("", true) : index.newestOf(subject, true))
-            .toList()) {
-      after = each.isDeleted() ? after.without(each.key()) : after;
+  /** The name of the mode, which is inherited like a config. */
+  public String modeInEffect(String subject) {
+    List<String> inherited =
+        scopesOf(subject).stream().flatMap(each -> modes.get(each).stream()).toList();
+    String override = Mode.READONLY_OVERRIDE.name();
+    // PUT /mode names the default context, and an operator who stops all changes there means all.
+    if (inherited.contains(override) || modes.get("").equals(Optional.of(override))) {
+      return override;
     }
-    return with(after);
+    return modes
+        .get(subject)
+        .or(() -> inherited.stream().findFirst())
+        .orElse(Mode.READWRITE.name());
   }
 
-  private Registry spelling(String ownKey, SchemaRecord record) {
-    if (record.key().equals(ownKey)) {
-      return this;
-    }
-    TextMap after = otherKeys.with(ownKey, record.value().map(_ -> record.key()));
-    return new Registry(index, configs, modes, after, highestId, signedBy);
+  private static List<String> scopesOf(String subject) {
+    return Stream.of(Subject.of(subject).context(), Subject.GLOBAL_CONTEXT)
+        .map(context -> new Subject(context, "").qualified())
+        .toList();
   }
 
-  private Registry signed(JsonObject signature, long offset) {
-    boolean isInPlace = signature.number("offset").equals(Optional.of(offset));
-    return signed(
-        signature.integer("highestId").orElse(0),
-        signature.string("barnabasCluster").filter(_ -> isInPlace));
+  /** The subject for which this one is an alias, or else itself. An alias is followed only once. */
+  public String followingAlias(String subject) {
+    Subject named = Subject.of(subject);
+    return named.isWholeContext()
+        ? subject
+        : ownConfig(subject)
+            .flatMap(Config::alias)
+            .map(alias -> Subject.in(named.context(), alias).qualified())
+            .orElse(subject);
   }
 
-  private Registry signed(int seenId, Optional<String> cluster) {
-    return new Registry(index, configs, modes, otherKeys, Math.max(highestId, seenId), cluster);
+  Registry signed(int seenId, Optional<String> cluster) {
+    int highest = Math.max(highestId, seenId);
+    return new Registry(index, configs, modes, contexts, otherKeys, unsupported, highest, cluster);
   }
 
-  private Registry with(SchemaIndex changed) {
-    return new Registry(changed, configs, modes, otherKeys, highestId, signedBy);
+  Registry with(SchemaIndex changed) {
+    return new Registry(
+        changed, configs, modes, contexts, otherKeys, unsupported, highestId, signedBy);
   }
 
-  private Registry with(TextMap otherConfigs, TextMap otherModes) {
-    return new Registry(index, otherConfigs, otherModes, otherKeys, highestId, signedBy);
+  Registry with(UnsupportedRecords changed) {
+    return new Registry(index, configs, modes, contexts, otherKeys, changed, highestId, signedBy);
+  }
+
+  Registry withConfigs(TextMap changed) {
+    return new Registry(
+        index, changed, modes, contexts, otherKeys, unsupported, highestId, signedBy);
+  }
+
+  Registry withModes(TextMap changed) {
+    return new Registry(
+        index, configs, changed, contexts, otherKeys, unsupported, highestId, signedBy);
+  }
+
+  Registry withContexts(TextMap changed) {
+    return new Registry(
+        index, configs, modes, changed, otherKeys, unsupported, highestId, signedBy);
+  }
+
+  Registry withSpellings(TextMap changed) {
+    return new Registry(index, configs, modes, contexts, changed, unsupported, highestId, signedBy);
   }
 }

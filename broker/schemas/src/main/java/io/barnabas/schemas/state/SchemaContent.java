@@ -10,13 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
  * What a schema ID stands for.
  *
- * @param metadata a JSON object, which only clients interpret
+ * @param metadata a JSON object as its record spells it. {@link #contract} gives its meaning
  * @param ruleSet likewise
  */
 public record SchemaContent(
@@ -67,24 +68,97 @@ public record SchemaContent(
     return new SchemaContent(type, otherText, otherReferences, metadata, ruleSet);
   }
 
-  /** Takes the metadata and the rules of another version, unless this has its own. */
-  public SchemaContent inheriting(SchemaContent other) {
+  public SchemaContent with(DataContract contract) {
     return new SchemaContent(
-        type, text, references, metadata.or(other::metadata), ruleSet.or(other::ruleSet));
+        type,
+        text,
+        references,
+        contract.metadata().map(each -> each.json().text()),
+        contract.ruleSet().map(each -> each.json().text()));
   }
 
-  /** The MD5 that becomes a new schema's GUID. It leaves out the type, and proves no equality. */
+  public SchemaContent withoutContract() {
+    return new SchemaContent(type, text, references, Optional.empty(), Optional.empty());
+  }
+
+  public boolean hasContract() {
+    return metadata.isPresent() || ruleSet.isPresent();
+  }
+
+  /** Parses the metadata and the rules. */
+  public DataContract contract() {
+    return new DataContract(
+        metadata.map(JsonObject::parse).map(Metadata::new),
+        ruleSet.map(JsonObject::parse).map(RuleSet::new));
+  }
+
+  /** Whether both are equal, apart from the spelling of their metadata and rules. */
+  public boolean isSameAs(SchemaContent other) {
+    return withoutContract().equals(other.withoutContract()) && contract().equals(other.contract());
+  }
+
+  /**
+   * Whether both decode records alike, as far as their texts show it without being parsed as
+   * schemas. Other registries have stored one ID with different white space and orders of keys.
+   */
+  boolean decodesLike(SchemaContent other) {
+    return type == other.type
+        && Set.copyOf(references).equals(Set.copyOf(other.references))
+        && (text.equals(other.text)
+            || text.replaceAll("\\s", "").equals(other.text.replaceAll("\\s", ""))
+            || isSameJson(text, other.text));
+  }
+
+  private static boolean isSameJson(String one, String other) {
+    try {
+      return JsonObject.parse(one).equals(JsonObject.parse(other));
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  /**
+   * The MD5 that becomes a new schema's GUID, as in Confluent's registry. It leaves out the type,
+   * and proves no equality.
+   */
   public UUID hash() {
+    MessageDigest md5 = digestOfSchema();
+    DataContract contract = contract();
+    if (contract.metadata().isPresent()) {
+      md5.update((byte) 1);
+      contract.metadata().get().digest(md5);
+    }
+    if (contract.ruleSet().isPresent()) {
+      md5.update((byte) 1);
+      contract.ruleSet().get().digest(md5);
+    }
+    return guidOf(md5.digest());
+  }
+
+  /** The GUID that releases up to {@code barnabas.version} 3 have computed. */
+  UUID earlierHash() {
+    MessageDigest md5 = digestOfSchema();
+    metadata.ifPresent(json -> md5.update(json.getBytes(UTF_8)));
+    ruleSet.ifPresent(json -> md5.update(json.getBytes(UTF_8)));
+    return guidOf(md5.digest());
+  }
+
+  private MessageDigest digestOfSchema() {
     MessageDigest md5 = md5();
     md5.update(text.getBytes(UTF_8));
     for (Reference each : references) {
       md5.update((each.name() + each.subject()).getBytes(UTF_8));
       md5.update(ByteBuffer.allocate(Integer.BYTES).putInt(each.version()).array());
     }
-    metadata.ifPresent(json -> md5.update(json.getBytes(UTF_8)));
-    ruleSet.ifPresent(json -> md5.update(json.getBytes(UTF_8)));
-    ByteBuffer digest = ByteBuffer.wrap(md5.digest());
-    return new UUID(digest.getLong(), digest.getLong());
+    return md5;
+  }
+
+  static UUID guidOf(byte[] md5) {
+    if (md5.length != 2 * Long.BYTES) {
+      throw new IllegalArgumentException("The field md5 must have 16 bytes.");
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(md5);
+    return new UUID(bytes.getLong(), bytes.getLong());
   }
 
   private static MessageDigest md5() {

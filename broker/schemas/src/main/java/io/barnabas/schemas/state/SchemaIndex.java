@@ -20,13 +20,13 @@ import org.pcollections.TreePSet;
  * All versions, with their indexes.
  *
  * @param versions in the order of subjects and versions
- * @param hashes the GUID and the {@link SchemaContent#hash} of each ID; most often they are equal
+ * @param hashes the GUIDs and the {@link SchemaContent#hash} of each ID; most often they are equal
  * @param referrers the versions that refer to a version
  * @param heapBytes an upper estimate
  */
 public record SchemaIndex(
     PSortedMap<VersionKey, SchemaVersion> versions,
-    PSortedMap<Integer, Identified> ids,
+    PSortedMap<SchemaId, Identified> ids,
     PSortedSet<Hashed> hashes,
     PSortedMap<VersionKey, PSortedSet<VersionKey>> referrers,
     long heapBytes) {
@@ -37,36 +37,67 @@ public record SchemaIndex(
   /** The objects and tree nodes of each, without their texts. */
   private static final int VERSION_BYTES = 240;
 
-  private static final int ID_BYTES = 340;
+  private static final int ID_BYTES = 370;
+  private static final int OTHER_GUID_BYTES = 120;
   private static final int REFERENCE_BYTES = 220;
 
   /**
    * A schema with an ID. The first record of an ID decides its content, whatever later ones say.
    *
+   * @param otherGuids those that Confluent's registry or an earlier release has given it
    * @param usedBy never empty
    */
   public record Identified(
-      int id, UUID guid, SchemaContent content, PSortedSet<VersionKey> usedBy) {
-    private Identified with(PSortedSet<VersionKey> others) {
-      return new Identified(id, guid, content, others);
+      SchemaId id,
+      UUID guid,
+      List<UUID> otherGuids,
+      SchemaContent content,
+      PSortedSet<VersionKey> usedBy) {
+
+    private static Identified of(SchemaVersion first) {
+      SchemaContent content = first.content();
+      List<UUID> computed =
+          content.hasContract()
+              ? Stream.concat(
+                      Stream.of(content.hash(), content.earlierHash()),
+                      SchemaRecord.md5Of(first).stream())
+                  .toList()
+              : List.of();
+      // Any other GUID was chosen because the computed ones belong to another schema.
+      List<UUID> others =
+          computed.contains(first.guid())
+              ? computed.stream().filter(each -> !each.equals(first.guid())).distinct().toList()
+              : List.of();
+      return new Identified(first.schemaId(), first.guid(), others, content, TreePSet.empty());
     }
 
-    /** Whether a version of the subject has this ID, even a soft-deleted one. */
-    public boolean isOf(String subject) {
-      VersionKey first = usedBy.ceiling(new VersionKey(subject, 0));
-      return first != null && first.subject().equals(subject);
+    private Identified with(PSortedSet<VersionKey> others) {
+      return new Identified(id, guid, otherGuids, content, others);
+    }
+
+    /** The subject's newest version with this ID, even a soft-deleted one. */
+    public Optional<VersionKey> versionIn(String subject) {
+      return Optional.ofNullable(usedBy.floor(new VersionKey(subject, Integer.MAX_VALUE)))
+          .filter(each -> each.subject().equals(subject));
+    }
+
+    /** Whether a subject of this name in the ID's context has the ID. */
+    public boolean isOfName(String name) {
+      return versionIn(new Subject(id.context(), name).qualified()).isPresent();
     }
 
     private List<Hashed> hashed() {
-      return List.of(new Hashed(guid, id), new Hashed(content.hash(), id));
+      return Stream.concat(Stream.of(guid, content.hash()), otherGuids.stream())
+          .map(each -> new Hashed(each, id))
+          .toList();
     }
   }
 
-  record Hashed(UUID hash, int id) implements Comparable<Hashed> {
+  record Hashed(UUID hash, SchemaId id) implements Comparable<Hashed> {
     @Override
     public int compareTo(Hashed other) {
       int byHash = hash.compareTo(other.hash);
-      return byHash != 0 ? byHash : Integer.compare(id, other.id);
+      return byHash != 0 ? byHash : id.compareTo(other.id);
     }
   }
 
@@ -84,11 +115,41 @@ public record SchemaIndex(
         .filter(each -> withDeleted || !each.isDeleted());
   }
 
-  /** The versions of the subjects with a prefix, in their order. */
-  public Stream<SchemaVersion> withPrefix(String prefix, boolean withDeleted) {
-    return versions.tailMap(new VersionKey(prefix, 0)).values().stream()
-        .takeWhile(each -> each.subject().startsWith(prefix))
+  /** Whether the subject has a version, even a soft-deleted one. */
+  public boolean has(String subject) {
+    return newestOf(subject, true).findAny().isPresent();
+  }
+
+  /** The versions of a context's subjects whose names have a prefix, in their order. */
+  public Stream<SchemaVersion> withPrefix(Subject prefix, boolean withDeleted) {
+    String start = prefix.qualified();
+    return versions.tailMap(new VersionKey(start, 0)).values().stream()
+        .takeWhile(each -> each.subject().startsWith(start))
+        .filter(each -> each.context().equals(prefix.context()))
         .filter(each -> withDeleted || !each.isDeleted());
+  }
+
+  /** The versions that a subject or a context {@link Subject#covers}. */
+  public Stream<SchemaVersion> within(Subject scope, boolean withDeleted) {
+    if (!scope.isWholeContext()) {
+      return newestOf(scope.qualified(), withDeleted);
+    }
+    return contexts()
+        .map(context -> new Subject(context, ""))
+        .filter(scope::covers)
+        .flatMap(context -> withPrefix(context, withDeleted));
+  }
+
+  /** The default context, and then each other one that has a version. */
+  public Stream<String> contexts() {
+    // A semicolon sorts right after the colon that ends a context's name.
+    Stream<String> others =
+        Stream.iterate(
+                versions.ceilingKey(new VersionKey(Subject.QUALIFIER, 0)),
+                key -> key != null && key.subject().startsWith(Subject.QUALIFIER),
+                key -> versions.ceilingKey(new VersionKey(":" + key.context() + ";", 0)))
+            .map(VersionKey::context);
+    return Stream.concat(Stream.of(Subject.DEFAULT_CONTEXT), others);
   }
 
   /** The versions of these keys, which must exist. */
@@ -122,25 +183,47 @@ public record SchemaIndex(
     return false;
   }
 
-  public Optional<Identified> byId(int id) {
+  public Optional<Identified> byId(SchemaId id) {
     return Optional.ofNullable(ids.get(id));
   }
 
-  /** Each ID that has the GUID. Imports can give one schema several IDs. */
-  public Stream<Identified> byGuid(UUID guid) {
-    return withHash(guid).filter(each -> each.guid().equals(guid));
+  /** The schema with this number in each context that has one. The default context is first. */
+  public Stream<Identified> byNumber(int number) {
+    return Stream.iterate(
+            ids.ceilingEntry(new SchemaId(number, "")),
+            entry -> entry != null && entry.getKey().number() == number,
+            entry -> ids.higherEntry(entry.getKey()))
+        .map(Map.Entry::getValue);
   }
 
-  public Optional<Identified> byContent(SchemaContent content) {
-    return withHash(content.hash()).filter(each -> each.content().equals(content)).findFirst();
+  /** Each ID that has the GUID. Contexts and imports can give one schema several IDs. */
+  public List<Identified> byGuid(UUID guid) {
+    List<Identified> found = withHash(guid).filter(each -> each.guid().equals(guid)).toList();
+    return found.isEmpty()
+        ? withHash(guid).filter(each -> each.otherGuids().contains(guid)).toList()
+        : found;
+  }
+
+  public Optional<Identified> byContent(String context, SchemaContent content) {
+    return withHash(content.hash())
+        .filter(each -> each.id().context().equals(context) && each.content().isSameAs(content))
+        .findFirst();
   }
 
   private Stream<Identified> withHash(UUID hash) {
     return Stream.iterate(
-            hashes.ceiling(new Hashed(hash, Integer.MIN_VALUE)),
+            hashes.ceiling(new Hashed(hash, new SchemaId(Integer.MIN_VALUE, ""))),
             each -> each != null && each.hash().equals(hash),
             hashes::higher)
         .map(each -> byId(each.id()).orElseThrow());
+  }
+
+  /** Whether consumers would decode this version's records with another version's schema. */
+  boolean hasOtherSchemaWithIdOf(SchemaVersion version) {
+    return byId(version.schemaId())
+        .filter(known -> !known.usedBy().minus(version.key()).isEmpty())
+        .filter(known -> !known.content().decodesLike(version.content()))
+        .isPresent();
   }
 
   SchemaIndex with(SchemaVersion added) {
@@ -157,15 +240,13 @@ public record SchemaIndex(
   }
 
   private SchemaIndex withNew(SchemaVersion added) {
-    Optional<Identified> known = byId(added.id());
-    Identified schema =
-        known.orElseGet(
-            () -> new Identified(added.id(), added.guid(), added.content(), TreePSet.empty()));
+    Optional<Identified> known = byId(added.schemaId());
+    Identified schema = known.orElseGet(() -> Identified.of(added));
     SchemaVersion stored =
         schema.content().equals(added.content()) ? added.with(schema.content()) : added;
     PSortedMap<VersionKey, PSortedSet<VersionKey>> referring = referrers;
     for (Reference each : stored.content().references()) {
-      VersionKey target = each.target();
+      VersionKey target = each.target(stored.context());
       referring =
           referring.plus(
               target, referring.getOrDefault(target, TreePSet.empty()).plus(stored.key()));
@@ -175,7 +256,7 @@ public record SchemaIndex(
         ids.plus(schema.id(), schema.with(schema.usedBy().plus(stored.key()))),
         known.isPresent() ? hashes : hashes.plusAll(schema.hashed()),
         referring,
-        heapBytes + bytesOf(stored, schema) + (known.isPresent() ? 0 : bytesOf(schema.content())));
+        heapBytes + bytesOf(stored, schema) + (known.isPresent() ? 0 : bytesOf(schema)));
   }
 
   SchemaIndex without(VersionKey key) {
@@ -185,12 +266,11 @@ public record SchemaIndex(
     }
     PSortedMap<VersionKey, PSortedSet<VersionKey>> referring = referrers;
     for (Reference each : removed.content().references()) {
-      PSortedSet<VersionKey> left =
-          referring.getOrDefault(each.target(), TreePSet.empty()).minus(key);
-      referring =
-          left.isEmpty() ? referring.minus(each.target()) : referring.plus(each.target(), left);
+      VersionKey target = each.target(key.context());
+      PSortedSet<VersionKey> left = referring.getOrDefault(target, TreePSet.empty()).minus(key);
+      referring = left.isEmpty() ? referring.minus(target) : referring.plus(target, left);
     }
-    Identified schema = byId(removed.id()).orElseThrow();
+    Identified schema = byId(removed.schemaId()).orElseThrow();
     boolean isLast = schema.usedBy().size() == 1;
     return new SchemaIndex(
         versions.minus(key),
@@ -199,7 +279,7 @@ public record SchemaIndex(
             : ids.plus(schema.id(), schema.with(schema.usedBy().minus(key))),
         isLast ? hashes.minusAll(schema.hashed()) : hashes,
         referring,
-        heapBytes - bytesOf(removed, schema) - (isLast ? bytesOf(schema.content()) : 0));
+        heapBytes - bytesOf(removed, schema) - (isLast ? bytesOf(schema) : 0));
   }
 
   /** A version shares its ID's content, unless another registry has written them differently. */
@@ -212,7 +292,19 @@ public record SchemaIndex(
     return VERSION_BYTES
         + HeapShare.bytesOf(version.subject())
         + version.otherFields().map(HeapShare::bytesOf).orElse(0L)
-        + (long) REFERENCE_BYTES * version.content().references().size();
+        + (REFERENCE_BYTES + bytesOfContext(version.context()))
+            * version.content().references().size();
+  }
+
+  private static long bytesOf(Identified schema) {
+    return bytesOf(schema.content())
+        + bytesOfContext(schema.id().context())
+        + (long) OTHER_GUID_BYTES * schema.otherGuids().size();
+  }
+
+  /** IDs and the targets of references have a copy of the name, unless it is the default one. */
+  private static long bytesOfContext(String context) {
+    return context.equals(Subject.DEFAULT_CONTEXT) ? 0 : HeapShare.bytesOf(context);
   }
 
   private static long bytesOf(SchemaContent content) {

@@ -3,7 +3,9 @@ package io.barnabas.schemas.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.reports.json.Json;
+import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +23,17 @@ public record SchemaRecord(String key, Optional<String> value) {
   static final String MODE = "MODE";
   static final String DELETE_SUBJECT = "DELETE_SUBJECT";
   static final String CLEAR_SUBJECT = "CLEAR_SUBJECT";
+  static final String CONTEXT = "CONTEXT";
   static final String NOOP = "NOOP";
+
+  /** Marks a version of which the operator knows that it is not served in full. */
+  private static final String ACCEPTED = "barnabasAccepted";
+
+  /** Confluent's registry stores the GUID in this field if it has encrypted some metadata. */
+  private static final String MD5 = "md5";
+
+  /** Fields that are kept in a version's record, but that no client needs. */
+  private static final List<String> RECORD_FIELDS = List.of(MD5, "offset", "ts");
 
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
@@ -42,7 +54,11 @@ public record SchemaRecord(String key, Optional<String> value) {
 
   private record NoopKey(String keytype, int magic) {}
 
-  private record Mode(Optional<String> subject, String mode) {}
+  private record ContextKey(String keytype, String tenant, String context, int magic) {}
+
+  private record ContextValue(String tenant, String context) {}
+
+  private record ModeValue(Optional<String> subject, String mode) {}
 
   private record Signature(String barnabasCluster, long offset, int highestId) {}
 
@@ -51,7 +67,9 @@ public record SchemaRecord(String key, Optional<String> value) {
     value.put("subject", version.subject());
     value.put("version", version.version());
     value.put("id", version.id());
-    value.put("guid", version.guid().toString());
+    if (version.isGuidStored()) {
+      value.put("guid", version.guid().toString());
+    }
     value.putAll(version.content().fields());
     value.put("deleted", version.isDeleted());
     version.otherFields().ifPresent(json -> value.putAll(JsonObject.parse(json).fields()));
@@ -61,18 +79,65 @@ public record SchemaRecord(String key, Optional<String> value) {
   static SchemaVersion readVersion(VersionKey key, JsonObject value) {
     SchemaContent content = SchemaContent.read(value);
     JsonObject others = value.without(KNOWN_FIELDS);
+    Optional<UUID> md5 = md5In(value);
     return new SchemaVersion(
         key,
         value.integer("id").orElseThrow(() -> JsonObject.missing("id")),
-        value.string("guid").map(UUID::fromString).orElseGet(content::hash),
+        value.string("guid").map(UUID::fromString).or(() -> md5).orElseGet(content::hash),
+        value.has("guid"),
         content,
         value.bool("deleted").orElse(false),
         others.fields().isEmpty() ? Optional.empty() : Optional.of(others.text()));
   }
 
+  static int versionIn(JsonObject json) {
+    return json.integer("version")
+        .filter(each -> each > 0)
+        .orElseThrow(() -> JsonObject.missing("version"));
+  }
+
+  private static Optional<UUID> md5In(JsonObject value) {
+    return value.string(MD5).map(Base64.getDecoder()::decode).map(SchemaContent::guidOf);
+  }
+
+  /** The GUID that Confluent's registry has stored with a version. */
+  static Optional<UUID> md5Of(SchemaVersion version) {
+    return md5In(otherFieldsOf(version));
+  }
+
+  static Set<String> unknownFieldsOf(SchemaVersion version) {
+    return otherFieldsOf(version).without(RECORD_FIELDS).withoutEmptyFields().fields().keySet();
+  }
+
+  private static JsonObject otherFieldsOf(SchemaVersion version) {
+    return version.otherFields().map(JsonObject::parse).orElse(JsonObject.EMPTY);
+  }
+
+  /** A version's record with a mark that keeps it off the list of unsupported records. */
+  public static SchemaRecord accepted(SchemaVersion version) {
+    SchemaRecord plain = of(version);
+    return new SchemaRecord(
+        plain.key, plain.value.map(json -> JsonObject.parse(json).with(ACCEPTED, true).text()));
+  }
+
+  static boolean isAccepted(JsonObject value) {
+    return value.has(ACCEPTED);
+  }
+
   /** Deletes a version permanently. */
   public static SchemaRecord tombstone(VersionKey version) {
-    return new SchemaRecord(keyOf(version), Optional.empty());
+    return tombstone(keyOf(version));
+  }
+
+  public static SchemaRecord tombstone(String key) {
+    return new SchemaRecord(key, Optional.empty());
+  }
+
+  /** Adds or removes a context. Confluent's registry searches only those that have this record. */
+  public static SchemaRecord context(String name, boolean exists) {
+    return new SchemaRecord(
+        Json.of(new ContextKey(CONTEXT, RecordKey.TENANT, name, 0)),
+        exists ? Optional.of(Json.of(new ContextValue(RecordKey.TENANT, name))) : Optional.empty());
   }
 
   /** Soft-deletes a subject's versions up to this one. */
@@ -80,7 +145,7 @@ public record SchemaRecord(String key, Optional<String> value) {
     return new SchemaRecord(keyOf(DELETE_SUBJECT, last.subject()), Optional.of(Json.of(last)));
   }
 
-  /** Sets or removes the config of a subject, or the {@link Registry#GLOBAL} one. */
+  /** Sets or removes the config of a subject or a context. */
   public static SchemaRecord config(String subject, Optional<JsonObject> config) {
     return new SchemaRecord(keyOf(CONFIG, subject), config.map(JsonObject::text));
   }
@@ -88,7 +153,7 @@ public record SchemaRecord(String key, Optional<String> value) {
   /** Likewise for a mode. */
   public static SchemaRecord mode(String subject, Optional<String> mode) {
     return new SchemaRecord(
-        keyOf(MODE, subject), mode.map(each -> Json.of(new Mode(named(subject), each))));
+        keyOf(MODE, subject), mode.map(each -> Json.of(new ModeValue(named(subject), each))));
   }
 
   /**
@@ -99,8 +164,7 @@ public record SchemaRecord(String key, Optional<String> value) {
    */
   public static SchemaRecord signature(String clusterId, long offset, int highestId) {
     return new SchemaRecord(
-        Json.of(new NoopKey(NOOP, 0)),
-        Optional.of(Json.of(new Signature(clusterId, offset, highestId))));
+        noopKey(), Optional.of(Json.of(new Signature(clusterId, offset, highestId))));
   }
 
   /** Returns this, or throws an {@link IllegalArgumentException} if it would not be read back. */
@@ -112,6 +176,10 @@ public record SchemaRecord(String key, Optional<String> value) {
     return this;
   }
 
+  static String noopKey() {
+    return Json.of(new NoopKey(NOOP, 0));
+  }
+
   static String keyOf(VersionKey version) {
     return Json.of(new SchemaKey(SCHEMA, version.subject(), version.version(), 1));
   }
@@ -120,7 +188,8 @@ public record SchemaRecord(String key, Optional<String> value) {
     return Json.of(new SubjectKey(type, named(subject), 0));
   }
 
+  /** The default context as a whole is written as null. */
   private static Optional<String> named(String subject) {
-    return subject.equals(Registry.GLOBAL) ? Optional.empty() : Optional.of(subject);
+    return subject.isEmpty() ? Optional.empty() : Optional.of(subject);
   }
 }

@@ -6,6 +6,8 @@ import java.util.UUID;
 /**
  * One version of a subject.
  *
+ * @param isGuidStored whether its record has the GUID. Confluent's have none, and must not get one
+ *     when they are rewritten, because earlier releases compute another GUID for some of them
  * @param isDeleted whether it is soft-deleted. Its ID still resolves then
  * @param otherFields of its record, as a JSON object; empty if it has only those that are known
  */
@@ -13,6 +15,7 @@ public record SchemaVersion(
     VersionKey key,
     int id,
     UUID guid,
+    boolean isGuidStored,
     SchemaContent content,
     boolean isDeleted,
     Optional<String> otherFields) {
@@ -25,11 +28,19 @@ public record SchemaVersion(
     return key.version();
   }
 
+  public String context() {
+    return key.context();
+  }
+
+  public SchemaId schemaId() {
+    return new SchemaId(id, context());
+  }
+
   public SchemaVersion asDeleted() {
-    return new SchemaVersion(key, id, guid, content, true, otherFields);
+    return new SchemaVersion(key, id, guid, isGuidStored, content, true, otherFields);
   }
 
   SchemaVersion with(SchemaContent equal) {
-    return new SchemaVersion(key, id, guid, equal, isDeleted, otherFields);
+    return new SchemaVersion(key, id, guid, isGuidStored, equal, isDeleted, otherFields);
   }
 }

@@ -1,7 +1,11 @@
 package io.barnabas.schemas.state;
 
-/** Names one version of a subject. */
+/** Names one version of a {@link Subject#qualified} subject. */
 public record VersionKey(String subject, int version) implements Comparable<VersionKey> {
+  public String context() {
+    return Subject.of(subject).context();
+  }
+
   @Override
   public int compareTo(VersionKey other) {
     int bySubject = subject.compareTo(other.subject);

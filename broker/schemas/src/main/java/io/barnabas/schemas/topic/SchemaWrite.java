@@ -53,6 +53,7 @@ public record SchemaWrite(RestRequest request) implements OperationRequest<Schem
           new SchemaResponse(200, body),
           List.of(),
           deed.map(each -> new Change(each, what, detail, Errors.NONE)),
+          false,
           false);
     }
   }

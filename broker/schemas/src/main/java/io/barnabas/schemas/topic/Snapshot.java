@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
  * @param topicId zero while the topic does not exist
  * @param leaderEpoch of the last leader that has confirmed these records
  * @param batchEpoch that of the last batch, by which a leader tells whether its log differs
- * @param skippedRecords how many were malformed
+ * @param skippedRecords how many were malformed, or not served for another reason
  */
 public record Snapshot(
     Uuid topicId,

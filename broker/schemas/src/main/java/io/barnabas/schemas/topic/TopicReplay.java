@@ -2,10 +2,14 @@ package io.barnabas.schemas.topic;
 
 import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.schemas.state.UnsupportedRecord;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -20,12 +24,17 @@ final class TopicReplay {
   private static final Logger LOG = LoggerFactory.getLogger(TopicReplay.class);
 
   /** More than any registry's record. A small compressed batch could hold a far larger one. */
-  private static final int MAX_RECORD_BYTES = 16 << 20;
+  private static final int MAX_VALUE_BYTES = 16 << 20;
+
+  private static final int MAX_KEY_BYTES = 64 << 10;
+
+  /** So many unsupported records are logged each minute. */
+  private static final int MAX_LOGGED_RECORDS = 20;
 
   private final RegistryNode node;
   private final TopicClient client;
   private final long maxHeapBytes;
-  private final RareLog skipped;
+  private final RareLog unsupportedLog;
 
   /** Keeps its progress after a failure. */
   private Snapshot state = Snapshot.NO_TOPIC;
@@ -36,7 +45,8 @@ final class TopicReplay {
     this.node = node;
     this.client = client;
     this.maxHeapBytes = maxHeapBytes;
-    skipped = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 1);
+    unsupportedLog =
+        new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_RECORDS);
   }
 
   /** What has been read so far. It may lack records that an earlier snapshot had. */
@@ -138,29 +148,38 @@ final class TopicReplay {
           "its schemas need more than %s MiB, so give this node a larger heap"
               .formatted(maxHeapBytes >> 20));
     }
-    SchemaRecord read =
-        record.hasKey() && record.sizeInBytes() <= MAX_RECORD_BYTES
-            ? new SchemaRecord(
-                Utils.utf8(record.key()), Optional.ofNullable(record.value()).map(Utils::utf8))
-            : new SchemaRecord("", Optional.empty());
-    Registry after;
-    long skippedRecords = state.skippedRecords();
-    try {
-      after = state.registry().replay(read, record.offset());
-    } catch (IllegalArgumentException e) {
-      after = state.registry().skipping(read);
-      skippedRecords++;
-      if (skipped.isDue("")) {
-        LOG.warn(
-            "The schema registry skips the record at offset {} of {}. {}",
-            record.offset(),
-            SchemasTopic.NAME,
-            Printable.line(String.valueOf(e.getMessage()), 200));
-      }
-    }
+    List<UnsupportedRecord> unsupported = new ArrayList<>();
+    Registry after = replay(state.registry(), record, unsupported::add);
+    unsupported.forEach(this::log);
+    long skippedRecords =
+        state.skippedRecords() + unsupported.stream().filter(UnsupportedRecord::isSkipped).count();
     // Its batch's epoch is noted at the end of the batch. Until then no leader is asked about one.
     state =
         new Snapshot(
             state.topicId(), state.leaderEpoch(), record.offset() + 1, -1, after, skippedRecords);
+  }
+
+  private static Registry replay(
+      Registry before, Record record, Consumer<UnsupportedRecord> onUnsupported) {
+    String key =
+        record.hasKey() && record.keySize() <= MAX_KEY_BYTES ? Utils.utf8(record.key()) : "";
+    if (record.valueSize() > MAX_VALUE_BYTES) {
+      String reason = "Its value has more than %s MiB.".formatted(MAX_VALUE_BYTES >> 20);
+      return before.skipping(key, record.offset(), reason, onUnsupported);
+    }
+    Optional<String> value = Optional.ofNullable(record.value()).map(Utils::utf8);
+    return before.replay(new SchemaRecord(key, value), record.offset(), onUnsupported);
+  }
+
+  private void log(UnsupportedRecord record) {
+    if (unsupportedLog.isDue(record.key())) {
+      LOG.warn(
+          "The schema registry {} the record at offset {} of {}, with the key {}. {}",
+          record.isSkipped() ? "skips" : "does not support all of",
+          record.offset(),
+          SchemasTopic.NAME,
+          Printable.line(record.key(), 200),
+          Printable.line(record.reason()));
+    }
   }
 }

@@ -58,6 +58,6 @@ public final class KnownSchemas {
   }
 
   private static boolean has(Snapshot state, String subject, SchemaName schema) {
-    return schema.isOf(subject, state.registry().index());
+    return schema.isOf(subject, state.registry());
   }
 }

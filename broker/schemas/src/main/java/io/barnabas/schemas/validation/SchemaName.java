@@ -1,16 +1,39 @@
 package io.barnabas.schemas.validation;
 
+import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaIndex;
+import io.barnabas.schemas.state.SchemaIndex.Identified;
+import java.util.List;
 import java.util.UUID;
 
 /** How a record names its schema. */
 sealed interface SchemaName {
-  boolean isOf(String subject, SchemaIndex index);
+  /** The schemas that this can mean, in all contexts. */
+  List<Identified> schemasIn(SchemaIndex index);
+
+  /**
+   * Whether a topic with this subject takes the schema. Other contexts count only while the default
+   * one has neither the subject nor an alias, or a producer could evade its compatibility level.
+   */
+  default boolean isOf(String subject, Registry registry) {
+    List<Identified> schemas = schemasIn(registry.index());
+    if (anyIsOf(subject, schemas)) {
+      return true;
+    }
+    String target = registry.followingAlias(subject);
+    return target.equals(subject)
+        ? !registry.index().has(subject) && schemas.stream().anyMatch(it -> it.isOfName(subject))
+        : anyIsOf(target, schemas);
+  }
+
+  private static boolean anyIsOf(String subject, List<Identified> schemas) {
+    return schemas.stream().anyMatch(each -> each.versionIn(subject).isPresent());
+  }
 
   record Id(int id) implements SchemaName {
     @Override
-    public boolean isOf(String subject, SchemaIndex index) {
-      return index.byId(id).filter(each -> each.isOf(subject)).isPresent();
+    public List<Identified> schemasIn(SchemaIndex index) {
+      return index.byNumber(id).toList();
     }
 
     @Override
@@ -21,8 +44,8 @@ sealed interface SchemaName {
 
   record Guid(UUID guid) implements SchemaName {
     @Override
-    public boolean isOf(String subject, SchemaIndex index) {
-      return index.byGuid(guid).anyMatch(each -> each.isOf(subject));
+    public List<Identified> schemasIn(SchemaIndex index) {
+      return index.byGuid(guid);
     }
 
     @Override

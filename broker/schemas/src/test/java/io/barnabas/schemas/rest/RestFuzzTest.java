@@ -9,6 +9,7 @@ import io.barnabas.schemas.state.JsonObject;
 import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaIndex.Identified;
 import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.schemas.state.UnsupportedRecord;
 import io.barnabas.schemas.state.VersionKey;
 import io.barnabas.world.heap.HeapLease;
 import io.barnabas.world.simulated.seeds.Seeds;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Random requests and records, whole and damaged, against the endpoints and the replay alone. */
 class RestFuzzTest {
   private static final int STEPS = 250;
+  private static final ServiceState SERVICE = new ServiceState("cluster", true, true);
   private static final String DAMAGE = "\"\\{}[]:,/%?&=-+09eé\0\ud800";
 
   private static final List<String> SCHEMAS =
@@ -32,6 +34,8 @@ class RestFuzzTest {
           "'schema':'{\\'type\\':\\'fixed\\',\\'name\\':\\'F\\',\\'size\\':$N}',"
               + "'id':$N,'version':$N",
           "'schema':'{\\'type\\':\\'fixed\\',\\'name\\':\\'F\\',\\'size\\':$N}'",
+          "'metadata':{'properties':{'major':$N,'confluent:version':$N}}",
+          "'schema':'\\'int\\'','ruleSet':{'domainRules':[{'name':'r$N','type':'CEL'}]}",
           "'schema':'[\\'null\\',\\'F\\']',"
               + "'references':[{'name':'F','subject':'$S','version':$N}]");
 
@@ -48,6 +52,13 @@ class RestFuzzTest {
           "DELETE /config/$S ",
           "DELETE /mode/$S ",
           "PUT /config/$S {'compatibility':'NONE','normalize':$B}",
+          "PUT /config/$S {'alias':'$S'}",
+          "PUT /config/$S {'alias':null,'compatibilityGroup':'major','validateFields':$B}",
+          "PUT /config/$S {'overrideRuleSet':{'domainRules':[{'name':'r$N','type':'CEL'}]}}",
+          "PUT /contexts/c/config {'defaultMetadata':{'tags':{'a':['t$N']}}}",
+          "DELETE /contexts/c ",
+          "GET /subjects/$S/metadata?key=major&value=$N ",
+          "GET /schemas/ids/$N?subject=$S&format=resolved ",
           "PUT /mode/$S?force=$B {'mode':'IMPORT'}",
           "GET /schemas?deleted=$B&latestOnly=$B&offset=$N&limit=$N ",
           "GET /schemas/ids/$N/versions ",
@@ -59,7 +70,7 @@ class RestFuzzTest {
         .matcher(template.replace("$X", SCHEMAS.get(random.nextInt(SCHEMAS.size()))))
         .replaceAll(found ->
             switch (found.group()) {
-              case "$S" -> "s" + random.nextInt(3);
+              case "$S" -> (random.nextInt(3) == 0 ? ":.c:s" : "s") + random.nextInt(3);
               case "$N" -> "" + (1 + random.nextInt(3));
               default -> "" + random.nextBoolean();
             })
@@ -83,13 +94,15 @@ class RestFuzzTest {
     }
     try {
       Target target =
-          Routes.find(
-              new RestRequest(
-                  new SchemaRequest(parts[0], parts[1], parts[2]), random.nextBoolean()));
-      SchemaParser parser = new SchemaParser(registry.index(), forms, HeapLease.unlimited());
+          Routes.followingAlias(
+              Routes.find(
+                  new RestRequest(
+                      new SchemaRequest(parts[0], parts[1], parts[2]), random.nextBoolean())),
+              registry);
+      SchemaParser parser = new SchemaParser(registry.index(), forms, HeapLease.unlimited(), true);
       return target
           .endpoint()
-          .apply(new RestCall(target, registry, true, new SubjectAcls(Access.UNLIMITED), parser))
+          .apply(new RestCall(target, registry, SERVICE, new SubjectAcls(Access.UNLIMITED), parser))
           .records();
     } catch (RestException refusal) {
       assertThat(JsonObject.parse(refusal.response().body()).string("message").orElseThrow())
@@ -152,9 +165,10 @@ class RestFuzzTest {
       Registry whole = replayed(Registry.EMPTY, log);
       Registry rest = replayed(Registry.EMPTY, compacted(log, random.nextInt(log.size() + 1)));
       assertThat(whole.highestId()).as(Seeds.replayOptions(seed)).isPositive();
-      assertThat(List.of(rest.index(), rest.configs(), rest.modes()))
+      assertThat(List.of(rest.index(), rest.configs(), rest.modes(), rest.contexts()))
           .as(Seeds.replayOptions(seed))
-          .isEqualTo(List.of(whole.index(), whole.configs(), whole.modes()));
+          .isEqualTo(List.of(whole.index(), whole.configs(), whole.modes(), whole.contexts()));
+      assertThat(whole.unsupported().listed()).as(Seeds.replayOptions(seed)).isEmpty();
     }
   }
 
@@ -168,15 +182,17 @@ class RestFuzzTest {
             random.nextInt(3) == 0
                 ? new SchemaRecord(damaged(each.key(), random), each.value())
                 : new SchemaRecord(each.key(), each.value().map(text -> damaged(text, random)));
-        try {
-          registry = registry.replay(record, 0);
-        } catch (IllegalArgumentException _) {
-          registry = registry.skipping(record);
-        }
+        registry = registry.replay(record, 0);
       }
       for (VersionKey key : registry.index().versions().keySet()) {
         registry = registry.replay(SchemaRecord.tombstone(key), 0);
       }
+      for (UnsupportedRecord each : registry.unsupported().listed().values()) {
+        registry = registry.replay(SchemaRecord.tombstone(each.key()), 0);
+      }
+      assertThat(registry.unsupported())
+          .as(Seeds.replayOptions(seed))
+          .isEqualTo(Registry.EMPTY.unsupported());
       assertThat(registry.index()).as(Seeds.replayOptions(seed)).isEqualTo(Registry.EMPTY.index());
     }
   }

@@ -23,7 +23,7 @@ class KnownBugsTest {
 
   @Test
   void metadataAndRulesAreTakenKeptAndInherited() {
-    String rules = "'ruleSet':{'domainRules':[{'name':'mask'}]}";
+    String rules = "'ruleSet':{'domainRules':[{'name':'mask','type':'CEL'}]}";
     Rest.run(rest -> {
       int plain = rest.register("a", record("x"), "'metadata':null", "'ruleSet':null", "'later':1");
       int withRules =
@@ -31,7 +31,7 @@ class KnownBugsTest {
       assertThat(withRules).isNotEqualTo(plain);
       assertThat(rest.register("b", record("x"))).isEqualTo(withRules);
       rest.register("b", record("x", "y?"));
-      assertThat(rest.ok("GET /subjects/b/versions/2")).contains(rules, "'owner':'ann'");
+      assertThat(rest.ok("GET /subjects/b/versions/2")).contains("'name':'mask'", "'owner':'ann'");
     });
   }
 

@@ -93,11 +93,9 @@ class OtherRegistryTest {
       rest.produce(
           "{'keytype':'SCHEMA','subject':'x','version':1,'magic':1}",
           schema("<a/>", "'schemaType':'XML','id':20"));
-      rest.produceVersion(":.team:a", 1, 3, "'string'", false);
-      rest.produceVersion("b", 1, 3, "'bytes'", false);
       rest.ok(TAKE_OVER, READWRITE);
 
-      assertThat(rest.ok("GET /subjects")).isEqualTo("['a','b']");
+      assertThat(rest.ok("GET /subjects")).isEqualTo("['a']");
       assertThat(rest.ok("GET /schemas/ids/3")).isEqualTo("{'schema':''int''}");
       assertThat(rest.register("c", "'long'")).isEqualTo(21);
       rest.ok("PUT /config", "{'compatibility':'NONE'}");
@@ -108,7 +106,7 @@ class OtherRegistryTest {
           .anyMatch(each -> each.endsWith("{'compatibilityLevel':'NONE','later':2}"))
           .anyMatch(each -> each.endsWith("'deleted':true,'later':[1]}"));
       assertThat(rest.cluster().parts(1).schemas().orElseThrow().get().skippedRecords())
-          .isEqualTo(2);
+          .isEqualTo(3);
     });
   }
 

@@ -148,6 +148,52 @@ class RegistrySecurityTest {
         });
   }
 
+  @Test
+  void contextsAliasesAndReferencesGiveNoFurtherAccess() {
+    String reference = "'references':[{'name':'R','subject':'money','version':%s}]";
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SECURED,
+        cluster -> {
+          Rest ann = as(new Rest(cluster, 1), "ann:a");
+          Rest bob = as(new Rest(cluster, 1), "bob:b");
+          allowBob(cluster, AclOperation.WRITE);
+          allowBob(cluster, AclOperation.ALTER_CONFIGS);
+          ann.register(":.eu:money", record("x"));
+          ann.register(":.eu:money", record("x", "y?"));
+          int id = ann.register(":.eu:orders-value", "['R']", reference.formatted(1));
+          int secret = ann.register(":.hr:salaries-value", "'int'");
+
+          assertThat(bob.register(":.eu:orders-value", "['R']", reference.formatted(1)))
+              .isEqualTo(id);
+          bob.ok("POST /subjects/:.eu:orders-value", schema("['R']", reference.formatted(1)));
+          bob.ok("POST /subjects/:.eu:money", schema(record("x")));
+          bob.refused(40301, "POST /subjects/:.eu:money", schema(record("x", "y?")));
+          for (int version : List.of(2, -1)) {
+            bob.refused(
+                40301,
+                "POST /subjects/:.eu:orders-value",
+                schema("['R']", reference.formatted(version)));
+          }
+
+          assertThat(bob.ok("GET /subjects")).isEqualTo("[':.eu:orders-value']");
+          assertThat(bob.ok("GET /contexts")).isEqualTo("['.','.eu']");
+          bob.refused(40301, "GET /contexts/hr/schemas/ids/" + secret);
+          bob.refused(40301, "GET /subjects/salaries-value/versions/1");
+          bob.refused(40301, "PUT /contexts/eu/config", "{'compatibility':'NONE'}");
+          bob.refused(40301, "DELETE /contexts/eu");
+          bob.refused(40301, "DELETE /unsupported/0");
+
+          String alias = "{'alias':':.hr:salaries-value'}";
+          bob.refused(40301, "PUT /config/orders-key", alias);
+          ann.ok("PUT /config/orders-key", alias);
+          bob.refused(40301, "GET /subjects/orders-key/versions/1");
+          bob.refused(40301, "POST /subjects/orders-key/versions", schema("'long'"));
+        });
+  }
+
   private static List<String> audit(SimulatedCluster cluster) throws Exception {
     try (TestClient client = cluster.peer(1)) {
       Uuid topic = cluster.newest().topicByName("audit").orElseThrow().id();

@@ -124,7 +124,7 @@ record Rest(SimulatedCluster cluster, int node, List<String> headers) {
   /** Returns the ID. */
   int register(String subject, String text, String... more) throws IOException {
     String response = ok("POST /subjects/" + subject + "/versions", schema(text, more));
-    return JsonObject.parse(json(response)).integer("id").orElseThrow();
+    return Integer.parseInt(response.replaceFirst("^\\{'id':([0-9]+).*", "$1"));
   }
 
   void level(String subject, String level) throws IOException {
@@ -153,14 +153,24 @@ record Rest(SimulatedCluster cluster, int node, List<String> headers) {
     }
   }
 
-  void produceVersion(String subject, int version, int id, String text, boolean isDeleted)
+  void produceVersion(
+      String subject, int version, int id, String text, boolean isDeleted, String... more)
       throws IOException {
+    String fields =
+        "'subject':'%s','version':%s,'id':%s,'deleted':%s"
+            .formatted(subject, version, id, isDeleted);
     produce(
         "{'keytype':'SCHEMA','subject':'%s','version':%s,'magic':1}".formatted(subject, version),
-        schema(
-            text,
-            "'subject':'%s','version':%s,'id':%s,'deleted':%s"
-                .formatted(subject, version, id, isDeleted)));
+        schema(text, Stream.concat(Stream.of(fields), Stream.of(more)).toArray(String[]::new)));
+  }
+
+  void produceConfig(String subject, String value) throws IOException {
+    produce("{'keytype':'CONFIG','subject':'%s','magic':0}".formatted(subject), value);
+  }
+
+  /** Returns the response. */
+  String takeOver() throws IOException {
+    return ok("PUT /mode?force=true", "{'mode':'READWRITE'}");
   }
 
   /** The topic's records as "key value", with single quotes. */

@@ -58,11 +58,23 @@ class RestApiTest {
           .contains(
               "BACKWARD", "version 1", "price", "READER_FIELD_MISSING_DEFAULT_VALUE", "default");
       assertThat(rest.refused(422, REGISTER, "{'schema':1}")).contains("schema must be a string");
-      assertThat(rest.refused(422, REGISTER, schema("'int'", "'schemaType':'XML'")))
+      assertThat(rest.refused(42201, REGISTER, schema("'int'", "'schemaType':'XML'")))
           .contains("schemaType");
-      assertThat(rest.refused(422, "PUT /config", "{'alias':'b'}")).contains("alias");
-      assertThat(rest.refused(42208, "GET /subjects/:.team:a/versions")).contains("no contexts");
+      assertThat(rest.refused(422, "PUT /config", "{'aliasForDeks':'b'}")).contains("aliasForDeks");
+      assertThat(
+              rest.ok("POST /compatibility/subjects/a/versions?verbose=true", schema("'nothing'")))
+          .startsWith("{'is_compatible':false,'messages':['")
+          .contains("nothing");
+      rest.refused(42201, "POST /compatibility/subjects/a/versions", schema("'nothing'"));
       rest.refused(42201, REGISTER, schema("{'type':'nothing'}"));
+      rest.refused(40403, "POST /subjects/a", schema("{'type':'nothing'}"));
+      String ofAvro = "'references':[{'name':'R','subject':'a','version':1}]";
+      assertThat(
+              rest.refused(
+                  42201, "POST /subjects/j/versions", schema("{}", "'schemaType':'JSON'", ofAvro)))
+          .contains("AVRO");
+      rest.refused(40409, "GET /mode/unknown");
+      rest.refused(42203, "PUT /config", "{'compatibilityLevel':'FULL'}");
       rest.refused(42203, "PUT /config", "{'compatibility':'SIDEWAYS'}");
       rest.refused(42208, "PUT /config//", "{'compatibility':'NONE'}");
       rest.refused(413, REGISTER, " ".repeat(3 << 20));
@@ -93,12 +105,66 @@ class RestApiTest {
       rest.ok("DELETE /subjects/r/versions/1");
       rest.refused(40406, "DELETE /subjects/r/versions/1");
       rest.refused(42206, "DELETE /subjects/r/versions/1?permanent=true");
-      rest.refused(40408, "GET /config/r");
       rest.refused(
           42201,
           REGISTER,
           schema("['R']", "'references':[{'name':'R','subject':'r','version':1}]"));
       assertThat(rest.ok("GET /subjects?deleted=true&offset=1&limit=1")).isEqualTo("['r']");
+    });
+  }
+
+  @Test
+  void aSubjectKeepsItsLevelUntilItIsDeletedPermanently() {
+    Rest.run(rest -> {
+      for (String deletion : List.of("DELETE /subjects/a", "DELETE /subjects/a/versions/1")) {
+        rest.register("a", "'int'");
+        rest.level("a", "FULL_TRANSITIVE");
+        rest.ok(deletion);
+        assertThat(rest.ok("GET /config/a")).contains("FULL_TRANSITIVE");
+        rest.ok(deletion + "?permanent=true");
+        rest.refused(40408, "GET /config/a");
+      }
+    });
+  }
+
+  @Test
+  void aGeneratedClassFindsTheVersionWhoseReferencesItInlines() {
+    String inlined = "['null'," + record("x") + "]";
+    Rest.run(rest -> {
+      rest.register("r", record("x"));
+      int id =
+          rest.register(
+              "a", "['null','R']", "'references':[{'name':'R','subject':'r','version':1}]");
+      assertThat(rest.ok("POST /subjects/a", schema(inlined))).contains("'version':1,");
+      assertThat(rest.register("a", inlined)).isEqualTo(id);
+      rest.refused(40403, "POST /subjects/a", schema("['null'," + record("y") + "]"));
+      assertThat(rest.ok("GET /schemas/ids/" + id + "/schema?format=resolved")).isEqualTo(inlined);
+    });
+  }
+
+  @Test
+  void anInvalidNameNeedsTheSwitchUnlessTheSubjectHasIt() {
+    String named = "{'type':'enum','name':'E','namespace':'%s','symbols':[%s]}";
+    Rest.run(rest -> {
+      rest.produceVersion("a", 1, 1, named.formatted("shop-db", "'A'"), false);
+      rest.takeOver();
+      rest.register("a", named.formatted("shop-db", "'A','B'"));
+      String other = schema(named.formatted("my-server", "'A'"));
+      rest.refused(42201, "POST /subjects/b/versions", other);
+      rest.ok("PUT /config/b", "{'validateNewSchemas':false}");
+      rest.ok("POST /subjects/b/versions", other);
+    });
+  }
+
+  @Test
+  void toolsCanIdentifyTheRegistryAndResetItsMode() {
+    Rest.run(rest -> {
+      assertThat(rest.ok("GET /v1/metadata/id"))
+          .contains("'kafka-cluster':'" + rest.cluster().newest().clusterId() + "'");
+      assertThat(rest.ok("GET /v1/metadata/version")).contains("'version':", "'commitId':");
+      rest.ok("PUT /mode", "{'mode':'READONLY'}");
+      assertThat(rest.ok("DELETE /mode")).isEqualTo("{'mode':'READONLY'}");
+      assertThat(rest.ok("DELETE /mode")).isEqualTo("{'mode':'READWRITE'}");
     });
   }
 
@@ -133,7 +199,7 @@ class RestApiTest {
     Rest.run(rest -> {
       String guid = "ef524ea1-b91e-7317-3d93-8ade36c1db32";
       assertThat(rest.asNewClient().ok(REGISTER, schema("'int'")))
-          .isEqualTo("{'id':1,'version':1,'guid':'" + guid + "'}");
+          .startsWith("{'id':1,'version':1,'guid':'" + guid + "',");
       assertThat(rest.ok("GET /schemas/guids/" + guid)).isEqualTo("{'schema':''int''}");
       rest.refused(40403, "GET /schemas/guids/none");
     });
@@ -175,8 +241,8 @@ class RestApiTest {
               "{'keytype':'MODE','subject':'a','magic':0} {'subject':'a','mode':'READWRITE'}",
               "{'keytype':'DELETE_SUBJECT','subject':'a','magic':0}"
                   + " {'subject':'a','version':1}",
-              "{'keytype':'MODE','subject':'a','magic':0} null",
-              key + "null");
+              key + "null",
+              "{'keytype':'MODE','subject':'a','magic':0} null");
     });
   }
 

@@ -9,6 +9,7 @@ import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.reports.schemas.SchemaStats;
 import io.barnabas.schemas.state.JsonObject;
+import io.barnabas.world.simulated.fixtures.Page;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,6 +81,25 @@ class SchemaValidationTest {
 
   private static byte[] framed(int id) {
     return ByteBuffer.allocate(6).put((byte) 0).putInt(id).array();
+  }
+
+  @Test
+  void anotherContextCountsOnlyWithoutADefaultSubjectOrThroughAnAlias() {
+    run(
+        Map.of(VALUES, "refuse"),
+        fixture -> {
+          Rest rest = fixture.rest();
+          int eu = rest.register(":.eu:orders-value", "'int'");
+          assertThat(fixture.outcome(framed(eu))).isEqualTo(Errors.NONE);
+          int plain = rest.register("orders-value", "'long'");
+          int us = rest.register(":.us:orders-value", "'string'");
+          assertThat(fixture.outcome(framed(us))).isEqualTo(Errors.INVALID_RECORD);
+          assertThat(fixture.outcome(framed(eu))).isEqualTo(Errors.INVALID_RECORD);
+          rest.ok("PUT /config/orders-value", "{'alias':':.eu:orders-value'}");
+          assertThat(fixture.outcome(framed(eu))).isEqualTo(Errors.NONE);
+          assertThat(fixture.outcome(framed(plain))).isEqualTo(Errors.NONE);
+          assertThat(fixture.outcome(framed(us))).isEqualTo(Errors.INVALID_RECORD);
+        });
   }
 
   @Test
@@ -239,8 +259,8 @@ class SchemaValidationTest {
   }
 
   private static UUID guid(Rest rest, String subject, String text) throws IOException {
-    String response =
-        rest.asNewClient().ok("POST /subjects/" + subject + "/versions", schema(text));
-    return UUID.fromString(JsonObject.parse(Rest.json(response)).string("guid").orElseThrow());
+    Page response =
+        rest.asNewClient().send("POST /subjects/" + subject + "/versions", schema(text));
+    return UUID.fromString(JsonObject.parse(response.body()).string("guid").orElseThrow());
   }
 }

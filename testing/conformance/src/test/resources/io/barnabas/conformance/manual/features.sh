@@ -9,6 +9,8 @@ run <<files: cordoned.log.dirs...>> <<files: cluster disks...>>
 
 run <<schemas: orders-value/versions>>
 shows '"id":1'
+run <<schemas: defaultMetadata>> <<schemas: 8081/unsupported>>
+shows '"count":0'
 curl --silent -X DELETE localhost:8081/subjects/orders-value
 order='{"type":"record","name":"Order","fields":[{"name":"id","type":"long"},{"name":"placed","type":{"type":"long","logicalType":"timestamp-millis"}}%s]}'
 printf "$order" '' >first.avsc

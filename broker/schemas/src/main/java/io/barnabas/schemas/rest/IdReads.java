@@ -1,0 +1,153 @@
+package io.barnabas.schemas.rest;
+
+import io.barnabas.schemas.state.SchemaId;
+import io.barnabas.schemas.state.SchemaIndex.Identified;
+import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.Subject;
+import io.barnabas.schemas.state.VersionKey;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The endpoints that read a schema by its ID or its GUID. */
+final class IdReads {
+  private record IdInContext(String context, int id) {}
+
+  private IdReads() {}
+
+  static Outcome byId(RestCall call) {
+    Identified schema = identified(call);
+    Optional<VersionKey> asked = schema.versionIn(inContextOf(schema, askedSubject(call)));
+    Map<String, Object> fields = fields(call, schema, asked);
+    if (call.flag("fetchMaxId")) {
+      fields.put("maxId", call.registry().highestId());
+    }
+    return Outcome.of(fields).fixed(isFixed(call, schema));
+  }
+
+  static Outcome textById(RestCall call) {
+    Identified schema = identified(call);
+    return Outcome.ofText(call.text(schema.id().context(), schema.content()))
+        .fixed(isFixed(call, schema));
+  }
+
+  /** Whether no later record can make the request mean another context's schema. */
+  private static boolean isFixed(RestCall call, Identified schema) {
+    Subject asked = askedSubject(call);
+    return !searchesContexts(asked) || schema.versionIn(asked.qualified()).isPresent();
+  }
+
+  private static String inContextOf(Identified schema, Subject subject) {
+    return new Subject(schema.id().context(), subject.name()).qualified();
+  }
+
+  /** Outside the default context, a client needs a subject to resolve the schema's references. */
+  private static Map<String, Object> fields(
+      RestCall call, Identified schema, Optional<VersionKey> asked) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    Stream<VersionKey> others =
+        schema.id().context().equals(Subject.DEFAULT_CONTEXT)
+            ? Stream.of()
+            : schema.usedBy().stream();
+    Stream.concat(asked.stream(), others)
+        .filter(each -> call.target().request().takesNewFields())
+        .filter(each -> call.acls().shows(each.subject()))
+        .findFirst()
+        .ifPresent(version -> {
+          fields.put("subject", version.subject());
+          fields.put("version", version.version());
+        });
+    fields.putAll(call.fields(schema.id().context(), schema.content(), schema.guid()));
+    return fields;
+  }
+
+  /** The whole default context, unless the parameter names a subject or another context. */
+  private static Subject askedSubject(RestCall call) {
+    Subject named = call.target().subjectParameter("subject");
+    return Subject.of(call.registry().followingAlias(named.qualified()));
+  }
+
+  private static boolean searchesContexts(Subject asked) {
+    return asked.isInDefaultContext() && !asked.isWholeContext();
+  }
+
+  private static Identified identified(RestCall call) {
+    int number =
+        Target.natural(call.target().variables().getOrDefault("id", ""))
+            .orElseThrow(Routes::noSuchPath);
+    Subject asked = askedSubject(call);
+    List<Identified> ofName =
+        searchesContexts(asked)
+            ? call.index().byNumber(number).filter(each -> each.isOfName(asked.name())).toList()
+            : List.of();
+    Identified schema =
+        ofName.stream()
+            .findFirst()
+            .or(() -> call.index().byId(new SchemaId(number, asked.context())))
+            .orElseThrow(() -> ErrorCode.NO_SUCH_SCHEMA.because("Schema %s not found", number));
+    var _ = call.acls().requireAny(List.of(schema));
+    if (!schema.id().context().equals(Subject.DEFAULT_CONTEXT)
+        && ofName.stream().anyMatch(each -> !each.guid().equals(schema.guid()))) {
+      throw ErrorCode.INVALID_SUBJECT.because(
+          "The ID %s stands for different schemas of '%s' in the contexts %s. Name the context.",
+          number,
+          asked.name(),
+          ofName.stream().map(each -> each.id().context()).collect(Collectors.joining(", ")));
+    }
+    return schema;
+  }
+
+  static Outcome subjectsOfId(RestCall call) {
+    return call.list(usersOfId(call).map(VersionKey::subject).distinct(), each -> each);
+  }
+
+  static Outcome versionsOfId(RestCall call) {
+    return call.list(usersOfId(call), each -> each);
+  }
+
+  private static Stream<VersionKey> usersOfId(RestCall call) {
+    return call.index()
+        .all(identified(call).usedBy(), call.flag("deleted"))
+        .map(SchemaVersion::key)
+        .filter(each -> call.acls().shows(each.subject()));
+  }
+
+  static Outcome byGuid(RestCall call) {
+    Identified schema = call.acls().requireAny(withGuid(call));
+    return Outcome.of(fields(call, schema, Optional.empty())).fixed(true);
+  }
+
+  static Outcome idsOfGuid(RestCall call) {
+    List<Identified> found = withGuid(call);
+    var _ = call.acls().requireAny(found);
+    return call.list(
+        found.stream().filter(call.acls()::shows),
+        each -> new IdInContext(each.id().context(), each.id().number()));
+  }
+
+  /** Those of the default context are first. */
+  private static List<Identified> withGuid(RestCall call) {
+    String given = call.target().variables().getOrDefault("guid", "");
+    List<Identified> found =
+        guid(given).map(call.index()::byGuid).orElse(List.of()).stream()
+            .sorted(Comparator.comparing(each -> each.id().context()))
+            .toList();
+    if (found.isEmpty()) {
+      throw ErrorCode.NO_SUCH_SCHEMA.because("Schema %s not found", given);
+    }
+    return found;
+  }
+
+  private static Optional<UUID> guid(String text) {
+    try {
+      return Optional.of(UUID.fromString(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.barnabas.schemas.rest;
+
+import io.barnabas.schemas.state.DataContract;
+import io.barnabas.schemas.state.SchemaVersion;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** The endpoints that find a subject's version by its schema or its metadata. */
+final class Lookups {
+  private Lookups() {}
+
+  /** Serializers look up each import too, so a version may be found through its referrers' ACLs. */
+  static Outcome bySchema(RestCall call) {
+    String subject = call.subjectInAnyContext();
+    boolean withDeleted = call.flag("deleted");
+    Predicate<SchemaVersion> isReadable = each -> call.mayRead(each.key());
+    if (call.index().newestOf(subject, withDeleted).noneMatch(isReadable)) {
+      call.acls().require(AclOperation.DESCRIBE, subject);
+    }
+    Submission submission = Submission.of(call, subject, call.body());
+    var _ = call.latest(subject, withDeleted);
+    Optional<SchemaVersion> found;
+    try {
+      found =
+          find(submission, isReadable, false)
+              .or(() ->
+                  withDeleted
+                      ? find(submission, isReadable.and(SchemaVersion::isDeleted), true)
+                      : Optional.empty());
+    } catch (RestException e) {
+      throw e.code() == ErrorCode.INVALID_SCHEMA
+          ? ErrorCode.NO_SUCH_SCHEMA.because("Schema not found. %s", String.valueOf(e.getMessage()))
+          : e;
+    }
+    if (found.isEmpty()) {
+      call.acls().require(AclOperation.DESCRIBE, subject);
+    }
+    return response(call, found);
+  }
+
+  /** Prefers the version that a registration would return. */
+  private static Optional<SchemaVersion> find(
+      Submission submission, Predicate<SchemaVersion> wanted, boolean withDeleted) {
+    return submission
+        .findConfigured(wanted, withDeleted)
+        .or(() -> submission.find(wanted, withDeleted));
+  }
+
+  /** The newest version that has all the properties which the pairs of key and value name. */
+  static Outcome byMetadata(RestCall call) {
+    String subject = call.subjectInAnyContext();
+    call.acls().require(AclOperation.DESCRIBE, subject);
+    List<String> keys = call.target().parameters("key");
+    List<String> values = call.target().parameters("value");
+    if (keys.size() != values.size()) {
+      throw ErrorCode.BAD_REQUEST.because("Give one parameter value for each parameter key.");
+    }
+    Predicate<DataContract> matches =
+        contract ->
+            contract.metadata().isPresent()
+                && IntStream.range(0, keys.size())
+                    .allMatch(
+                        i -> contract.property(keys.get(i)).equals(Optional.of(values.get(i))));
+    boolean withDeleted = call.flag("deleted");
+    var _ = call.latest(subject, withDeleted);
+    return response(
+        call,
+        call.index()
+            .newestOf(subject, withDeleted)
+            .filter(each -> matches.test(each.content().contract()))
+            .findFirst());
+  }
+
+  private static Outcome response(RestCall call, Optional<SchemaVersion> found) {
+    return Outcome.of(
+        call.fields(found.orElseThrow(() -> ErrorCode.NO_SUCH_SCHEMA.because("Schema not found"))));
+  }
+}

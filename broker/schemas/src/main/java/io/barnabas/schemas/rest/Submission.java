@@ -1,0 +1,145 @@
+package io.barnabas.schemas.rest;
+
+import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.schemas.state.Config;
+import io.barnabas.schemas.state.DataContract;
+import io.barnabas.schemas.state.JsonObject;
+import io.barnabas.schemas.state.Reference;
+import io.barnabas.schemas.state.SchemaContent;
+import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.Subject;
+import io.barnabas.schemas.state.VersionKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * A schema that a client has sent for a subject. The subject has it already if a version has the
+ * same normalized form, so no client's spelling makes a new one.
+ *
+ * @param content with a number for each reference's version
+ * @param config the one in effect for the subject
+ */
+record Submission(RestCall call, String subject, SchemaContent content, Config config) {
+  /** Throws a {@link RestException} if the body is invalid, or a reference may not be read. */
+  static Submission of(RestCall call, String subject, JsonObject body) {
+    if (RestCall.read(() -> body.string("schemaType")).filter(Submission::isUnknown).isPresent()) {
+      throw ErrorCode.INVALID_SCHEMA.because(
+          "The field schemaType must be AVRO, PROTOBUF or JSON.");
+    }
+    SchemaContent sent = RestCall.read(() -> SchemaContent.read(body));
+    String context = Subject.of(subject).context();
+    List<Reference> references =
+        sent.references().stream().map(each -> resolved(call, context, each)).toList();
+    return new Submission(
+        call, subject, sent.with(sent.text(), references), call.registry().configInEffect(subject));
+  }
+
+  private static boolean isUnknown(String type) {
+    return Stream.of(SchemaType.values()).map(SchemaType::name).noneMatch(type::equals);
+  }
+
+  private static Reference resolved(RestCall call, String context, Reference sent) {
+    VersionKey target = sent.target(context);
+    RestCall.requireValid(target.subject());
+    // The leader may resolve "latest" to a newer version, so that needs the subject's own ACL.
+    if (sent.version() == RestCall.LATEST || !call.mayRead(target)) {
+      call.acls().require(AclOperation.DESCRIBE, target.subject());
+    }
+    int version =
+        sent.version() != RestCall.LATEST
+            ? sent.version()
+            : call.index()
+                .newestOf(target.subject(), false)
+                .findFirst()
+                .orElseThrow(() -> SchemaParser.missing(sent))
+                .version();
+    String stored = context.equals(Subject.DEFAULT_CONTEXT) ? target.subject() : sent.subject();
+    return new Reference(sent.name(), stored, version);
+  }
+
+  String context() {
+    return Subject.of(subject).context();
+  }
+
+  /** The subject's versions that are not deleted, the newest first. */
+  Stream<SchemaVersion> versions() {
+    return call.index().newestOf(subject, false);
+  }
+
+  boolean normalizes() {
+    return call.flag("normalize") || config.normalizes();
+  }
+
+  /** The metadata and the rules that a new version gets, from the client, the latest and config. */
+  DataContract contractOfNewVersion() {
+    DataContract own = content.contract();
+    return config.applyTo(
+        versions()
+            .findFirst()
+            .map(latest -> own.inheriting(latest.content().contract()))
+            .orElse(own));
+  }
+
+  /**
+   * The newest version that has this schema, and all that the config would add to it now. A new
+   * overriding rule therefore leads to a new version, even for a schema that the subject has.
+   */
+  Optional<SchemaVersion> findConfigured(Predicate<SchemaVersion> wanted, boolean withDeleted) {
+    return find(wanted, withDeleted, config::applyTo);
+  }
+
+  /** The newest version that has this schema, whatever the config is. */
+  Optional<SchemaVersion> find(Predicate<SchemaVersion> wanted, boolean withDeleted) {
+    return find(wanted, withDeleted, UnaryOperator.identity());
+  }
+
+  /** Absent metadata and rules match any. */
+  private Optional<SchemaVersion> find(
+      Predicate<SchemaVersion> wanted, boolean withDeleted, UnaryOperator<DataContract> complete) {
+    DataContract own = content.contract();
+    List<SchemaVersion> candidates =
+        call.index()
+            .newestOf(subject, withDeleted)
+            .filter(wanted)
+            .filter(each -> each.content().type() == content.type())
+            .filter(each -> {
+              DataContract stored = each.content().contract();
+              return complete.apply(own.inheriting(stored)).isEquivalentTo(stored);
+            })
+            .toList();
+    List<SchemaVersion> named =
+        candidates.stream().filter(each -> own.namesVersion(each.version())).toList();
+    return withSchema(named).or(() -> withSchema(candidates));
+  }
+
+  /** Tries the cheapest and most exact comparison first. */
+  private Optional<SchemaVersion> withSchema(List<SchemaVersion> candidates) {
+    SchemaContent schema = content.withoutContract();
+    return candidates.stream()
+        .filter(each -> each.content().withoutContract().equals(schema))
+        .findFirst()
+        .or(() -> withForm(SchemaForm.NORMALIZED, candidates))
+        .or(() ->
+            withForm(SchemaForm.GENERATED, candidates.stream().filter(this::mayBeSource).toList()));
+  }
+
+  /**
+   * Whether generated code could spell this version as the client has. Avro's classes inline their
+   * references. Protobuf's descriptors move map entries, which only normalizing clients ignore.
+   */
+  private boolean mayBeSource(SchemaVersion version) {
+    return content.type() == SchemaType.AVRO
+        ? content.references().isEmpty() && !version.content().references().isEmpty()
+        : content.type() == SchemaType.PROTOBUF && normalizes();
+  }
+
+  private Optional<SchemaVersion> withForm(SchemaForm form, List<SchemaVersion> candidates) {
+    return candidates.isEmpty()
+        ? Optional.empty()
+        : call.parser().firstWithSameForm(form, context(), content, candidates);
+  }
+}

@@ -1,0 +1,79 @@
+package io.barnabas.clusters.schemas;
+
+import static io.barnabas.clusters.schemas.Rest.record;
+import static io.barnabas.clusters.schemas.Rest.schema;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Records of another registry that are not served in full. */
+class UnsupportedRecordsTest {
+  private static final String NONE = "{'count':0,'records':[]}";
+
+  @Test
+  void aSecondSchemaWithAnIdIsSkippedAndNeverBecomesTheFirst() {
+    Rest.run(rest -> {
+      rest.produceVersion("prices", 1, 7, record("cents"), false);
+      rest.produceVersion("visits", 1, 7, record("user"), false);
+      String spelled = "{'name':'R', 'type':'record','fields':[{'type':'int','name':'cents'}]}";
+      rest.produceVersion("costs", 1, 7, spelled, false);
+      assertThat(rest.ok("GET /subjects")).isEqualTo("['costs','prices']");
+      assertThat(rest.takeOver()).contains("'count':1,", "'offset':1,", "visits", "ID 7");
+      assertThat(rest.register("visits", record("user"))).isEqualTo(8);
+      assertThat(rest.ok("GET /subjects/visits/versions")).isEqualTo("[2]");
+
+      assertThat(rest.refused(42205, "DELETE /subjects/prices/versions/1"))
+          .contains("DELETE /unsupported/1");
+      rest.ok("DELETE /unsupported/1");
+      rest.refused(40403, "DELETE /unsupported/1");
+      assertThat(rest.ok("GET /unsupported")).isEqualTo(NONE);
+      rest.ok("DELETE /subjects/prices/versions/1");
+    });
+  }
+
+  @Test
+  void eachKindIsNamedBeforeTheTakeOverAndHasARemedy() {
+    Rest.run(rest -> {
+      rest.produce("{'keytype':'ASSOC','magic':0}", "{}");
+      rest.produce("no JSON", "at all");
+      rest.produceVersion("xml", 1, 20, "<a/>", false, "'schemaType':'XML'");
+      rest.produceVersion("later", 1, 1, "'int'", false, "'colour':'red','offset':3,'ts':4");
+      rest.produceVersion(
+          "hidden", 1, 2, "'int'", false, "'metadata':{'properties':{'__enc__':'true'}}");
+      rest.produceConfig("a", "{'subject':'a','compatibilityPolicy':'LENIENT','normalize':true}");
+      rest.produce("{'keytype':'MODE','subject':'b','magic':0}", "{'mode':'FORWARD'}");
+      rest.produceVersion("kept", 1, 3, "'long'", false);
+      rest.produce("{'subject':'kept','keytype':'SCHEMA','version':1}", "{");
+      rest.produce("{'keytype':'GONE'}", "{}");
+      rest.produce("{'keytype':'GONE'}", "");
+      assertThat(rest.ok("GET /unsupported"))
+          .startsWith("{'count':8,")
+          .containsSubsequence(
+              "associations",
+              "no JSON",
+              "schemaType",
+              "[colour]",
+              "encrypted",
+              "config's compatibilityPolicy.",
+              "FORWARD",
+              "kept");
+
+      rest.refused(42205, "DELETE /unsupported/0");
+      rest.takeOver();
+      rest.ok("PUT /mode/c", "{'mode':'IMPORT'}");
+      rest.refused(42205, "POST /subjects/c/versions", schema("'bytes'", "'id':20"));
+      assertThat(rest.refused(42205, "DELETE /unsupported/5")).contains("PUT /config");
+      rest.ok("PUT /config/a", "{'compatibilityPolicy':null}");
+      rest.ok("PUT /mode/b", "{'mode':'READWRITE'}");
+      for (int offset : List.of(0, 1, 2, 3, 4, 8)) {
+        rest.ok("DELETE /unsupported/" + offset);
+      }
+      rest.cluster().kill(1);
+      rest.cluster().startAll();
+      assertThat(rest.ok("GET /unsupported")).isEqualTo(NONE);
+      assertThat(rest.ok("GET /subjects")).isEqualTo("['hidden','kept','later']");
+      assertThat(rest.register("d", "'bytes'")).isEqualTo(21);
+    });
+  }
+}
