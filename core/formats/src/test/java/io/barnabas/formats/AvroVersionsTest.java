@@ -12,6 +12,8 @@ import io.barnabas.formats.schema.SchemaType;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,11 +148,18 @@ class AvroVersionsTest {
         .isEqualTo(isCompatible ? "" : "LOGICAL_TYPE_MISMATCH R.f");
   }
 
+  @Test
+  void aLogicalTypeCannotLeaveAUnion() {
+    String date = logical("int date");
+    assertThat(reading(date, "[" + date + "]")).isEqualTo("LOGICAL_TYPE_MISMATCH the top");
+  }
+
   private static String logical(String description) {
-    Object[] words = (description + " none 0 0").split(" ", -1);
-    return "{'type':'%s','logicalType':'%s','precision':%s,'scale':%s}"
-        .formatted(words)
-        .replace(":none", ":0");
+    List<String> keys = List.of("type", "logicalType", "precision", "scale");
+    String[] words = description.split(" ", -1);
+    return IntStream.range(0, words.length)
+        .mapToObj(i -> "'%s':%s".formatted(keys.get(i), i < 2 ? "'" + words[i] + "'" : words[i]))
+        .collect(Collectors.joining(",", "{", "}"));
   }
 
   @Test
@@ -189,6 +198,19 @@ class AvroVersionsTest {
                 "['null'," + aliased(enumeration("n.E", symbols), alias) + "]",
                 "['null'," + enumeration("m.E", "'A'") + "]"))
         .isEqualTo(Objects.requireNonNullElse(expected, ""));
+  }
+
+  @Test
+  void aliasesFailOnSomeDefaultsOfTheWriter() {
+    String inner = record("I", field("a", "'int'"));
+    String renamed = record("I", aliased(field("b", "'int'"), "a"));
+    assertThat(reading(record("R", field("i", renamed)), record("R", field("i", inner, "{'a':1}"))))
+        .isEqualTo("INVALID_DEFAULT_VALUE R.i");
+    String children = "{'type':'array','items':'R'}";
+    String reader = aliased(record("R"), "Old");
+    assertThat(reading(reader, record("R", field("c", children, "[]")))).isEmpty();
+    assertThat(reading(reader, record("R", field("c", children, "[{'c':[]}]"))))
+        .isEqualTo("INVALID_DEFAULT_VALUE R.c");
   }
 
   @Test

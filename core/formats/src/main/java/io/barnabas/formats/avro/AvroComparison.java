@@ -76,7 +76,7 @@ final class AvroComparison {
 
   /** Aliases also apply to the writer's types that the reader skips. */
   private void checkRenaming(Schema writer) {
-    List<Schema> types = AvroTypes.within(writer);
+    List<Schema> types = AvroTypes.innermostFirst(writer);
     for (Schema type : types) {
       java.ambiguousName(type)
           .ifPresent(name ->
@@ -115,7 +115,7 @@ final class AvroComparison {
     if (reader.isUnion()) {
       compareBranches(pair);
     } else if (writer.isUnion()) {
-      writer.getTypes().forEach(branch -> schedule(reader, branch, pair.path()));
+      compareWithoutUnion(pair);
     } else if (!matches(reader, writer)) {
       refuseType(pair);
     } else if (isNamed(reader) && !java.namesMatch(reader, writer)) {
@@ -149,6 +149,20 @@ final class AvroComparison {
     Set<String> aliases = reader.getAliases();
     steps.take(aliases.size());
     return aliases.contains(writer.getFullName());
+  }
+
+  private void compareWithoutUnion(Pair pair) {
+    pair.writer().getTypes().forEach(branch -> schedule(pair.reader(), branch, pair.path()));
+    // Even if all branches match, the reader for Java fails, because it converts the value twice.
+    if (pair.reader().getLogicalType() != null
+        && pair.writer().getTypes().stream().allMatch(it -> matches(pair.reader(), it))) {
+      add(
+          "LOGICAL_TYPE_MISMATCH",
+          pair.path(),
+          "%s writes a union, which Avro's reader for Java cannot read as %s"
+              .formatted(direction.writer(), AvroLogicalTypes.describe(pair.reader())),
+          direction.choose("Keep the union.", "Do not put the type into a union."));
+    }
   }
 
   private void compareBranches(Pair pair) {

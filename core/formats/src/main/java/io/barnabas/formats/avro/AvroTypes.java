@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.avro.NameValidator;
 import org.apache.avro.ParseContext;
 import org.apache.avro.Schema;
@@ -138,17 +139,32 @@ final class AvroTypes extends ParseContext {
   }
 
   /** Each type within a schema, once, in the order in which the schema's text last uses it. */
-  static List<Schema> within(Schema root) {
+  static List<Schema> byLastUse(Schema root) {
     List<Schema> uses = new ArrayList<>();
+    walk(root, uses::add, _ -> {});
     Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Deque<Schema> due = new ArrayDeque<>(List.of(root));
+    return uses.reversed().stream().filter(seen::add).toList().reversed();
+  }
+
+  /** Each type within a schema, once, in the order in which their declarations end. */
+  static List<Schema> innermostFirst(Schema root) {
+    List<Schema> types = new ArrayList<>();
+    walk(root, _ -> {}, types::add);
+    return types;
+  }
+
+  /** Uses no recursion, because a chain of named types can be thousands long. */
+  private static void walk(Schema root, Consumer<Schema> onUse, Consumer<Schema> onEnd) {
+    record Step(Schema type, boolean isEnd) {}
+    Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Step> due = new ArrayDeque<>(List.of(new Step(root, false)));
     while (!due.isEmpty()) {
-      Schema type = due.pop();
-      uses.add(type);
-      if (seen.add(type)) {
-        parts(type).reversed().forEach(due::push);
+      Step step = due.pop();
+      (step.isEnd() ? onEnd : onUse).accept(step.type());
+      if (seen.add(step.type())) {
+        due.push(new Step(step.type(), true));
+        parts(step.type()).reversed().forEach(part -> due.push(new Step(part, false)));
       }
     }
-    return uses.reversed().stream().filter(seen::remove).toList().reversed();
   }
 }

@@ -4,6 +4,7 @@ import static io.barnabas.formats.avro.AvroTypes.fields;
 
 import io.barnabas.formats.schema.Steps;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ final class JavaResolution {
     this.steps = steps;
     this.heapBytes = heapBytes;
     defaults = AvroDefaults.readable(steps);
-    List<Schema> named = AvroTypes.within(reader).stream().filter(AvroTypes::isNamed).toList();
+    List<Schema> named = AvroTypes.byLastUse(reader).stream().filter(AvroTypes::isNamed).toList();
     for (Schema type : named) {
       for (String alias : type.getAliases()) {
         // An alias without a namespace begins with a dot.
@@ -99,17 +100,37 @@ final class JavaResolution {
 
   /**
    * The writer's fields on whose defaults renaming fails. If the reader has any alias, the library
-   * validates all of them again, but does not rename the keys within them.
+   * copies the writer's records, and validates their defaults again. It does not rename the keys in
+   * a default, and cannot validate the value of a record that it has not finished copying.
+   *
+   * @param written the writer's types, innermost first
    */
   List<Member> defaultsThatFailRenaming(List<Schema> written) {
     if (typeByAlias.isEmpty() && fieldByAlias.isEmpty()) {
       return List.of();
     }
-    AvroDefaults valid = AvroDefaults.valid((type, field) -> renamed(type, field.name()), steps);
-    return written.stream()
-        .flatMap(
-            type -> fields(type).stream().filter(valid::isWrong).map(it -> new Member(type, it)))
-        .toList();
+    Set<String> copied = new HashSet<>();
+    Set<String> uncopiedInDefault = new HashSet<>();
+    AvroDefaults valid =
+        AvroDefaults.valid(
+            (type, field) -> {
+              if (!copied.contains(type.getFullName())) {
+                uncopiedInDefault.add(type.getFullName());
+              }
+              return renamed(type, field.name());
+            },
+            steps);
+    List<Member> failing = new ArrayList<>();
+    for (Schema type : written) {
+      for (Field field : fields(type)) {
+        uncopiedInDefault.clear();
+        if (valid.isWrong(field) || !uncopiedInDefault.isEmpty()) {
+          failing.add(new Member(type, field));
+        }
+      }
+      copied.add(type.getFullName());
+    }
+    return List.copyOf(failing);
   }
 
   /** Whether the names of two types of one kind match. Those of records are not compared. */
@@ -180,9 +201,10 @@ final class JavaResolution {
 
   private boolean haveSameStructure(Schema reader, Schema writer) {
     Set<List<String>> seen = new HashSet<>();
-    Deque<Pair> due = new ArrayDeque<>(List.of(new Pair(reader, writer)));
+    Deque<Pair> due = new ArrayDeque<>();
+    schedule(due, reader, writer);
     while (!due.isEmpty()) {
-      Pair pair = due.remove();
+      Pair pair = next(due);
       if (isFirstVisit(pair, seen)) {
         List<Schema> read = AvroTypes.parts(pair.reader());
         List<Schema> written = AvroTypes.parts(pair.writer());
@@ -224,7 +246,7 @@ final class JavaResolution {
           .forEach(branch -> schedule(due, branch, written));
     }
     while (!due.isEmpty()) {
-      Pair pair = due.remove();
+      Pair pair = next(due);
       Schema reader = pair.reader();
       Schema writer = pair.writer();
       if (writer.isUnion()) {
@@ -266,8 +288,17 @@ final class JavaResolution {
     due.add(new Pair(reader, writer));
   }
 
-  private static boolean isFirstVisit(Pair pair, Set<List<String>> seen) {
-    return !AvroTypes.isNamed(pair.reader())
-        || seen.add(List.of(pair.reader().getFullName(), pair.writer().getFullName()));
+  private Pair next(Deque<Pair> due) {
+    heapBytes.take(-PAIR_BYTES);
+    return due.remove();
+  }
+
+  private boolean isFirstVisit(Pair pair, Set<List<String>> seen) {
+    if (!AvroTypes.isNamed(pair.reader())) {
+      return true;
+    }
+    boolean isFirst = seen.add(List.of(pair.reader().getFullName(), pair.writer().getFullName()));
+    heapBytes.take(isFirst ? PAIR_BYTES : 0);
+    return isFirst;
   }
 }
