@@ -323,23 +323,24 @@ public final class Takeover {
     return node;
   }
 
-  /** Finds the directories that lack space. Tries a hard link in each, and removes it again. */
+  /** Finds directories that are read-only or lack space. Tries a hard link, and removes it. */
   private void checkSpace(Surveyed node) throws IOException {
     for (Content content : node.contents()) {
+      Path path = content.directory().path();
+      if (disk.exists(path) && !disk.isWritable(path)) {
+        findings.obstacle(
+            "%s is not writable. Run this as the user that owns it and Kafka's files."
+                .formatted(path));
+        continue;
+      }
       // The files of an interrupted attempt make way, so its directory may have more space.
       if (content.directory().stage() != TakeoverStage.KAFKAS) {
         continue;
       }
-      Path path = content.directory().path();
       Outcome.Work work = Outcome.Work.of(file.settings().nodeId(), content.replicas());
       long usableBytes = disk.usableBytes(path);
       long neededBytes = work.rewrittenBytes() + FOLDER_BYTES * work.replicas() + SPARE_BYTES;
       long withCopiesBytes = neededBytes + work.linkedBytes();
-      if (!disk.isWritable(path)) {
-        findings.obstacle(
-            "%s is not writable. Run this as the user that owns Kafka's files.".formatted(path));
-        continue;
-      }
       boolean copies = !disk.canHardLink(path.resolve(KafkaIdentity.FILE));
       if (copies && usableBytes < withCopiesBytes) {
         findings.obstacle(

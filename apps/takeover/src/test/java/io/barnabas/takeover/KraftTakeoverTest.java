@@ -9,7 +9,11 @@ import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.takeover.directory.KafkaDirectory;
 import io.barnabas.takeover.plan.Plan;
+import io.barnabas.world.Disk;
+import io.barnabas.world.World;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -71,6 +75,17 @@ class KraftTakeoverTest {
     assertThat(kafka.apply(3, planned.plan().orElseThrow(), false).obstacles()).isEmpty();
     assertThat(planned.outcome().notes())
         .anyMatch(has("lacks the metadata of the controllers [3]"));
+  }
+
+  @Test
+  void aLogThatHasDivergedBeforeThePlansEndRefusesIt() throws IOException {
+    kafka.log(List.of(1, 2), new NoOpRecord());
+    kafka.forgetLastRecord();
+    kafka.elect(3);
+
+    assertThat(kafka.apply(3, kafka.plan(1, 2).plan().orElseThrow(), false).obstacles())
+        .singleElement()
+        .matches(has("newer than the plan"));
   }
 
   @Test
@@ -160,6 +175,26 @@ class KraftTakeoverTest {
     assertThat(kafka.check(1).notes()).anyMatch(has("has no hard links"));
     kafka.disk.resize(64 << 20);
     assertThat(kafka.check(1).obstacles()).singleElement().matches(has("without hard links"));
+  }
+
+  @Test
+  void aNewDiskOfAnotherUserIsAnObstacle() throws IOException {
+    kafka.loseDisk(1);
+    Plan plan = kafka.plan(2, 3).plan().orElseThrow();
+    Disk readOnly = overriding(Disk.class, kafka.disk, "isWritable", false);
+    World world = overriding(World.class, kafka.world, "disk", readOnly);
+
+    assertThat(kafka.on(1, file -> new Takeover(world, file).apply(plan, true)).obstacles())
+        .singleElement()
+        .matches(has("is not writable"));
+  }
+
+  /** The same object, except that one method has a fixed result. */
+  private static <T> T overriding(Class<T> type, T real, String name, Object result) {
+    InvocationHandler handler =
+        (_, method, arguments) ->
+            method.getName().equals(name) ? result : method.invoke(real, arguments);
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test

@@ -111,6 +111,11 @@ final class StoppedKafka {
             metadataOffset, 0, ++metadataEpoch, ByteBuffer.allocate(256), message));
   }
 
+  /** Gives the next record the offset of the last, for a node that has not got that one. */
+  void forgetLastRecord() {
+    metadataOffset--;
+  }
+
   /** Makes the quorum dynamic, with the voters of {@link #VOTERS}. */
   void logVoters() throws IOException {
     VotersRecord record = new VotersRecord();

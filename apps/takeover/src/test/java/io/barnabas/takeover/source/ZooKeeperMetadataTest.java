@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.settings.SettingCatalog;
+import io.barnabas.takeover.Outcome;
+import io.barnabas.takeover.Takeover;
 import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.plan.NodeFile;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,6 +51,30 @@ class ZooKeeperMetadataTest {
   void aZnodeOfAnUnknownVersionIsRefused() {
     assertThatThrownBy(() -> read("/brokers/topics/orders", "{\"version\": 4}"))
         .hasMessage("The znode /brokers/topics/orders has an unknown version");
+  }
+
+  @Test
+  void checkFindsFoldersOfTopicsThatZooKeeperLacks(@TempDir Path data) throws Exception {
+    read("/brokers/ids/1", "{}");
+    Files.writeString(data.resolve("meta.properties"), "version=0\nbroker.id=1\ncluster.id=a\n");
+    Files.writeString(data.resolve("recovery-point-offset-checkpoint"), "0\n0\n");
+    Files.createDirectory(data.resolve("stale-0"));
+    NodeFile file =
+        NodeFile.of(
+            SettingCatalog.of(),
+            Map.of(
+                "broker.id",
+                "1",
+                "listeners",
+                "PLAINTEXT://127.0.0.1:9092",
+                "log.dirs",
+                data.toString()));
+
+    Outcome outcome =
+        new Takeover(RealWorld.create(), file)
+            .check(new Takeover.Sources(List.of(), List.of(directory)));
+
+    assertThat(outcome.obstacles()).singleElement().asString().contains("lack the topics [stale]");
   }
 
   /** Reads a cluster that has only its ID and this znode. */
