@@ -259,12 +259,14 @@ final class Registration {
    * clients fail on any field besides the ID, but they cannot read a version with rules anyway.
    */
   private Outcome response(SchemaVersion version) {
-    boolean takesNewFields = call.target().request().takesNewFields();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("id", version.id());
-    if (takesNewFields || version.content().hasContract()) {
+    if (version.content().hasContract()) {
       fields.put("version", version.version());
       fields.putAll(call.fields(version.context(), version.content(), version.guid()));
+    } else if (call.target().request().takesNewFields()) {
+      fields.put("version", version.version());
+      fields.put("guid", version.guid().toString());
     }
     return Outcome.of(fields);
   }

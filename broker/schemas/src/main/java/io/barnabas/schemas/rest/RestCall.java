@@ -178,7 +178,7 @@ public record RestCall(
     return Outcome.ofText(text.toString());
   }
 
-  private int number(String name, int byDefault) {
+  int number(String name, int byDefault) {
     try {
       return target.parameter(name).map(Integer::parseInt).orElse(byDefault);
     } catch (NumberFormatException _) {

@@ -28,6 +28,7 @@ public final class Routes {
           route("GET", "/contexts", Contexts::list),
           route("DELETE", "/contexts/{context}", Contexts::delete),
           route("GET", "/unsupported", Unsupported::list),
+          route("GET", "/unsupported/schemas", Unsupported::scan),
           route("DELETE", "/unsupported/{offset}", Unsupported::discard),
           route("GET", "/schemas", SchemaReads::schemas),
           route("GET", "/schemas/types", _ -> Outcome.of(List.of(SchemaType.values()))),

@@ -27,6 +27,9 @@ public final class SchemaParser {
   /** The text that one request may have parsed, which takes a few seconds. */
   private static final long MAX_CHARACTERS = 16 << 20;
 
+  /** The work on metadata and rules that a request may do while it may not parse. */
+  private static final long MAX_QUICK_CHARACTERS = 128 << 10;
+
   /** Each parse counts as at least so much. */
   private static final int MIN_CHARACTERS = 1_000;
 
@@ -90,6 +93,23 @@ public final class SchemaParser {
     return Optional.empty();
   }
 
+  /** Why a stored schema cannot be compared or decoded; empty if it can. */
+  Optional<String> flawOf(String context, SchemaContent content) {
+    try {
+      var _ = briefly(() -> stored(context, content));
+      return Optional.empty();
+    } catch (RestException e) {
+      if (e.code() != ErrorCode.INVALID_SCHEMA && e.code() != ErrorCode.SCHEMA_TOO_LARGE) {
+        throw e;
+      }
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  long parsedCharacters() {
+    return parsedCharacters;
+  }
+
   private static <T> Optional<T> unlessInvalid(Supplier<T> parsing) {
     try {
       return Optional.of(parsing.get());
@@ -148,6 +168,9 @@ public final class SchemaParser {
   /** Counts work on so much text, and refuses the request once it has had its share. */
   void charge(long characters) {
     parsedCharacters += characters;
+    if (!mayParse && parsedCharacters > MAX_QUICK_CHARACTERS) {
+      throw new ParsingNeededException();
+    }
     if (parsedCharacters > MAX_CHARACTERS) {
       throw ErrorCode.INVALID_REQUEST.because(
           "This request would parse more than %s characters of schemas. Delete old versions, or set"

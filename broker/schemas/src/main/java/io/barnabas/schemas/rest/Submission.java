@@ -9,7 +9,9 @@ import io.barnabas.schemas.state.SchemaContent;
 import io.barnabas.schemas.state.SchemaVersion;
 import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.VersionKey;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -101,15 +103,25 @@ record Submission(RestCall call, String subject, SchemaContent content, Config c
   private Optional<SchemaVersion> find(
       Predicate<SchemaVersion> wanted, boolean withDeleted, UnaryOperator<DataContract> complete) {
     DataContract own = content.contract();
+    long contractCharacters =
+        (long) content.metadata().orElse("").length()
+            + content.ruleSet().orElse("").length()
+            + config.json().text().length();
+    // Most versions have the contract of the one before, so each contract is compared only once.
+    Map<List<Optional<String>>, Boolean> verdicts = new HashMap<>();
     List<SchemaVersion> candidates =
         call.index()
             .newestOf(subject, withDeleted)
             .filter(wanted)
             .filter(each -> each.content().type() == content.type())
-            .filter(each -> {
-              DataContract stored = each.content().contract();
-              return complete.apply(own.inheriting(stored)).isEquivalentTo(stored);
-            })
+            .filter(each ->
+                verdicts.computeIfAbsent(
+                    List.of(each.content().metadata(), each.content().ruleSet()),
+                    _ -> {
+                      call.parser().charge(contractCharacters);
+                      DataContract stored = each.content().contract();
+                      return complete.apply(own.inheriting(stored)).isEquivalentTo(stored);
+                    }))
             .toList();
     List<SchemaVersion> named =
         candidates.stream().filter(each -> own.namesVersion(each.version())).toList();

@@ -3,11 +3,13 @@ package io.barnabas.schemas.rest;
 import io.barnabas.api.audit.Change;
 import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.schemas.state.SchemaId;
+import io.barnabas.schemas.state.SchemaIndex.Identified;
 import io.barnabas.schemas.state.SchemaRecord;
 import io.barnabas.schemas.state.SchemaVersion;
 import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.UnsupportedRecord;
 import io.barnabas.world.Printable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,6 +18,10 @@ import java.util.stream.Stream;
 final class Unsupported {
   private static final int MAX_SHOWN = 1_000;
   private static final int MAX_KEY_CHARACTERS = 1_200;
+  private static final int MAX_FLAWS = 100;
+
+  /** A request on Kafka's port must end within four seconds. */
+  private static final int MAX_SCANNED_CHARACTERS = 1 << 20;
 
   record Shown(long offset, String key, String reason, boolean isSkipped) {
     static Shown of(UnsupportedRecord record) {
@@ -34,7 +40,45 @@ final class Unsupported {
    */
   record Report(long count, List<Shown> records) {}
 
+  private record Unparsable(int id, String subject, int version, String reason) {}
+
+  /**
+   * The result of parsing some of the stored schemas.
+   *
+   * @param next the ID to go on from; empty after the last schema
+   */
+  private record Scan(List<Unparsable> schemas, Optional<Integer> next) {}
+
   private Unsupported() {}
+
+  /**
+   * Parses the stored schemas from an ID on. Loading parses none, so only this finds their flaws.
+   */
+  static Outcome scan(RestCall call) {
+    List<Unparsable> found = new ArrayList<>();
+    int last = call.number("from", Integer.MIN_VALUE);
+    for (Identified schema : call.index().ids().tailMap(new SchemaId(last, "")).values()) {
+      boolean isFull =
+          call.parser().parsedCharacters() > MAX_SCANNED_CHARACTERS || found.size() >= MAX_FLAWS;
+      if (isFull && schema.id().number() != last) {
+        return Outcome.of(new Scan(found, Optional.of(schema.id().number())));
+      }
+      last = schema.id().number();
+      flawOf(call, schema).ifPresent(found::add);
+    }
+    return Outcome.of(new Scan(found, Optional.empty()));
+  }
+
+  private static Optional<Unparsable> flawOf(RestCall call, Identified schema) {
+    return schema.usedBy().stream()
+        .filter(each -> call.acls().shows(each.subject()))
+        .findFirst()
+        .flatMap(key ->
+            call.parser()
+                .flawOf(key.context(), schema.content())
+                .map(why ->
+                    new Unparsable(schema.id().number(), key.subject(), key.version(), why)));
+  }
 
   static Outcome list(RestCall call) {
     return Outcome.of(report(call));

@@ -117,6 +117,10 @@ final class Replay {
   }
 
   private static Optional<String> unservedPartOf(SchemaVersion version) {
+    Subject subject = Subject.of(version.subject());
+    if (subject.isWholeContext() || subject.context().equals(Subject.GLOBAL_CONTEXT)) {
+      return Optional.of("No path can name the version's subject, so it is served only by its ID.");
+    }
     if (version.content().contract().property(ENCRYPTED).isPresent()) {
       return Optional.of(
           "The version's sensitive properties are served as the other registry has encrypted"

@@ -37,7 +37,7 @@ public record SchemaIndex(
   /** The objects and tree nodes of each, without their texts. */
   private static final int VERSION_BYTES = 240;
 
-  private static final int ID_BYTES = 370;
+  private static final int ID_BYTES = 380;
   private static final int OTHER_GUID_BYTES = 120;
   private static final int REFERENCE_BYTES = 220;
 

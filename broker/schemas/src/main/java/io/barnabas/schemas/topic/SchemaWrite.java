@@ -36,12 +36,11 @@ public record SchemaWrite(RestRequest request) implements OperationRequest<Schem
     }
 
     static Result of(RestException refusal) {
+      // Only an older node forwards invalid rules, and it does not know their code.
+      ErrorCode code =
+          refusal.code() == ErrorCode.INVALID_RULES ? ErrorCode.INVALID_SCHEMA : refusal.code();
       return new Result(
-          Optional.of(refusal.code()),
-          String.valueOf(refusal.getMessage()),
-          Optional.empty(),
-          "",
-          "");
+          Optional.of(code), String.valueOf(refusal.getMessage()), Optional.empty(), "", "");
     }
 
     /** Throws the refusal, if there is one. */

@@ -41,6 +41,9 @@ class WorkBoundsTest {
     }
     assertThatThrownBy(() -> decide(registry, register, INT.replace("int", "long"), false))
         .isInstanceOf(SchemaParser.ParsingNeededException.class);
+    String large = INT.replace("}", ",\"metadata\":{\"a\":\"" + "a".repeat(200_000) + "\"}}");
+    assertThatThrownBy(() -> decide(registry, "POST /subjects/a", large, false))
+        .isInstanceOf(SchemaParser.ParsingNeededException.class);
   }
 
   @Test

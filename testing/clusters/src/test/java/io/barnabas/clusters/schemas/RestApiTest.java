@@ -199,7 +199,7 @@ class RestApiTest {
     Rest.run(rest -> {
       String guid = "ef524ea1-b91e-7317-3d93-8ade36c1db32";
       assertThat(rest.asNewClient().ok(REGISTER, schema("'int'")))
-          .startsWith("{'id':1,'version':1,'guid':'" + guid + "',");
+          .isEqualTo("{'id':1,'version':1,'guid':'" + guid + "'}");
       assertThat(rest.ok("GET /schemas/guids/" + guid)).isEqualTo("{'schema':''int''}");
       rest.refused(40403, "GET /schemas/guids/none");
     });

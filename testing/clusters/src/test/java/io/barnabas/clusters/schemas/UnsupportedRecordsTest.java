@@ -33,6 +33,27 @@ class UnsupportedRecordsTest {
   }
 
   @Test
+  void aScanNamesTheSchemasThatCannotBeParsedInParts() {
+    String large = "{'type':'fixed','name':'F','size':1,'doc':'%s'}";
+    Rest.run(rest -> {
+      rest.produceVersion(":.eu:a", 1, 1, "'nothing'", false);
+      rest.produceVersion("b", 1, 2, large.formatted("b".repeat(600_000)), false);
+      rest.produceVersion("c", 1, 3, large.formatted("c".repeat(600_000)), false);
+      String dangling = "'references':[{'name':'R','subject':'gone','version':1}]";
+      rest.produceVersion("d", 1, 4, "['R']", false, dangling);
+      rest.produceVersion("", 1, 5, "'int'", false);
+      assertThat(rest.ok("GET /unsupported/schemas"))
+          .startsWith("{'schemas':[{'id':1,'subject':':.eu:a','version':1,")
+          .endsWith("}],'next':4}");
+      assertThat(rest.ok("GET /unsupported/schemas?from=4"))
+          .startsWith("{'schemas':[{'id':4,")
+          .contains("gone")
+          .endsWith("}],'next':null}");
+      assertThat(rest.ok("GET /unsupported")).contains("only by its ID");
+    });
+  }
+
+  @Test
   void eachKindIsNamedBeforeTheTakeOverAndHasARemedy() {
     Rest.run(rest -> {
       rest.produce("{'keytype':'ASSOC','magic':0}", "{}");
