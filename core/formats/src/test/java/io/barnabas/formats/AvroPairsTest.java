@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.avro.Schema.Parser;
 import org.apache.avro.io.parsing.ValidatingGrammarGenerator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,10 +31,10 @@ class AvroPairsTest {
       Pair pair = pair(random);
       if (Examples.problems(ours(pair.reader()), ours(pair.writer())).isEmpty()) {
         compatible++;
-        Throwable failure =
-            catchThrowable(() ->
-                new AvroRoundTrip(random).check(theirs(pair.reader()), theirs(pair.writer())));
-        if (failure != null) {
+        long values = random.nextLong();
+        Throwable failure = failure(pair.reader(), pair.writer(), values);
+        // The library cannot read a few recursive schemas even with the schema itself.
+        if (failure != null && failure(pair.writer(), pair.writer(), values) == null) {
           counterexamples.add("%s: %s; %s".formatted(pair, failure, Seeds.replayOptions(seed)));
         }
       }
@@ -42,6 +43,11 @@ class AvroPairsTest {
         .as("%s of %s compatible pairs have a counterexample", counterexamples.size(), compatible)
         .isEmpty();
     assertThat(compatible).isBetween(seeds.count() / 5, seeds.count() / 2);
+  }
+
+  private static @Nullable Throwable failure(String reader, String writer, long seed) {
+    return catchThrowable(
+        () -> new AvroRoundTrip(new SplittableRandom(seed)).check(theirs(reader), theirs(writer)));
   }
 
   @Test
