@@ -142,6 +142,7 @@ public final class Takeover {
     if (!isDue(plan)) {
       return outcome(Optional.of(plan), Optional.empty());
     }
+    new NodeIdentities(disk, file, plan, findings).checkLastRun(world.clock().wallTimeMillis());
     Surveyed node = survey(plan, false, acceptsMissing);
     checkSpace(node);
     if (!findings.hasObstacles()) {
@@ -329,7 +330,8 @@ public final class Takeover {
       Path path = content.directory().path();
       if (disk.exists(path) && !disk.isWritable(path)) {
         findings.obstacle(
-            "%s is not writable. Run this as the user that owns it and Kafka's files."
+            ("%s is not writable. Run this as the user that owns it and Kafka's files, and do not"
+                    + " mount it read-only.")
                 .formatted(path));
         continue;
       }

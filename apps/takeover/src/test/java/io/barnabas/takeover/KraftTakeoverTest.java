@@ -144,6 +144,29 @@ class KraftTakeoverTest {
     assertThat(kafka.check(2).obstacles()).isEmpty();
   }
 
+  /** The names of pods and containers have addresses only while these run. */
+  @Test
+  void otherNamesOfTheVotersAreNoObstacleWhileTheyHaveNoAddress() throws IOException {
+    kafka.logVoters();
+    Plan plan = kafka.plan(1, 2, 3).plan().orElseThrow();
+    kafka.settings.remove(VOTERS_SETTING);
+    kafka.settings.put(SERVERS_SETTING, "kafka1.svc:9093,kafka2.svc:9093,kafka3.svc:9093");
+
+    Outcome applied = kafka.apply(2, plan, false);
+
+    assertThat(applied.obstacles()).isEmpty();
+    assertThat(applied.notes()).anyMatch(has("each names a different one of these voters"));
+  }
+
+  @Test
+  void aRetiredServerInPlaceOfAVoterThatHasAnAddressIsAnObstacle() throws IOException {
+    kafka.logVoters();
+    var _ = kafka.world.machine("kafka3");
+    kafka.settings.remove(VOTERS_SETTING);
+    kafka.settings.put(SERVERS_SETTING, "kafka1:9093,kafka2:9093,retired:9093");
+    assertThat(kafka.check(2).obstacles()).singleElement().matches(has("retired:9093 is not"));
+  }
+
   @Test
   void aVoterMayBeLeftOutButARetiredOneIsAnObstacle() throws IOException {
     kafka.logVoters();

@@ -12,6 +12,7 @@ import io.barnabas.takeover.plan.Plan;
 import io.barnabas.takeover.plan.Planner;
 import io.barnabas.takeover.source.KafkaMetadata;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +79,29 @@ class ZooKeeperTakeoverTest {
         .singleElement()
         .asString()
         .contains("newer than the plan");
+    assertThat(apply().obstacles()).isEmpty();
+  }
+
+  @Test
+  void theAdviceForFilesThatWereCopiedAfterThePlanMakesItApply() throws IOException {
+    Plan plan = plan();
+    Path marker = data(1).resolve(KafkaDirectory.CLEAN_STOP);
+    kafka.disk.setLastModifiedMillis(marker, plan.madeAtMs().orElseThrow() + 30_000);
+    kafka.world.jumpWallClock(60_000);
+    assertThat(kafka.apply(1, plan, false).obstacles())
+        .singleElement()
+        .asString()
+        .contains("touch -t 200001010000 " + marker);
+
+    kafka.disk.setLastModifiedMillis(marker, 0);
+    assertThat(kafka.apply(1, plan, false).obstacles()).isEmpty();
+  }
+
+  /** No new plan would be newer than such a file. */
+  @Test
+  void aFileTimeInTheFutureIsNoObstacle() throws IOException {
+    kafka.disk.setLastModifiedMillis(
+        data(1).resolve(KafkaDirectory.CLEAN_STOP), plan().madeAtMs().orElseThrow() + 3_600_000);
     assertThat(apply().obstacles()).isEmpty();
   }
 

@@ -133,7 +133,8 @@ final class StartCheck {
     } catch (IOException _) {
       findings.obstacle(
           ("The host in %s is not an address of this machine. Name one that is. Behind NAT, bind a"
-                  + " local address in listeners.")
+                  + " local address in listeners. In a container, use the network and the host name"
+                  + " that the node will have.")
               .formatted(binding));
       return;
     }
@@ -204,9 +205,9 @@ final class StartCheck {
       List<InetAddress> _ = world.network().addresses(voter.host());
       world.network().connect(address, CONNECT_TIMEOUT_NANOS).close();
     } catch (UnknownHostException _) {
-      findings.obstacle(
-          ("The host %s of voter %s has no address. Correct controller.quorum.voters, or remove a"
-                  + " voter that is gone for good.")
+      findings.note(
+          ("The host %s of voter %s has no address. Unless it gets one when that node starts,"
+                  + " correct controller.quorum.voters: the cluster waits for all voters.")
               .formatted(voter.host(), voter.nodeId()));
     } catch (ConnectException _) {
       // The machine has refused the connection, so it is reachable. The port opens at its start.

@@ -53,7 +53,6 @@ class StartCheckTest {
           listeners                      | PLAINTEXT://local:9404    | have the same port
           schema.registry.listener       | http://0.0.0.0:9092       | have the same port
           controller.quorum.voters       | 1@other:9093              | not an address of this
-          controller.quorum.voters       | 1@local:9093,2@typo:9093  | typo of voter 2 has no
           listeners                      | SSL://local:9092          | /no/such/keystore.jks
           http.listener                  | https://local:9404        | /no/such/keystore.jks
           listener.security.protocol.map | PLAINTEXT:PLAINTEXT,CONTROLLER:SSL | /no/such/keystore
@@ -83,6 +82,14 @@ class StartCheckTest {
   void aFirewallBeforeAVoterIsNoted() {
     world.silence("local", "other");
     assertThat(check().notes()).singleElement().asString().contains("Voter 2 cannot be reached");
+  }
+
+  @Test
+  void aVoterWhoseContainerHasNotStartedIsNoted() {
+    settings.put("controller.quorum.voters", "1@local:9093,2@later:9093");
+    Findings findings = check();
+    assertThat(findings.obstacles()).isEmpty();
+    assertThat(findings.notes()).singleElement().asString().contains("later of voter 2 has no");
   }
 
   private void occupy(int port) {

@@ -35,9 +35,7 @@ public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findi
     if (!obstacles.isEmpty()) {
       return List.of();
     }
-    if (!isRunning && plan.position().isOfZooKeeper()) {
-      checkLastRun(directories);
-    } else if (!isRunning) {
+    if (!isRunning && !plan.position().isOfZooKeeper()) {
       checkMetadataLog(directories.getFirst());
     }
     return List.copyOf(directories);
@@ -97,19 +95,31 @@ public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findi
 
   /**
    * A broker with ZooKeeper has no copy of the metadata. It writes these files while it runs and
-   * when it stops, so their times show whether it has run since the plan was made.
+   * when it stops, so their times show whether it has run since the plan was made. A time in the
+   * future comes from another clock, and shows nothing.
    */
-  private void checkLastRun(List<KafkaDirectory> directories) throws IOException {
-    for (KafkaDirectory directory : directories) {
+  public void checkLastRun(long nowMs) throws IOException {
+    if (!plan.position().isOfZooKeeper() || plan.madeAtMs().isEmpty()) {
+      return;
+    }
+    List<String> newer = new ArrayList<>();
+    for (Path path : file.directories()) {
+      KafkaDirectory directory = KafkaDirectory.at(disk, path);
       for (String name : List.of(KafkaDirectory.HIGH_WATERMARKS, KafkaDirectory.CLEAN_STOP)) {
         Path written = directory.resolve(name);
-        if (plan.madeAtMs().isPresent()
-            && disk.exists(written)
-            && disk.lastModifiedMillis(written) > plan.madeAtMs().get()) {
-          findings.obstacle(
-              OUTDATED + " If Kafka has not run since, the machines' clocks differ: plan here.");
+        if (directory.stage() != TakeoverStage.OWN && disk.exists(written)) {
+          long modifiedMs = disk.lastModifiedMillis(written);
+          if (modifiedMs > plan.madeAtMs().get() && modifiedMs <= nowMs) {
+            newer.add(written.toString());
+          }
         }
       }
+    }
+    if (!newer.isEmpty()) {
+      findings.obstacle(
+          ("%s But if Kafka has not run since the plan was made, the files were copied or the"
+                  + " clocks differ. Then run 'touch -t 200001010000 %s', and apply again.")
+              .formatted(OUTDATED, String.join(" ", newer)));
     }
   }
 

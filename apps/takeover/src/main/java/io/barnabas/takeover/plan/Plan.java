@@ -58,6 +58,7 @@ public record Plan(
     return SkippedEpochsAndIds.leaderEpochAfter(kafkasEpoch) > planned.leaderEpoch();
   }
 
+  /** A plan of format 1 keeps that format, so the release that made it can still undo it. */
   public byte[] encode() {
     RecordOutput out = new RecordOutput();
     out.blob(ImageCodec.encode(image));
@@ -65,11 +66,13 @@ public record Plan(
     out.int64(position.offset());
     out.map(new TreeMap<>(brokerEpochs), RecordOutput::int32, RecordOutput::int64);
     out.bool(hasMinimumOfFile);
-    out.list(kafkaVoters, Plan::writeVoter);
-    out.optional(madeAtMs, RecordOutput::int64);
+    if (madeAtMs.isPresent()) {
+      out.list(kafkaVoters, Plan::writeVoter);
+      out.int64(madeAtMs.get());
+    }
     byte[] body = out.toByteArray();
     return ByteBuffer.allocate(HEADER.length + Integer.BYTES + body.length)
-        .put(HEADER)
+        .put(madeAtMs.isPresent() ? HEADER : FORMAT_1_HEADER)
         .putInt(checksum(body))
         .put(body)
         .array();
@@ -102,7 +105,7 @@ public record Plan(
         in.map(RecordInput::int32, RecordInput::int64),
         in.bool(),
         isFormat1 ? List.of() : in.list(Plan::readVoter),
-        isFormat1 ? Optional.empty() : in.optional(RecordInput::int64));
+        isFormat1 ? Optional.empty() : Optional.of(in.int64()));
   }
 
   private static void writeVoter(RecordOutput out, Voter voter) {

@@ -8,6 +8,7 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.takeover.findings.Findings;
 import io.barnabas.world.Network;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -106,21 +107,46 @@ public final class QuorumCheck {
    * and makes them and that controller the voters.
    */
   private void compareBootstrapServers() {
-    Set<Integer> reached = new TreeSet<>(Set.of(settings.nodeId()));
+    List<Voter> unlisted = new ArrayList<>(plan.kafkaVoters());
+    List<String> unmatched = new ArrayList<>();
     for (ListenerAddress server : cluster.bootstrapServers()) {
       List<Voter> there = plan.kafkaVoters().stream().filter(each -> isAt(server, each)).toList();
-      if (there.size() != 1) {
-        findings.obstacle(
-            "The bootstrap server %s:%s is not the address of exactly one of Kafka's voters. %s"
-                .formatted(server.host(), server.port(), votersAdvice()));
-        return;
+      if (there.size() == 1) {
+        unlisted.removeAll(there);
+      } else {
+        unmatched.add(server.host() + ":" + server.port());
       }
-      reached.add(there.getFirst().nodeId());
     }
-    if (!reached.containsAll(ids(plan.kafkaVoters()))) {
+    List<Voter> others =
+        unlisted.stream().filter(voter -> voter.nodeId() != settings.nodeId()).toList();
+    // The name of a container has an address only while it runs, and this node may have another
+    // name than Kafka had. Then only the number of the servers can be compared.
+    boolean mayBeOtherNames =
+        (unmatched.size() == others.size() || unmatched.size() == unlisted.size())
+            && others.stream().noneMatch(this::hasAddress);
+    if (!unmatched.isEmpty() && mayBeOtherNames) {
+      findings.note(
+          ("The bootstrap servers %s cannot be compared with %s by their addresses now. Make sure"
+                  + " that each names a different one of these voters.")
+              .formatted(unmatched, text(unlisted)));
+    } else if (!unmatched.isEmpty()) {
+      findings.obstacle(
+          "The bootstrap server %s is not the address of exactly one of Kafka's voters. %s"
+              .formatted(unmatched.getFirst(), votersAdvice()));
+    } else if (!others.isEmpty()) {
+      Set<Integer> reached = ids(plan.kafkaVoters());
+      reached.removeAll(ids(others));
       findings.obstacle(
           "Kafka has the voters %s, and controller.quorum.bootstrap.servers leads only to %s. %s"
               .formatted(ids(plan.kafkaVoters()), reached, votersAdvice()));
+    }
+  }
+
+  private boolean hasAddress(Voter voter) {
+    try {
+      return !network.addresses(voter.host()).isEmpty();
+    } catch (UnknownHostException _) {
+      return false;
     }
   }
 

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,9 @@ class PlannerTest {
     assertThat(read.name()).isEqualTo(plan.name());
     assertThat(read.brokerEpochs()).isEqualTo(Map.of(1, 6L));
     assertThat(read.madeAtMs()).isEmpty();
+    assertThat(read.encode())
+        .as("the copy that apply keeps, which the earlier release reads for an undo")
+        .isEqualTo(Arrays.copyOf(bytes.array(), bytes.limit()));
   }
 
   private PartitionImage planned(List<Integer> isr, List<Integer> elr, List<Integer> lastKnownElr)
