@@ -20,6 +20,7 @@ import io.barnabas.cli.security.QuotasCommand;
 import io.barnabas.cli.security.TokensCommand;
 import io.barnabas.cli.security.UsersCommand;
 import io.barnabas.cli.takeover.TakeoverCommand;
+import io.barnabas.cli.tiering.TieringCommand;
 import io.barnabas.cli.topics.TopicsCommand;
 import io.barnabas.cli.transactions.TransactionsCommand;
 import io.barnabas.reports.json.Json;
@@ -90,6 +91,7 @@ public final class Commands implements Callable<Integer> {
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterCommand::new);
     all.put("mirror", MirrorCommand::new);
+    all.put("tiering", TieringCommand::new);
     all.put("takeover", TakeoverCommand::new);
     all.put("explain", ExplainCommand::new);
     all.put("events", EventsCommand::new);

@@ -111,6 +111,10 @@ class TieringCommandsTest {
     }
     copy(data, snapshot);
     try (ServedNode node = ServedNode.start(data, settings(store))) {
+      // A backup shows that this start has written a token which the snapshot does not know.
+      List<Path> backups =
+          files(store, "").stream().filter(it -> it.toString().contains("/metadata/")).toList();
+      node.terminal().await("topics list", _ -> backups.stream().noneMatch(Files::exists));
       node.terminal().output("topics create later" + TIERED);
       node.terminal().output("topics config set plain remote.storage.enable=true");
       upload(node, directory, "earlier", 1);
@@ -127,6 +131,10 @@ class TieringCommandsTest {
     }
 
     try (ServedNode node = ServedNode.start(snapshot, settings(store))) {
+      node.terminal().await("tiering claim", it -> it.contains("add --execute"));
+      node.terminal().await(3, "explain cluster", "barnabas tiering claim");
+      node.terminal().await("tiering claim --execute", it -> it.contains("now owns"));
+      assertThat(node.terminal().output("tiering claim --execute")).contains("nothing to claim");
       if (!listIsNewer) {
         upload(node, directory, "earlier", 1);
       }
@@ -143,6 +151,35 @@ class TieringCommandsTest {
     }
 
     assertThat(segments).allMatch(Files::exists);
+  }
+
+  @Test
+  void lostEntriesAreListedAgainInPlace(@TempDir Path directory) throws Exception {
+    Path data = directory.resolve("data");
+    Map<String, String> settings = settings(directory.resolve("store"));
+    try (ServedNode node = ServedNode.start(data, settings)) {
+      assertThat(node.terminal().errors(1, "tiering relist")).contains("No topic is tiered.");
+      node.terminal().output("topics create t --config local.retention.ms=1" + TIERED);
+      upload(node, directory, "t", 0);
+      node.terminal().await("explain topic t", it -> it.contains("those from 1 on"));
+      assertThat(node.terminal().output("tiering relist")).contains("No unlisted segment");
+    }
+    // With these files, the node would notice the loss and keep the list offline.
+    Files.delete(data.resolve("replication-offset-checkpoint"));
+    Files.delete(data.resolve("recovery-point-offset-checkpoint"));
+    for (Path file : files(data.resolve("__remote_segments-0"), "")) {
+      if (file.toString().endsWith(".log")) {
+        Files.write(file, new byte[0]);
+      } else if (file.getFileName().toString().startsWith("0")) {
+        Files.delete(file);
+      }
+    }
+
+    try (ServedNode node = ServedNode.start(data, settings)) {
+      node.terminal().await(3, "explain cluster", "barnabas tiering relist");
+      assertThat(node.terminal().output("tiering relist t")).containsPattern("t +0 +1 +0 +none");
+      node.terminal().await("explain topic t", it -> it.contains("offsets 0 to 0"));
+    }
   }
 
   @Test

@@ -113,8 +113,9 @@ class OperationsDocsTest {
     | --- | --: | --- | --- | --- | --- | --- | --- | --- |
     %s
     Handlers also check [the topics and groups](reports.md#on-the-node) in a request. \
-    `CLUSTER_ACTION` admits only nodes. `SegmentsQuery` and `StoreProbeQuery` exist
-    only while tiered storage is on, and `SchemaWrite` only while the schema registry is.
+    `CLUSTER_ACTION` admits only nodes. `SegmentsQuery`, `StoreProbeQuery`,
+    `BucketOwnerQuery`, `ClaimBucketRequest` and `RelistRequest` exist only while tiered storage \
+    is on, and `SchemaWrite` only while the schema registry is.
 
     ## Tagged fields
 

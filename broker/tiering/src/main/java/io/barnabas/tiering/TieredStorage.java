@@ -2,6 +2,7 @@ package io.barnabas.tiering;
 
 import static io.barnabas.tiering.BackgroundTasks.always;
 import static io.barnabas.world.tasks.BackgroundTask.BACKUPS;
+import static io.barnabas.world.tasks.BackgroundTask.BUCKET_OWNER;
 import static io.barnabas.world.tasks.BackgroundTask.REMOTE_SEGMENT_LISTS;
 import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
 import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
@@ -15,22 +16,27 @@ import io.barnabas.reports.tiering.TieringStats.Traffic;
 import io.barnabas.tiering.backup.Ancestry;
 import io.barnabas.tiering.backup.BackupWriter;
 import io.barnabas.tiering.backup.Backups;
+import io.barnabas.tiering.backup.OwnerCheck;
 import io.barnabas.tiering.backup.RestoreReports;
 import io.barnabas.tiering.backup.Restores;
+import io.barnabas.tiering.backup.StoredUploads;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.read.StoreReader;
 import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.tiering.state.BucketOwnership;
 import io.barnabas.tiering.state.CommittedSegments;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.tiering.state.SharedStore;
+import io.barnabas.tiering.state.StoreAccess;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.tiering.upload.CountedObjects;
 import io.barnabas.tiering.upload.DeletedTopics;
 import io.barnabas.tiering.upload.LedPartitions;
 import io.barnabas.tiering.upload.MissingObjects;
+import io.barnabas.tiering.upload.RelistHandler;
 import io.barnabas.tiering.upload.Sweep;
 import io.barnabas.tiering.upload.UnlistedSegments;
 import io.barnabas.tiering.upload.Uploaders;
@@ -38,6 +44,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +55,8 @@ final class TieredStorage implements TieringStats, AutoCloseable {
   private final TieringNode node;
   private final ObjectStore store;
   private final SharedStore shared;
+  private final StoreAccess access;
+  private final OwnerCheck ownerCheck;
   private final SegmentCoordinator coordinator;
   private final SegmentClient commands;
 
@@ -71,6 +80,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     World world = node.world();
     store = StoreSettings.open(world, node.settings());
     shared = new SharedStore(node, store);
+    access = new StoreAccess(shared, new BucketOwnership(world.clock()));
     coordinator = SegmentCoordinator.of(world, node.settings(), node.replicas());
     commands = new SegmentClient(world, node.settings(), node.client(), coordinator);
     searches = new SegmentClient(world, node.settings(), node.client(), coordinator);
@@ -81,14 +91,15 @@ final class TieredStorage implements TieringStats, AutoCloseable {
             new CommittedSegments(searches, node::image),
             node::settings);
     objects = new CountedObjects(new SegmentObjects(store), world);
-    unlisted = new UnlistedSegments(node, new SegmentObjects(store));
+    unlisted = new UnlistedSegments(node, coordinator, new SegmentObjects(store));
     backups = new Backups(store, world);
+    ownerCheck = new OwnerCheck(node, backups, shared, access.ownership());
     missing = new MissingObjects(world.clock(), coordinator, store);
     reports = new RestoreReports(node, backups);
-    restores = new Restores(node, backups, commands, shared);
+    restores = new Restores(node, backups, commands, access);
     tasks = new BackgroundTasks(world);
     electionSignal = new Signal(world);
-    uploaders = new Uploaders(node, commands, objects, shared);
+    uploaders = new Uploaders(node, commands, objects, access, new StoredUploads(node, backups));
     led = new LedPartitions(node, commands, reader, uploaders, electionSignal::wake);
   }
 
@@ -105,27 +116,21 @@ final class TieredStorage implements TieringStats, AutoCloseable {
         new Signal(node.world()),
         shared::pauseNanos,
         always(shared::check));
+    tasks.start("owner-check", BUCKET_OWNER, taskNanos, ownerCheck::check);
     tasks.start(
         "backup",
         BACKUPS,
         taskNanos,
-        ifShared(new BackupWriter(node, backups, coordinator)::writeDue));
+        new BackupWriter(node, backups, coordinator, access)::writeDue);
     Signal deletionSignal = new Signal(node.world());
     DeletedTopics deleted = new DeletedTopics(node.world(), coordinator, deletionSignal::wake);
     node.controller().onImage(deleted::accept);
     tasks.start(
         "deletions", REMOTE_SEGMENT_LISTS, deletionSignal, () -> taskNanos, always(deleted::mark));
     tasks.start("restore", RESTORE, taskNanos, always(restores::advance));
-    Sweep sweep = new Sweep(node, coordinator, store, objects, unlisted);
+    Sweep sweep = new Sweep(node, coordinator, store, access, objects, unlisted);
     tasks.start(
-        "sweep",
-        SWEEP,
-        node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS),
-        ifShared(() -> sweep(sweep)));
-  }
-
-  private BackgroundTasks.Task ifShared(BackgroundTasks.Task task) {
-    return () -> shared.isShared() && task.run();
+        "sweep", SWEEP, node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS), () -> sweep(sweep));
   }
 
   private boolean sweep(Sweep sweep) throws IOException {
@@ -146,9 +151,12 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     return own.isPresent();
   }
 
-  /** What serves the other nodes. */
+  /** What serves the other nodes, and operators. */
   List<Operation> operations() {
-    return List.of(coordinator.operation(), shared.operation());
+    List<Operation> all = new ArrayList<>(List.of(coordinator.operation(), shared.operation()));
+    all.addAll(ownerCheck.operations());
+    all.add(new RelistHandler(node, led).operation());
+    return all;
   }
 
   CompletableFuture<RestoreReport> restoreReport() {
@@ -158,7 +166,11 @@ final class TieredStorage implements TieringStats, AutoCloseable {
   @Override
   public List<TieredPartition> partitions() {
     return Stream.of(
-            led.reports().stream(), unlisted.reports(), missing.reports(), shared.report().stream())
+            led.reports().stream(),
+            unlisted.reports(),
+            missing.reports(),
+            shared.report().stream(),
+            access.ownership().report().stream())
         .flatMap(each -> each)
         .toList();
   }

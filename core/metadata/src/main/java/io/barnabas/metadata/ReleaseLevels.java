@@ -38,6 +38,9 @@ public final class ReleaseLevels {
   /** The level from which on {@link RemoteSegmentsTopic#RESOURCE} has hidden settings. */
   public static final short BUCKET_FACTS = 4;
 
+  /** The level from which on every coordinator of remote segments can list lost ones again. */
+  public static final short RELISTING = 4;
+
   /** The level from which on topics may have the schema IDs of their records checked. */
   public static final short SCHEMA_VALIDATION = 3;
 

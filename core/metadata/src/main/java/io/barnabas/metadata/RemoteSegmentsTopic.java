@@ -21,8 +21,17 @@ public final class RemoteSegmentsTopic {
    */
   public static final ConfigResource RESOURCE = new ConfigResource(ConfigResource.Type.TOPIC, NAME);
 
+  /** In the {@link #RESOURCE}: the tokens that the cluster has last written to the bucket. */
+  public static final String OWNER_TOKENS = "remote.storage.owner.tokens";
+
+  /** In the {@link #RESOURCE}: where the restored records of {@code _schemas} end. */
+  public static final String SCHEMAS_END_OFFSET = "restored.schemas.end.offset";
+
+  /** In the {@link #RESOURCE}: how many IDs the registry leaves out after a restore. */
+  public static final String SKIPPED_SCHEMA_IDS = "restored.schemas.skipped.ids";
+
   private static final Set<String> HIDDEN =
-      Set.of(GENERATION, RestoredSchemas.END_OFFSET, RestoredSchemas.SKIPPED_IDS);
+      Set.of(GENERATION, OWNER_TOKENS, SCHEMAS_END_OFFSET, SKIPPED_SCHEMA_IDS);
 
   private RemoteSegmentsTopic() {}
 

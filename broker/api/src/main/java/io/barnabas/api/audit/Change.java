@@ -35,6 +35,10 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     ELECT_LEADER("elect a leader of the", "elected a leader of the"),
     /** Ends the reports that a partition has lost acknowledged records. */
     ACCEPT_LOSS("accept the loss of records of the", "accepted the loss of records of the"),
+    /** Takes the cluster's folder in the bucket over from another cluster. */
+    CLAIM("claim the", "claimed the"),
+    /** Begins to list remote segments again whose entries were lost. */
+    RELIST("order the search for the", "ordered the search for the"),
     /** Sets the level of a feature. */
     SET_FEATURE("set the", "set the"),
     /** Changes the quotas of a user or a client. */

@@ -1,7 +1,7 @@
 package io.barnabas.schemas.topic;
 
 import io.barnabas.metadata.MirrorTopic;
-import io.barnabas.metadata.RestoredSchemas;
+import io.barnabas.metadata.settings.RestoredSchemas;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.state.Registry;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.barnabas.replica.Replica;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.StoreAccess;
 import io.barnabas.tiering.state.TieringNode;
 import java.io.IOException;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ public final class BackupWriter {
   private final TieringNode node;
   private final Backups backups;
   private final SegmentCoordinator segments;
+  private final StoreAccess access;
   private final Map<String, Written> written = new HashMap<>();
   private long comparedNanos;
 
@@ -47,15 +49,23 @@ public final class BackupWriter {
   /** The state of a topic whose records are copied. */
   private record Replicated(int leaderEpoch, long endOffset) {}
 
-  public BackupWriter(TieringNode node, Backups backups, SegmentCoordinator segments) {
+  public BackupWriter(
+      TieringNode node, Backups backups, SegmentCoordinator segments, StoreAccess access) {
     this.node = node;
     this.backups = backups;
     this.segments = segments;
+    this.access = access;
     comparedNanos = backups.clock().nanoTime();
   }
 
   /** Tries all values that are due, and then fails if one has. False if none was due. */
   public boolean writeDue() throws IOException {
+    if (!access.allowsDeletions()) {
+      // A claim deletes all backups, so they are all due afterwards.
+      written.clear();
+      backups.forgetFailedDeletions();
+      return false;
+    }
     // Taken before the states, so that no state is written under a later epoch than its own.
     ClusterImage image = node.image();
     Optional<String> namespace = Namespaces.of(image);

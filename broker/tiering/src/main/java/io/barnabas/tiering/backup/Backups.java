@@ -107,7 +107,7 @@ public final class Backups {
   }
 
   /** A version that stays does no harm, and the next write tries again. */
-  private void deleteAll(List<String> versions) {
+  void deleteAll(List<String> versions) {
     int failures = 0;
     for (int i = 0; i < versions.size() && failures < MAX_FAILED_DELETIONS; i++) {
       try {
@@ -119,6 +119,16 @@ public final class Backups {
         if (warnings.isDue("")) {
           LOG.warn("An old backup stays in the bucket for now: {}", StoreFailures.reason(e));
         }
+      }
+    }
+  }
+
+  /** Deletes the copies of a cluster's state, and keeps what describes its restore. */
+  void deleteStates(String namespace) throws IOException {
+    // The metadata is first, because it makes the cluster a source for restores.
+    for (String prefix : List.of(METADATA + "/", OFFSETS, SEGMENTS, SCHEMAS)) {
+      for (String key : keys(namespace, prefix)) {
+        store.delete(key);
       }
     }
   }

@@ -7,7 +7,7 @@ import io.barnabas.reports.tiering.RestoreReport.Outcome;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentSettings;
-import io.barnabas.tiering.state.SharedStore;
+import io.barnabas.tiering.state.StoreAccess;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Printable;
 import java.io.IOException;
@@ -28,12 +28,12 @@ public final class Restores implements AutoCloseable {
   private final TieringNode node;
   private final Backups backups;
   private final RestoreTarget target;
-  private final SharedStore store;
+  private final StoreAccess store;
 
   /** Keeps its progress from one attempt to the next. */
   private Optional<Restore> running = Optional.empty();
 
-  public Restores(TieringNode node, Backups backups, SegmentClient segments, SharedStore store) {
+  public Restores(TieringNode node, Backups backups, SegmentClient segments, StoreAccess store) {
     this.store = store;
     this.node = node;
     this.backups = backups;

@@ -3,7 +3,7 @@ package io.barnabas.tiering.backup;
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ReleaseLevels;
-import io.barnabas.metadata.RestoredSchemas;
+import io.barnabas.metadata.settings.RestoredSchemas;
 import io.barnabas.tiering.state.TieringNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -94,13 +94,22 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
   MissingSegments inspect(LogKey key) throws IOException {
     TieredLog log = copied.newest(key.topicId(), key.partition());
     Map<SegmentId, FoundUpload> found = uploads(log, key.topicId(), key.partition());
-    List<SegmentId> complete =
-        found.entrySet().stream()
-            .filter(each -> each.getValue().isComplete())
-            .map(Map.Entry::getKey)
-            .sorted(UPLOAD_ORDER)
-            .toList();
-    return new MissingSegments(key, log, found, chain(key, log, complete));
+    return new MissingSegments(key, log, found, chain(key, log, complete(found)));
+  }
+
+  /** A partition's complete uploads in one namespace, in the order in which they were written. */
+  static List<SegmentId> completeIn(Backups backups, String namespace, LogKey key)
+      throws IOException {
+    SegmentsBackup none = new SegmentsBackup(backups, namespace, TieredLogs.EMPTY, Set.of());
+    return complete(none.uploads(none.copied.get(key), key.topicId(), key.partition()));
+  }
+
+  private static List<SegmentId> complete(Map<SegmentId, FoundUpload> found) {
+    return found.entrySet().stream()
+        .filter(each -> each.getValue().isComplete())
+        .map(Map.Entry::getKey)
+        .sorted(UPLOAD_ORDER)
+        .toList();
   }
 
   /**
@@ -127,7 +136,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
           && log.head().firstOffset() == log.head().startOffset()) {
         // The list has lost entries, and began anew at a local start, perhaps inside this segment.
         startOffset = Math.min(startOffset, id.baseOffset());
-        segment = chain.isEmpty() ? segment : endingBefore(segment, chain.getFirst());
+        segment = chain.isEmpty() ? segment : segment.below(chain.getFirst().baseOffset());
       }
       if (segment.endOffset() > startOffset && (known.isPresent() || !isWithin(segment, log))) {
         lowestEnd = Math.min(lowestEnd, segment.endOffset());
@@ -143,7 +152,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
     for (RemoteSegment segment : older) {
       long next = chain.getFirst().baseOffset();
       if (Math.max(startOffset, segment.baseOffset()) < next && segment.endOffset() >= next) {
-        chain.addFirst(endingBefore(segment, chain.getFirst()));
+        chain.addFirst(segment.below(next));
       }
     }
     return new Chain(
@@ -158,16 +167,6 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
   private static boolean isWithin(RemoteSegment segment, TieredLog log) {
     return segment.baseOffset() >= log.range().startOffset()
         && segment.endOffset() <= log.range().endOffset();
-  }
-
-  private static RemoteSegment endingBefore(RemoteSegment segment, RemoteSegment next) {
-    return new RemoteSegment(
-        segment.id(),
-        Math.min(segment.endOffset(), next.baseOffset()),
-        segment.lastEpoch(),
-        segment.sizeBytes(),
-        segment.indexBytes(),
-        segment.maxTimestampMs());
   }
 
   /** The uploads in the source's namespace, and the listed ones in others. */

@@ -19,4 +19,10 @@ public record RemoteSegment(
   public long baseOffset() {
     return id.baseOffset();
   }
+
+  /** The same objects without the records from an offset on, which the next segment has too. */
+  public RemoteSegment below(long offset) {
+    return new RemoteSegment(
+        id, Math.min(endOffset, offset), lastEpoch, sizeBytes, indexBytes, maxTimestampMs);
+  }
 }

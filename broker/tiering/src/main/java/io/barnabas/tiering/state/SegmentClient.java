@@ -60,7 +60,7 @@ public final class SegmentClient implements AutoCloseable {
   }
 
   /**
-   * Sends a claim, an append or a new log start.
+   * Sends a claim, segments or a new log start.
    *
    * @return completes in bounded time. After an {@link ApiException} the command may still count
    */

@@ -21,6 +21,13 @@ public sealed interface SegmentCommand {
   /** Deletes the records below an offset, which may lie above the log's end. */
   record RaiseStart(LogKey key, int leaderEpoch, long offset) implements SegmentCommand {}
 
+  /**
+   * Commits segments before the first listed one, and lowers the log start to them. It also states
+   * that no entry is missing from the log start on, so it may have no segments.
+   */
+  record Relist(LogKey key, int leaderEpoch, List<RemoteSegment> segments)
+      implements SegmentCommand {}
+
   /** Ends the session of the partition's present generation, and leaves its leader. */
   record Fence(LogKey key) implements SegmentCommand {}
 

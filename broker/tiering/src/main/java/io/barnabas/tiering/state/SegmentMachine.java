@@ -16,6 +16,7 @@ import io.barnabas.tiering.state.SegmentCommand.Fence;
 import io.barnabas.tiering.state.SegmentCommand.MarkDeleted;
 import io.barnabas.tiering.state.SegmentCommand.Purge;
 import io.barnabas.tiering.state.SegmentCommand.RaiseStart;
+import io.barnabas.tiering.state.SegmentCommand.Relist;
 import io.barnabas.tiering.state.TieredLog.Head;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,6 +46,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
             case Claim claim -> claim(live(logs, key, image), claim);
             case Append append -> append(live(logs, key, image), append);
             case RaiseStart raise -> raiseStart(live(logs, key, image), raise);
+            case Relist relist -> relist(live(logs, key, image), relist);
             case Fence _ -> fence(key, logs.get(key));
             case MarkDeleted _ -> markDeleted(key, logs.get(key), image);
             case Purge _ -> purge(key, logs.get(key), key.isLiveIn(image));
@@ -133,6 +135,35 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
             Math.max(head.startOffset(), offset)));
   }
 
+  private static List<CoordinatorRecord> relist(TieredLog log, Relist relist) {
+    Head head = log.head();
+    checkEpoch(head, relist.leaderEpoch());
+    if (log.expired().size() > MAX_TOMBSTONES) {
+      throw Errors.INVALID_REQUEST.exception("The next sweep must first purge expired entries.");
+    }
+    // Expired entries would count again below a lower log start.
+    List<CoordinatorRecord> records = new ArrayList<>(tombstones(relist.key(), log.expired()));
+    long start = head.startOffset();
+    boolean mayEndLater = log.range().isEmpty();
+    for (RemoteSegment segment : relist.segments().reversed()) {
+      boolean precedes = mayEndLater ? segment.endOffset() >= start : segment.endOffset() == start;
+      if (!log.mayLackOlder()
+          || !precedes
+          || segment.baseOffset() >= start
+          || !Namespaces.isValid(segment.id().namespace())) {
+        throw Errors.INVALID_REQUEST.exception("The segment does not precede the tiered log.");
+      }
+      records.add(SegmentRecords.of(relist.key(), segment));
+      start = segment.baseOffset();
+      mayEndLater = false;
+    }
+    long firstOffset = Math.min(head.firstOffset(), start);
+    records.add(
+        SegmentRecords.of(
+            relist.key(), new Head(firstOffset, head.leaderEpoch(), head.session() + 1, start)));
+    return records;
+  }
+
   private static List<CoordinatorRecord> fence(LogKey key, TieredLog log) {
     Head head = log.head();
     return List.of(
@@ -210,9 +241,12 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     return logs.heapBytes();
   }
 
-  /** Only uploads are refused. A leader without its claim would serve no client. */
+  /** Only new entries are refused. A leader without its claim would serve no client. */
   @Override
   public HeapGrowth growth(SegmentCommand command, TieredLogs before, TieredLogs after) {
-    return new HeapGrowth(bytes(after) - bytes(before), false, command instanceof Append);
+    return new HeapGrowth(
+        bytes(after) - bytes(before),
+        false,
+        command instanceof Append || command instanceof Relist);
   }
 }

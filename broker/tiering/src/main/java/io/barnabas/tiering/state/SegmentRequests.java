@@ -5,6 +5,7 @@ import io.barnabas.reports.OperationRequest;
 import io.barnabas.tiering.state.SegmentCommand.Append;
 import io.barnabas.tiering.state.SegmentCommand.Claim;
 import io.barnabas.tiering.state.SegmentCommand.RaiseStart;
+import io.barnabas.tiering.state.SegmentCommand.Relist;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -19,12 +20,14 @@ record SegmentRequests(List<Request> requests)
       Optional<Claim> claim,
       Optional<Append> append,
       Optional<RaiseStart> raiseStart,
+      Optional<Relist> relist,
       Optional<SegmentSearch> search) {
     static Request of(Object body) {
       return new Request(
           as(Claim.class, body),
           as(Append.class, body),
           as(RaiseStart.class, body),
+          as(Relist.class, body),
           as(SegmentSearch.class, body));
     }
 
@@ -37,6 +40,7 @@ record SegmentRequests(List<Request> requests)
           .map(SegmentCommand.class::cast)
           .or(() -> append)
           .or(() -> raiseStart)
+          .or(() -> relist)
           .orElseThrow(() -> new InvalidRequestException("The request is empty."));
     }
   }

@@ -95,6 +95,14 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
         .map(Map.Entry::getValue);
   }
 
+  /** Whether no deletion is known to have set the log start, so that older entries may be lost. */
+  boolean mayLackOlder() {
+    long start = head.startOffset();
+    return start > 0
+        && head.mayHaveSkipped(start - 1)
+        && above(start).limit(1).allMatch(oldest -> oldest.baseOffset() == start);
+  }
+
   public LogSummary summary() {
     return summary(first(0, Long.MIN_VALUE));
   }
@@ -103,7 +111,12 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
     Collection<RemoteSegment> expired = expired();
     long expiredBytes = expired.stream().mapToLong(RemoteSegment::sizeBytes).sum();
     return new LogSummary(
-        head.session(), range(), stored.size() - expired.size(), storedBytes - expiredBytes, found);
+        head.session(),
+        range(),
+        stored.size() - expired.size(),
+        storedBytes - expiredBytes,
+        found,
+        mayLackOlder());
   }
 
   TieredLog with(Head changed) {

@@ -12,6 +12,7 @@ import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.Clock;
+import io.barnabas.world.World;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -39,12 +40,14 @@ final class LedPartition {
   private final LogKey key;
   private final Replica replica;
   private final int leaderEpoch;
+  private final RelistJobs relistJobs;
   private final AtomicReference<Optional<LogSummary>> known =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<Failures> failures = Optional.empty();
 
-  LedPartition(Clock clock, LogKey key, Replica replica, int leaderEpoch) {
-    this.clock = clock;
+  LedPartition(World world, LogKey key, Replica replica, int leaderEpoch) {
+    clock = world.clock();
+    relistJobs = new RelistJobs(world);
     this.key = key;
     this.replica = replica;
     this.leaderEpoch = leaderEpoch;
@@ -60,6 +63,10 @@ final class LedPartition {
 
   int leaderEpoch() {
     return leaderEpoch;
+  }
+
+  RelistJobs relistJobs() {
+    return relistJobs;
   }
 
   boolean isLed() {
@@ -92,11 +99,16 @@ final class LedPartition {
             return learn(committed);
           }
           if (command instanceof SegmentCommand.Claim) {
-            known.set(Optional.of(committed));
-            replica.tiering().doubtRange();
+            replaceSummary(committed);
           }
           throw new KafkaStorageException(RemoteSegmentsTopic.NAME + " has lost entries");
         });
+  }
+
+  /** Accepts a state with lower offsets than the known one. The next claim tells the replica. */
+  void replaceSummary(LogSummary committed) {
+    known.set(Optional.of(committed));
+    replica.tiering().doubtRange();
   }
 
   /** Responses may arrive out of order. */
@@ -118,6 +130,11 @@ final class LedPartition {
 
   void succeeded() {
     failures = Optional.empty();
+  }
+
+  /** The reason of the last attempt, if that has failed. */
+  Optional<String> failure() {
+    return failures.map(Failures::reason);
   }
 
   boolean isFailing() {

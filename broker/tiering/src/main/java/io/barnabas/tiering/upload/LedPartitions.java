@@ -97,10 +97,11 @@ public final class LedPartitions implements RemoteLog {
   }
 
   public List<TieredPartition> reports() {
-    return partitions.values().stream()
-        .filter(LedPartition::isLed)
-        .map(partition -> partition.report(reader))
-        .toList();
+    return current().stream().map(partition -> partition.report(reader)).toList();
+  }
+
+  List<LedPartition> current() {
+    return partitions.values().stream().filter(LedPartition::isLed).toList();
   }
 
   /** The time after which the looking thread must look again. */
@@ -145,7 +146,7 @@ public final class LedPartitions implements RemoteLog {
             LogKey.in(image, id.topicId(), id.partition()),
             key -> {
               reader.forgetFailures(id);
-              return new LedPartition(node.world().clock(), key, replica, epoch.getAsInt());
+              return new LedPartition(node.world(), key, replica, epoch.getAsInt());
             });
       }
     }

@@ -13,7 +13,7 @@ import io.barnabas.tiering.state.LogSummary;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
-import io.barnabas.tiering.state.SharedStore;
+import io.barnabas.tiering.state.StoreAccess;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Clock;
@@ -37,7 +37,7 @@ final class SegmentUploader {
   private final TieringNode node;
   private final SegmentClient client;
   private final CountedObjects objects;
-  private final SharedStore store;
+  private final StoreAccess store;
   private final Signal stopped;
   private final Clock clock;
   private final TokenBucket rate;
@@ -47,7 +47,7 @@ final class SegmentUploader {
       TieringNode node,
       SegmentClient client,
       CountedObjects objects,
-      SharedStore store,
+      StoreAccess store,
       Signal stopped) {
     this.node = node;
     this.client = client;
@@ -89,7 +89,7 @@ final class SegmentUploader {
                 partition.summary().orElseThrow(),
                 leastBytesNotUploaded(replica),
                 clock.wallTimeMillis());
-    if (expired.isEmpty()) {
+    if (expired.isEmpty() || !store.allowsDeletions()) {
       return false;
     }
     RemoteSegment oldest = expired.get();
@@ -172,8 +172,8 @@ final class SegmentUploader {
   private static void checkContinues(TieredRange range, Upload upload) throws IOException {
     if (!range.isEmpty() && upload.baseOffset() > range.endOffset()) {
       throw new IOException(
-          ("the remote segments end at offset %s, and the local log starts at %s. Restore the"
-               + " cluster from the bucket, or delete the records up to and including that start")
+          ("the remote segments end at offset %s, and the local log starts at %s. Run 'barnabas"
+                  + " tiering relist', or delete the records up to and including that start")
               .formatted(range.endOffset(), upload.baseOffset()));
     }
   }

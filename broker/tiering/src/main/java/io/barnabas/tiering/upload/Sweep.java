@@ -7,6 +7,7 @@ import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.StoreAccess;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieredLog;
 import io.barnabas.tiering.state.TieredLogs;
@@ -29,12 +30,14 @@ public record Sweep(
     TieringNode node,
     SegmentCoordinator coordinator,
     ObjectStore store,
+    StoreAccess access,
     CountedObjects objects,
     UnlistedSegments unlisted) {
 
-  /** False on a node that coordinates nothing, and during a restore. */
+  /** False on a node that coordinates nothing or may not delete, and during a restore. */
   public boolean hasWork() {
-    return !coordinator.runtime().loadedStates().isEmpty()
+    return access.allowsDeletions()
+        && !coordinator.runtime().loadedStates().isEmpty()
         && SegmentSettings.restoreSource(image()).isEmpty();
   }
 
@@ -50,7 +53,7 @@ public record Sweep(
         TieredLog fenced =
             StoreFailures.await(coordinator.submit(new SegmentCommand.Fence(entry.getKey())));
         for (SegmentId id : entry.getValue()) {
-          if (fenced.segment(id).isEmpty()) {
+          if (fenced.segment(id).isEmpty() && access.allowsDeletions()) {
             objects.delete(id, 0);
           }
         }

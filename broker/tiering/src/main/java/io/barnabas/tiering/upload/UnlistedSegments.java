@@ -10,6 +10,7 @@ import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieredLog;
 import io.barnabas.tiering.state.TieredLogs;
@@ -33,24 +34,27 @@ import org.slf4j.LoggerFactory;
 public final class UnlistedSegments {
   private static final Logger LOG = LoggerFactory.getLogger(UnlistedSegments.class);
 
-  /** The lost entries of a partition end at this offset. */
-  private record Loss(String topic, long endOffset, long foundNanos) {
+  /** The lost entries of a partition end at an offset, and include the one at another. */
+  private record Loss(String topic, long lostOffset, long endOffset, long foundNanos) {
     String reason(LogKey key) {
       return ("%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them"
-              + " back, stop this cluster and run restore --from-bucket on a new one. To give"
-              + " them up, delete the records up to and including offset %s")
+              + " back, run 'barnabas tiering relist'. To give them up,"
+              + " delete the records up to and including offset %s")
           .formatted(RemoteSegmentsTopic.NAME, topic, key.partition(), endOffset);
     }
   }
 
   private final TieringNode node;
+  private final SegmentCoordinator coordinator;
   private final SegmentObjects objects;
   private final RareLog warnings;
   private final Map<LogKey, Loss> found = new TreeMap<>();
   private volatile Map<LogKey, Loss> reported = Map.of();
 
-  public UnlistedSegments(TieringNode node, SegmentObjects objects) {
+  public UnlistedSegments(
+      TieringNode node, SegmentCoordinator coordinator, SegmentObjects objects) {
     this.node = node;
+    this.coordinator = coordinator;
     this.objects = objects;
     warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(5), 4);
   }
@@ -124,7 +128,7 @@ public final class UnlistedSegments {
     // The leader still has the records from the local start of its claim on.
     boolean isClaimed = head.leaderEpoch() >= 0 && head.mayHaveSkipped(0);
     long lostEnd = isClaimed ? head.firstOffset() : segment.endOffset();
-    found.put(key, new Loss(topic.name(), lostEnd, foundNanos));
+    found.put(key, new Loss(topic.name(), segment.baseOffset(), lostEnd, foundNanos));
   }
 
   /** Returns true, because the upload stays. */
@@ -169,7 +173,19 @@ public final class UnlistedSegments {
 
   /** Failures without offsets and sizes, which the leaders report. */
   public Stream<TieredPartition> reports() {
-    return reported.entrySet().stream().map(each -> report(each.getKey(), each.getValue()));
+    return reported.entrySet().stream()
+        .filter(each -> !isListedAgain(each.getKey(), each.getValue()))
+        .map(each -> report(each.getKey(), each.getValue()));
+  }
+
+  /** Ends a report before the next sweep does. */
+  private boolean isListedAgain(LogKey key, Loss loss) {
+    return coordinator.runtime().loadedStates().values().stream()
+        .map(logs -> logs.get(key))
+        .anyMatch(log ->
+            !log.head().mayHaveSkipped(loss.lostOffset())
+                && log.range().startOffset() <= loss.lostOffset()
+                && loss.lostOffset() < log.range().endOffset());
   }
 
   private TieredPartition report(LogKey key, Loss loss) {

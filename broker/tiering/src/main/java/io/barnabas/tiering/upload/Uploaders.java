@@ -3,7 +3,7 @@ package io.barnabas.tiering.upload;
 import io.barnabas.tiering.state.CommittedSegments;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentSettings;
-import io.barnabas.tiering.state.SharedStore;
+import io.barnabas.tiering.state.StoreAccess;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RareLog;
@@ -30,6 +30,7 @@ public final class Uploaders {
   private final TieringNode node;
   private final SegmentUploader uploader;
   private final RestoredTransactions restored;
+  private final Relister relister;
   private final Signal stopped;
   private final RareLog warnings;
   private final Monitor monitor;
@@ -40,11 +41,16 @@ public final class Uploaders {
   private int threads;
 
   public Uploaders(
-      TieringNode node, SegmentClient client, CountedObjects objects, SharedStore store) {
+      TieringNode node,
+      SegmentClient client,
+      CountedObjects objects,
+      StoreAccess store,
+      UploadFinder finder) {
     this.node = node;
     stopped = new Signal(node.world());
     uploader = new SegmentUploader(node, client, objects, store, stopped);
     restored = new RestoredTransactions(new CommittedSegments(client, node::image));
+    relister = new Relister(uploader, client, finder);
     warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 2);
     monitor = node.world().threads().newMonitor();
   }
@@ -99,6 +105,10 @@ public final class Uploaders {
       // A failed command may have taken effect, or may yet. A new claim settles that.
       if (wasFailing) {
         uploader.commit(partition, partition.claim());
+      }
+      if (partition.relistJobs().runWaiting(() -> relister.relist(partition))) {
+        partition.succeeded();
+        return false;
       }
       restored.abort(partition);
       uploader.followLocalStart(partition);

@@ -116,6 +116,30 @@ class SegmentMachineTest {
     assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isFalse();
   }
 
+  private Errors relist(int leaderEpoch, long baseOffset, long endOffset) {
+    SegmentId id = new SegmentId("c." + TOPIC, TOPIC, 0, baseOffset, 0, 0);
+    RemoteSegment segment = new RemoteSegment(id, endOffset, 0, 100, 10, baseOffset);
+    return decide(new SegmentCommand.Relist(KEY, leaderEpoch, List.of(segment)));
+  }
+
+  @Test
+  void onlyLostSegmentsThatPrecedeTheListAreListedAgain() {
+    decide(new Claim(KEY, 1, 20, -1));
+    decide(new RaiseStart(KEY, 1, 20));
+    append(1, 20, 30);
+    assertThat(relist(0, 10, 20)).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+    assertThat(relist(1, 10, 19)).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(relist(1, 10, 21)).isEqualTo(Errors.INVALID_REQUEST);
+
+    assertThat(relist(1, 10, 20)).isEqualTo(Errors.NONE);
+
+    assertThat(logs.get(KEY).range()).isEqualTo(new TieredRange(10, 30, 1));
+    assertThat(logs.get(KEY).head().mayHaveSkipped(10)).isFalse();
+    assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isTrue();
+    decide(new RaiseStart(KEY, 1, 20));
+    assertThat(relist(1, 10, 20)).as("deleted").isEqualTo(Errors.INVALID_REQUEST);
+  }
+
   @Test
   void segmentsNeitherOverlapNorLeaveGaps() {
     decide(new Claim(KEY, 1, 0, -1));

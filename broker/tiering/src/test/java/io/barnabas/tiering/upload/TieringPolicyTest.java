@@ -50,7 +50,8 @@ class TieringPolicyTest {
             new TieredRange(0, 1, 0),
             1,
             100,
-            Optional.of(new RemoteSegment(id, 1, 0, 100, 10, -1)));
+            Optional.of(new RemoteSegment(id, 1, 0, 100, 10, -1)),
+            false);
     TieringPolicy policy = new TieringPolicy(true, 0, -1, 500, -1);
     assertThat(policy.expired(log, 0, nowMs + 500)).isEmpty();
     assertThat(policy.expired(log, 0, nowMs + 501)).isPresent();

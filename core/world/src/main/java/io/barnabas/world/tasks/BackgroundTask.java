@@ -134,6 +134,11 @@ public enum BackgroundTask {
       "checks that all nodes share the object store",
       "The node writes nothing to the store.",
       Remedy.STORE),
+  BUCKET_OWNER(
+      quickly(5),
+      "checks that no copy of the cluster uses its folder in the object store",
+      "Uploads, backups and deletions may stop, or a copy of the cluster may go unnoticed.",
+      "Run 'barnabas tiering claim' to see the folder's owner, and check the object store."),
   REMOTE_SEGMENT_LISTS(
       quickly(60),
       "follows the tiered partitions, and marks those of deleted topics",

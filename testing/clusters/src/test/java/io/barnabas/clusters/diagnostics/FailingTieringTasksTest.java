@@ -9,6 +9,7 @@ import static io.barnabas.clusters.diagnostics.TaskFaults.outcomes;
 import static io.barnabas.clusters.diagnostics.TaskFaults.recovers;
 import static io.barnabas.clusters.diagnostics.TaskFaults.run;
 import static io.barnabas.clusters.diagnostics.TaskFaults.sleep;
+import static io.barnabas.world.tasks.BackgroundTask.BUCKET_OWNER;
 import static io.barnabas.world.tasks.BackgroundTask.REMOTE_SEGMENT_LISTS;
 import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
 import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
@@ -54,6 +55,20 @@ class FailingTieringTasksTest {
           cluster.kill(restarted);
           cluster.begin(restarted).join();
           fails(STORE_CHECK, cluster, "the store refused");
+          cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);
+          recovers(cluster, 10);
+        });
+  }
+
+  @Test
+  void theOwnersTokenCannotBeWritten() {
+    run(
+        1,
+        TIERING,
+        cluster -> {
+          createTiered(cluster);
+          cluster.world().bucket().refuse((_, key) -> key.contains("/owner-"));
+          fails(BUCKET_OWNER, cluster, "the store refused");
           cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);
           recovers(cluster, 10);
         });

@@ -31,4 +31,5 @@ stop node
 serve node "./barnabas start -o log.dirs=empty $store"
 run <<tiering: # lists the clusters...>> './barnabas topics list'
 shows '^events '
+run <<tiering: # shows when the other...>> <<tiering: tiering relist>>
 stop node

@@ -40,7 +40,8 @@ final class Restoration {
   Restoration(Simulation source, List<String> topics) {
     this.source = source;
     cluster = new TieringCluster(source, NODE);
-    source.sleep(2 * TieringCluster.BACKUP_MS);
+    // A node that has just started delays its backups for two intervals.
+    source.sleep(5 * TieringCluster.BACKUP_MS);
     for (String topic : topics) {
       source
           .partitions(topic)

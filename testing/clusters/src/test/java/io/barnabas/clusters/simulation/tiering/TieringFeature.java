@@ -289,6 +289,8 @@ public final class TieringFeature implements SimulatedFeature {
   /** Uploads and reads go on, so no client notices that backups and the sweep fail. */
   private void judgeDeniedListings() {
     Verdicts verdicts = new Verdicts(simulation, new Tools(simulation));
+    // A node that has just started delays its backups and sweeps for two intervals.
+    simulation.sleep(3 * TieringCluster.BACKUP_MS);
     int[] refusals = {0};
     bucket.refuse((method, _) -> method.equals("list") && ++refusals[0] > 0);
     simulation.sleep(10 * TieringCluster.SWEEP_MS);

@@ -5,19 +5,25 @@ import static io.barnabas.clusters.simulation.tiering.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.reports.tags.OperationFields;
+import io.barnabas.reports.tiering.RelistRequest;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.world.Disk;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +64,156 @@ class TieringLostListTest {
           var writes = cluster.producer().acknowledged().subList(0, uploaded);
           assertThat(restored.assertHas(writes).start()).isZero();
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCommandListsTheSegmentsAgainInPlace(Loss loss) {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          fillAndLose(cluster, loss);
+          cluster.write(2);
+          cluster.await(
+              "the loss is reported",
+              () -> failures(cluster).anyMatch(it -> it.contains("barnabas tiering relist")));
+
+          assertThat(relist(cluster, 1))
+              .singleElement()
+              .matches(it -> it.startOffset() == 0 && !it.hasGap());
+
+          assertHeals(cluster);
+          assertThat(relist(cluster, 2)).as("a second time").isEmpty();
+          cluster.nodes().crash(1, CrashMode.LOSE_UNFLUSHED, 100);
+          cluster.write(1);
+          assertHeals(cluster);
+        });
+  }
+
+  @Test
+  void aPartitionWithoutNewUploadsIsListedAgainAndANewReplicaCanLeadIt() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          fillAndLose(
+              cluster,
+              Loss.ALL,
+              Map.of(
+                  "remote.copy.lag.ms",
+                  "3600000",
+                  "remote.copy.lag.bytes",
+                  "1000000",
+                  "local.retention.bytes",
+                  "1000000"));
+          assertThat(cluster.state().orElseThrow().remoteSegments()).isZero();
+
+          assertThat(relist(cluster, 1)).singleElement().matches(it -> it.segments() == 4);
+
+          cluster.write(1);
+          int added = cluster.nodes().addBroker();
+          cluster.nodes().start(added);
+          cluster.await(
+              "the broker is active",
+              () -> cluster.nodes().newest().broker(added).filter(it -> it.isActive()).isPresent());
+          cluster.client().move(List.of(added));
+          cluster.awaitInSync(List.of(added));
+          cluster.awaitState("all is readable", state -> state.logStartOffset() == 0);
+          cluster.assertHasAllFrom(0);
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ALL", "ALL_BUT_ONE_SEGMENT"})
+  void aMissingObjectIsReportedAndTheCommandGoesOnOnceItIsBack(Loss loss) {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          String key = fillAndLose(cluster, loss).get(4);
+          byte[] object = Objects.requireNonNull(cluster.bucket().objects().remove(key));
+
+          assertThat(relist(cluster, 1)).singleElement().matches(it -> it.hasGap());
+          cluster.await(
+              "the rest of the loss is reported",
+              () -> failures(cluster).anyMatch(reason -> reason.contains("has lost entries")));
+
+          cluster.bucket().objects().put(key, object);
+          assertThat(relist(cluster, 2)).singleElement().matches(it -> !it.hasGap());
+          assertHeals(cluster);
+        });
+  }
+
+  @Test
+  void recordsThatWereGivenUpDoNotReturn() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          fillAndLose(cluster, Loss.ALL);
+          cluster.bucket().refuse((method, _) -> method.equals("delete"));
+          long start = cluster.state().orElseThrow().localStartOffset() + 1;
+          assertThat(cluster.client().deleteRecords(start)).isTrue();
+
+          assertThat(relist(cluster, 1)).isEmpty();
+
+          cluster.assertHasAllFrom(start);
+        });
+  }
+
+  @Test
+  void theSegmentsOfAnEarlierRestoreAreListedAgainToo() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          old.create(List.of(1), Map.of());
+          old.write(2);
+          old.awaitUploaded();
+          old.sleep(2 * BACKUP_MS);
+          List<SimpleProducer.Write> restored = List.copyOf(old.producer().acknowledged());
+          TieringCluster cluster = old.startOther(1, Map.of());
+          String source = Namespaces.of(old.nodes().newest()).orElseThrow();
+          assertThat(cluster.client().restore(source, false).notes()).isEmpty();
+          old.write(1);
+          cluster.write(2);
+          cluster.awaitUploaded();
+          cluster.nodes().changeFilesAtNextStart(11, (_, machine) -> truncate(machine.disk(), 0));
+          cluster.nodes().stop(11);
+          cluster.awaitState(
+              "the old records are gone",
+              it -> it.tieredEndOffset() >= 0 && it.logStartOffset() > 0);
+
+          assertThat(relist(cluster, 1)).singleElement().matches(it -> it.startOffset() == 0);
+
+          cluster.awaitState("all is readable", state -> state.logStartOffset() == 0);
+          cluster.assertHas(restored);
+          cluster.assertHasAllFrom(0);
+        });
+  }
+
+  /** Repeats the request as the command does, until the only partition is finished. */
+  private static List<RelistRequest.Outcome> relist(TieringCluster cluster, long id) {
+    RelistRequest request = new RelistRequest(id, Optional.empty());
+    return cluster
+        .awaitResult(
+            "the partition is finished",
+            () ->
+                cluster
+                    .client()
+                    .ask(OperationFields.carrying(request), DescribeClusterResponseData.class)
+                    .flatMap(carrier -> OperationFields.response(carrier, request))
+                    .filter(response -> response.finished() == response.partitions()))
+        .outcomes();
+  }
+
+  private static void assertHeals(TieringCluster cluster) {
+    cluster.awaitState("all is readable", state -> state.logStartOffset() == 0);
+    cluster.awaitUploaded();
+    cluster.awaitNoOrphans();
+    cluster.await("nothing fails", () -> failures(cluster).findAny().isEmpty());
+    cluster.assertHasAllFrom(0);
   }
 
   @Test
@@ -172,6 +328,12 @@ class TieringLostListTest {
 
   /** Writes five batches, and returns their objects. Only the last batch stays on disk. */
   private static List<String> fillAndLose(TieringCluster cluster, Loss loss) {
+    return fillAndLose(cluster, loss, TieringCluster.TIERED);
+  }
+
+  /** The same, and gives the topic other settings just before the loss. */
+  private static List<String> fillAndLose(
+      TieringCluster cluster, Loss loss, Map<String, String> settings) {
     cluster.create(List.of(1), Map.of());
     if (loss == Loss.ALL_OF_A_LATER_GENERATION) {
       cluster.client().switchOff();
@@ -192,6 +354,7 @@ class TieringLostListTest {
     cluster.write(2);
     cluster.client().configure(TieringCluster.TIERED);
     assertThat(cluster.awaitUploaded().remoteSegments()).isEqualTo(4);
+    cluster.client().configure(settings);
     // As on a replica whose segments have other bounds than the uploader's.
     cluster
         .replica(1)

@@ -1,5 +1,8 @@
-package io.barnabas.metadata;
+package io.barnabas.metadata.settings;
 
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.reports.tiering.RestoreQuery;
 import java.util.List;
 import java.util.Map;
@@ -14,16 +17,14 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param skippedIds how many IDs the registry leaves out before its first change
  */
 public record RestoredSchemas(long endOffset, int skippedIds) {
-  static final String END_OFFSET = "restored.schemas.end.offset";
-  static final String SKIPPED_IDS = "restored.schemas.skipped.ids";
-
   /** Empty unless the cluster was restored from a bucket. */
   public static Optional<RestoredSchemas> of(ClusterImage image) {
     Map<String, String> stored = image.configsOf(RemoteSegmentsTopic.RESOURCE);
-    return Optional.ofNullable(stored.get(SKIPPED_IDS))
+    return Optional.ofNullable(stored.get(RemoteSegmentsTopic.SKIPPED_SCHEMA_IDS))
         .map(ids ->
             new RestoredSchemas(
-                Long.parseLong(stored.getOrDefault(END_OFFSET, "0")), Integer.parseInt(ids)));
+                Long.parseLong(stored.getOrDefault(RemoteSegmentsTopic.SCHEMAS_END_OFFSET, "0")),
+                Integer.parseInt(ids)));
   }
 
   /** Whether a restore is running, so that {@code _schemas} may still lack records. */
@@ -36,7 +37,8 @@ public record RestoredSchemas(long endOffset, int skippedIds) {
   /** The metadata records that store this. */
   public List<MetadataRecord> records() {
     return List.of(
-        RemoteSegmentsTopic.store(END_OFFSET, Long.toString(endOffset)),
-        RemoteSegmentsTopic.store(SKIPPED_IDS, Integer.toString(skippedIds)));
+        RemoteSegmentsTopic.store(RemoteSegmentsTopic.SCHEMAS_END_OFFSET, Long.toString(endOffset)),
+        RemoteSegmentsTopic.store(
+            RemoteSegmentsTopic.SKIPPED_SCHEMA_IDS, Integer.toString(skippedIds)));
   }
 }

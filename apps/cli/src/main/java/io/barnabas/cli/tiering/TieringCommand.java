@@ -1,0 +1,36 @@
+package io.barnabas.cli.tiering;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
+import io.barnabas.cli.options.CommandGroup;
+import java.util.List;
+import org.apache.kafka.common.Node;
+import picocli.CommandLine.Command;
+
+/** {@code barnabas tiering}. */
+@Command(
+    name = "tiering",
+    description = "Repair a cluster's use of tiered storage.",
+    subcommands = {ClaimCommand.class, RelistCommand.class})
+public final class TieringCommand extends CommandGroup {
+  /** The brokers that can serve requests. */
+  static List<Integer> activeBrokers(Reports reports) {
+    return reports.brokers().stream().filter(node -> !node.isFenced()).map(Node::id).toList();
+  }
+
+  /**
+   * The first response of a broker.
+   *
+   * @throws AdminException if none responds, or if the cluster has no tiered storage
+   */
+  static <R> R first(Responses<R> responses) {
+    if (responses.first().isEmpty()
+        && responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      throw new AdminException(
+          "This needs remote.log.storage.system.enable=true and this release on all nodes.");
+    }
+    return responses.orThrow();
+  }
+}

@@ -1,0 +1,256 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.reports.tiering.BucketOwnerQuery;
+import io.barnabas.reports.tiering.BucketOwnerReport;
+import io.barnabas.reports.tiering.BucketOwnerReport.Owner;
+import io.barnabas.reports.tiering.ClaimBucketRequest;
+import io.barnabas.tiering.state.BucketOwnership;
+import io.barnabas.tiering.state.BucketOwnership.Foreign;
+import io.barnabas.tiering.state.BucketOwnership.Owned;
+import io.barnabas.tiering.state.BucketOwnership.Unchecked;
+import io.barnabas.tiering.state.BucketOwnership.Unconfirmed;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.OwnerToken;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.SharedStore;
+import io.barnabas.tiering.state.StoreFailures;
+import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.world.Clock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the newest {@link OwnerToken} in the bucket with those in the metadata, and so sets this
+ * node's {@link BucketOwnership}. The active controller also writes a new token in each backup
+ * interval. It draws one only when the bucket has the previous one, so after a failover or a late
+ * write the newest token is still one of the two that the metadata has.
+ *
+ * <p>One thread calls {@link #check}; the other methods are thread-safe.
+ */
+public final class OwnerCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnerCheck.class);
+  private static final int QUORUM_TIMEOUT_MS = 5_000;
+
+  /** A running cluster writes a token within so many intervals. */
+  private static final int WATCHED_INTERVALS = 2;
+
+  /** A cluster that has written none for so many intervals may be gone. */
+  private static final int MISSED_INTERVALS = 3;
+
+  /** The metadata's tokens at this process's first check. */
+  private record FirstCheck(List<OwnerToken> known, long atNanos) {}
+
+  private final TieringNode node;
+  private final Backups backups;
+  private final SharedStore store;
+  private final BucketOwnership ownership;
+  private final Clock clock;
+  private final long intervalNanos;
+
+  /** The foreign token whose cluster an operator has declared gone. */
+  private volatile Optional<OwnerToken> claimed = Optional.empty();
+
+  // Only for the checking thread.
+  private Optional<FirstCheck> first = Optional.empty();
+  private OptionalLong dueNanos = OptionalLong.empty();
+
+  public OwnerCheck(
+      TieringNode node, Backups backups, SharedStore store, BucketOwnership ownership) {
+    this.node = node;
+    this.backups = backups;
+    this.store = store;
+    this.ownership = ownership;
+    clock = node.world().clock();
+    intervalNanos =
+        Math.max(
+            node.nanosOf(SegmentSettings.BACKUP_INTERVAL_MS),
+            node.nanosOf(SegmentSettings.TASK_INTERVAL_MS));
+  }
+
+  /** Fails while another cluster owns the namespace. Returns false if no check was due. */
+  public boolean check() throws IOException {
+    Optional<String> namespace = Namespaces.of(node.image());
+    long nowNanos = clock.nanoTime();
+    if (namespace.isEmpty() || dueNanos.stream().anyMatch(due -> nowNanos - due < 0)) {
+      return false;
+    }
+    List<OwnerToken> stored = judge(namespace.get(), nowNanos);
+    if (ownership.verdict() instanceof Foreign foreign) {
+      if (!claimed.equals(Optional.of(foreign.token())) || !node.controller().isActive()) {
+        throw new IOException(foreign.reason());
+      }
+      takeOver(namespace.get(), stored);
+    } else if (ownership.isOwner() && (!node.controller().isActive() || store.isShared())) {
+      renew(namespace.get(), stored);
+      dueNanos = OptionalLong.of(nowNanos + intervalNanos);
+    }
+    return true;
+  }
+
+  /** Sets the verdict, and returns the tokens in the bucket, the newest last. */
+  private List<OwnerToken> judge(String namespace, long nowNanos) throws IOException {
+    try {
+      List<OwnerToken> stored = list(namespace);
+      if (first.isEmpty() || isForeign(stored, OwnerToken.knownIn(node.image()))) {
+        // This node's image may lack tokens that its own cluster has written.
+        StoreFailures.await(
+            Futures.within(node.world(), QUORUM_TIMEOUT_MS, node.controller().readBarrier()));
+      }
+      List<OwnerToken> known = OwnerToken.knownIn(node.image());
+      first = first.or(() -> Optional.of(new FirstCheck(known, nowNanos)));
+      ownership.set(verdict(stored, known, nowNanos));
+      return stored;
+    } catch (IOException e) {
+      if (ownership.verdict() instanceof Unchecked) {
+        ownership.set(new Unchecked(Optional.of(StoreFailures.reason(e))));
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isForeign(List<OwnerToken> stored, List<OwnerToken> known) {
+    return !stored.isEmpty() && stored.getLast().isForeignTo(known);
+  }
+
+  /**
+   * A copy that starts right after it was made still knows the newest token. So a node that has
+   * just started waits until its own cluster draws a token, or an original has had the time to do
+   * so.
+   */
+  private BucketOwnership.Verdict verdict(
+      List<OwnerToken> stored, List<OwnerToken> known, long nowNanos) {
+    if (isForeign(stored, known)) {
+      return new Foreign(
+          stored.getLast(),
+          ownership.verdict() instanceof Foreign before ? before.sinceNanos() : nowNanos);
+    }
+    FirstCheck start = first.orElseThrow();
+    boolean isConfirmed =
+        stored.isEmpty()
+            || !known.equals(start.known())
+            || (nowNanos - start.atNanos()) / WATCHED_INTERVALS >= intervalNanos;
+    return isConfirmed ? new Owned() : new Unconfirmed();
+  }
+
+  /** On the active controller, writes the token that the bucket lacks, or else a new one. */
+  private void renew(String namespace, List<OwnerToken> stored) throws IOException {
+    if (!node.controller().isActive() || !ReleaseLevels.hasBucketFacts(node.image())) {
+      return;
+    }
+    List<OwnerToken> known = OwnerToken.knownIn(node.image());
+    boolean isWritten = known.isEmpty() || stored.contains(known.getLast());
+    write(namespace, isWritten ? draw(known, stored) : known.getLast(), stored);
+  }
+
+  /** Commits a successor of the newest stored token, unless the known tokens have changed. */
+  private OwnerToken draw(List<OwnerToken> known, List<OwnerToken> stored) throws IOException {
+    List<OwnerToken> tokens = new ArrayList<>(stored.reversed().stream().limit(1).toList());
+    long number = tokens.isEmpty() ? 0 : tokens.getFirst().number() + 1;
+    tokens.add(
+        new OwnerToken(number, clock.wallTimeMillis(), node.world().randomness().nextLong()));
+    Command<Boolean> remember =
+        (image, _) ->
+            OwnerToken.knownIn(image).equals(known)
+                    && image.topicByName(RemoteSegmentsTopic.NAME).isPresent()
+                ? new Decision<>(List.of(OwnerToken.remember(tokens)), true)
+                : new Decision<>(List.of(), false);
+    if (!StoreFailures.await(node.controller().submit(remember, QUORUM_TIMEOUT_MS))) {
+      throw new IOException("the metadata has changed during the check");
+    }
+    return tokens.getLast();
+  }
+
+  private void write(String namespace, OwnerToken token, List<OwnerToken> older)
+      throws IOException {
+    backups.store().put(prefix(namespace) + token, ByteBuffer.allocate(1));
+    backups.deleteAll(older.stream().map(each -> prefix(namespace) + each).toList());
+  }
+
+  private void takeOver(String namespace, List<OwnerToken> stored) throws IOException {
+    // The other cluster's backups may have higher leader epochs, and would hide this one's.
+    backups.deleteStates(namespace);
+    if (ReleaseLevels.hasBucketFacts(node.image())) {
+      write(namespace, draw(OwnerToken.knownIn(node.image()), stored), stored);
+    } else {
+      for (OwnerToken token : stored) {
+        backups.store().delete(prefix(namespace) + token);
+      }
+    }
+    claimed = Optional.empty();
+    LOG.warn("This cluster has taken the folder {} in the bucket over", namespace);
+  }
+
+  private static String prefix(String namespace) {
+    return namespace + "/_meta/owner-";
+  }
+
+  private List<OwnerToken> list(String namespace) throws IOException {
+    String prefix = prefix(namespace);
+    List<OwnerToken> tokens = new ArrayList<>();
+    backups.forEachKey(
+        prefix, key -> OwnerToken.parse(key.substring(prefix.length())).ifPresent(tokens::add));
+    return tokens;
+  }
+
+  /** What serves an operator, on the active controller. */
+  public List<Operation> operations() {
+    OperationAcl acl = OperationAcl.onCluster(AclOperation.ALTER);
+    Auditor auditor =
+        (_, response, _) ->
+            Stream.of(
+                new Change(
+                    Change.Deed.CLAIM,
+                    "cluster's folder in the bucket",
+                    ((DescribeClusterResponseData) response).errorCode()));
+    return List.of(
+        Operation.of(BucketOwnerQuery.class, acl, (_, _) -> report()).forwarded(),
+        Operation.of(ClaimBucketRequest.class, acl, (_, _) -> claim())
+            .forwarded()
+            .audited(auditor));
+  }
+
+  private BucketOwnerReport report() {
+    return switch (ownership.verdict()) {
+      case Unchecked _ -> new BucketOwnerReport(Owner.UNKNOWN, OptionalLong.empty());
+      case Owned _, Unconfirmed _ ->
+          new BucketOwnerReport(Owner.THIS_CLUSTER, OptionalLong.empty());
+      case Foreign(OwnerToken token, _) ->
+          new BucketOwnerReport(Owner.OTHER_CLUSTER, OptionalLong.of(token.timeMs()));
+    };
+  }
+
+  /** The claim names the newest token, so it is void if the other cluster writes another one. */
+  private BucketOwnerReport claim() {
+    if (ownership.verdict() instanceof Foreign(OwnerToken token, _)) {
+      long silenceMs = MISSED_INTERVALS * TimeUnit.NANOSECONDS.toMillis(intervalNanos);
+      if (Math.abs(clock.wallTimeMillis() - token.timeMs()) < silenceMs) {
+        throw new InvalidRequestException(
+            ("The other cluster has just used the bucket. Stop it for good, and repeat this after"
+                    + " %s seconds.")
+                .formatted(Math.ceilDiv(silenceMs, 1_000)));
+      }
+      claimed = Optional.of(token);
+    }
+    return report();
+  }
+}
