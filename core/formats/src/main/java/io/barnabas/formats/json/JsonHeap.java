@@ -20,6 +20,12 @@ public final class JsonHeap {
 
   private static final int COPIES_OF_NAME = 4;
 
+  /** A JSON Schema gets a copy of each draft's meta-schema that it refers to. */
+  private static final int BYTES_PER_META_SCHEMA = 300 << 10;
+
+  private static final int META_SCHEMAS = 5;
+  private static final Set<String> REFS = Set.of("$ref", "$dynamicRef", "$recursiveRef");
+
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -32,6 +38,7 @@ public final class JsonHeap {
   private long values;
   private long strings;
   private int longestName;
+  private long metaSchemaRefs;
 
   private JsonHeap() {}
 
@@ -45,6 +52,7 @@ public final class JsonHeap {
     }
     return heap.objects * BYTES_PER_OBJECT
         + heap.values * BYTES_PER_VALUE
+        + Math.min(heap.metaSchemaRefs, META_SCHEMAS) * BYTES_PER_META_SCHEMA
         + heap.strings
             * COPIES_OF_NAME
             * Math.min(heap.longestName, SchemaLimits.MAX_NAME_CHARACTERS);
@@ -58,8 +66,11 @@ public final class JsonHeap {
         objects += token == JsonToken.START_OBJECT ? 1 : 0;
         if (token == JsonToken.VALUE_STRING) {
           strings++;
-          if (NAMES.contains(String.valueOf(parser.currentName()))) {
+          String key = String.valueOf(parser.currentName());
+          if (NAMES.contains(key)) {
             longestName = Math.max(longestName, parser.getTextLength());
+          } else if (REFS.contains(key) && parser.getText().contains("//json-schema.org/")) {
+            metaSchemaRefs++;
           }
         }
       }

@@ -1,216 +1,389 @@
 package io.barnabas.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.barnabas.formats.schema.Steps;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.IdentityHashMap;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Takes schemas apart into the conditions that a value must all meet, and merges these. */
+/**
+ * Conditions that a written value is known to meet, all at once. Ignoring one of them can make a
+ * proof fail, but never makes it wrong. An instance does not change once a method has returned it.
+ */
 final class Conjunction {
-  private static final List<String> COMBINING = List.of("$ref", "allOf", "anyOf", "oneOf");
+  /** A condition that holds in one of several ways. A proof can treat each as a separate case. */
+  sealed interface Choice {}
 
-  /** Lists what the subschemas of an object with an unevaluated keyword can evaluate. */
-  static final String EVALUATED = "x-evaluated";
+  private record AnyOf(JsonNode alternatives) implements Choice {}
 
-  /** The keywords whose subschemas apply to the value itself. */
-  private static final List<String> IN_PLACE =
-      List.of("$ref", "allOf", "anyOf", "oneOf", "if", "then", "else", "dependentSchemas");
+  private record OneOf(JsonNode alternatives) implements Choice {}
 
-  /** The keywords of each group have their meaning only together. */
-  private static final List<List<String>> GROUPS =
-      List.of(
-          List.of("patternProperties", "additionalProperties"),
-          List.of("prefixItems", "items", "additionalItems"),
-          List.of("contains", "minContains", "maxContains"),
-          List.of("if", "then", "else"),
-          List.of("unevaluatedProperties", "unevaluatedItems", EVALUATED));
+  private record Conditional(JsonNode schema) implements Choice {}
 
-  private static final Set<String> LOWER_BOUNDS =
-      Set.of("minimum", "exclusiveMinimum", "minLength", "minItems", "minProperties");
-  private static final Set<String> UPPER_BOUNDS =
-      Set.of("maximum", "exclusiveMaximum", "maxLength", "maxItems", "maxProperties");
+  /**
+   * The value fits one alternative of a {@code oneOf}, and therefore none of the others.
+   *
+   * @param counts the number of alternatives in each class of equal schemas
+   */
+  private record Chosen(JsonNode alternatives, int index, Map<Integer, Long> counts) {}
 
-  private static final int PART_BYTES = 150;
-  private static final int KEYWORD_BYTES = 50;
+  /** The limit for the sizes of all conjunctions that are in use at once. It is about 1 MiB. */
+  static final int MAX_SIZE = 30_000;
 
-  private final Bundle one;
-  private final Bundle other;
+  private static final Set<JsonType> ALL_TYPES = Set.of(JsonType.values());
+
+  private final SchemaGraph graph;
+  private final Patterns patterns;
   private final Steps steps;
-  private final Steps heapBytes;
-  private final IdentityHashMap<JsonNode, List<JsonNode>> known = new IdentityHashMap<>();
-  private final Set<JsonNode> exclusive = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** For the subschemas of two bundles. Not thread-safe. */
-  Conjunction(Bundle one, Bundle other, Steps steps, Steps heapBytes) {
-    this.heapBytes = heapBytes;
-    this.one = one;
-    this.other = other;
+  /** The classes of the schemas that accept the value. */
+  private final Set<Integer> classes = new HashSet<>();
+
+  /** The schemas whose plain keywords hold. */
+  private final List<JsonNode> parts = new ArrayList<>();
+
+  private final List<Choice> choices = new ArrayList<>();
+  private final List<JsonNode> negated = new ArrayList<>();
+  private final List<Chosen> chosen = new ArrayList<>();
+  private final Set<JsonType> types = EnumSet.allOf(JsonType.class);
+
+  /** The entries of the parts that this instance has made itself. Its copies share them. */
+  private int impliedNames;
+
+  /** Has no condition. */
+  Conjunction(SchemaGraph graph, Patterns patterns, Steps steps) {
+    this.graph = graph;
+    this.patterns = patterns;
     this.steps = steps;
   }
 
-  /**
-   * The conditions of a schema: each is false, an object of plain keywords, or an array of
-   * alternatives. A schema that takes every value has none.
-   */
-  List<JsonNode> parts(JsonNode schema) {
-    List<JsonNode> parts = known.get(schema);
-    if (parts == null) {
-      parts = collect(schema);
-      if (heapBytes.tryTake(parts.stream().mapToLong(Conjunction::heapBytes).sum() + PART_BYTES)) {
-        known.put(schema, parts);
+  private Conjunction copy() {
+    steps.take(1 + size() / 8);
+    Conjunction copy = new Conjunction(graph, patterns, steps);
+    copy.classes.addAll(classes);
+    copy.parts.addAll(parts);
+    copy.choices.addAll(choices);
+    copy.negated.addAll(negated);
+    copy.chosen.addAll(chosen);
+    copy.types.retainAll(types);
+    return copy;
+  }
+
+  /** The number of conditions, which determines the heap that this takes. */
+  int size() {
+    return classes.size() + parts.size() + impliedNames;
+  }
+
+  /** The conditions of these schemas alone, for a property or an item of this value. */
+  Conjunction of(List<JsonNode> schemas) {
+    return new Conjunction(graph, patterns, steps).add(schemas);
+  }
+
+  Conjunction and(List<JsonNode> schemas) {
+    return copy().add(schemas);
+  }
+
+  Conjunction and(JsonNode schema) {
+    return and(List.of(schema));
+  }
+
+  Conjunction only(Set<JsonType> kept) {
+    Conjunction copy = copy();
+    copy.types.retainAll(kept);
+    return copy;
+  }
+
+  /** Decides an {@code if}, and with it each of the known conditionals that has an equal one. */
+  Conjunction assuming(JsonNode condition, boolean holds) {
+    Conjunction copy = copy();
+    List<JsonNode> consequences = new ArrayList<>(List.of(holds ? condition : not(condition)));
+    for (JsonNode conditional : conditionalsOn(condition)) {
+      consequences.add(conditional.path(holds ? "then" : "else"));
+    }
+    copy.choices.removeIf(choice -> dependsOn(choice, condition));
+    return copy.add(consequences);
+  }
+
+  /** The undecided conditionals whose {@code if} equals this one. */
+  List<JsonNode> conditionalsOn(JsonNode condition) {
+    return choices.stream()
+        .filter(choice -> dependsOn(choice, condition))
+        .map(choice -> ((Conditional) choice).schema())
+        .toList();
+  }
+
+  private boolean dependsOn(Choice choice, JsonNode condition) {
+    return choice instanceof Conditional(JsonNode schema)
+        && graph.areEqual(schema.path("if"), condition);
+  }
+
+  static JsonNode not(JsonNode schema) {
+    return JsonNodeFactory.instance.objectNode().set("not", schema);
+  }
+
+  static ObjectNode requiring(String name) {
+    ObjectNode schema = JsonNodeFactory.instance.objectNode();
+    schema.putArray("required").add(name);
+    return schema;
+  }
+
+  /** The conditions for the objects that have a property, with its dependencies. */
+  Conjunction having(String name) {
+    List<JsonNode> schemas = new ArrayList<>(List.of(requiring(name)));
+    for (String keyword : Keywords.DEPENDENCIES) {
+      for (JsonNode dependencies : all(keyword)) {
+        JsonNode each = dependencies.path(name);
+        schemas.add(
+            each.isArray() ? JsonNodeFactory.instance.objectNode().set("required", each) : each);
       }
     }
-    return parts;
+    return and(schemas);
   }
 
-  /** Only an object is a copy. */
-  private static long heapBytes(JsonNode part) {
-    long keywords = part.isObject() ? part.size() + part.path(EVALUATED).size() : 0;
-    return PART_BYTES + KEYWORD_BYTES * keywords;
-  }
-
-  /** The target of a schema that is only a reference, or else the schema. */
-  JsonNode followed(JsonNode schema) {
-    return schema.size() == 1 ? target(schema).orElse(schema) : schema;
-  }
-
-  private Optional<JsonNode> target(JsonNode schema) {
-    JsonNode ref = schema.path("$ref");
-    return one.target(ref).or(() -> other.target(ref));
-  }
-
-  private List<JsonNode> collect(JsonNode first) {
-    List<JsonNode> parts = new ArrayList<>();
-    Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Deque<JsonNode> due = new ArrayDeque<>(List.of(first));
+  private Conjunction add(List<JsonNode> schemas) {
+    int before = parts.size();
+    Deque<JsonNode> due = new ArrayDeque<>(schemas);
     while (!due.isEmpty()) {
-      JsonNode schema = due.remove();
-      steps.take(1L + schema.size() / 8);
-      if (schema.isBoolean() && !schema.booleanValue()) {
-        return List.of(schema);
-      }
-      if (schema instanceof ObjectNode object && seen.add(object)) {
-        target(object).ifPresent(due::add);
-        object.path("allOf").forEach(due::add);
-        Stream.of("anyOf", "oneOf").map(object::path).filter(JsonNode::isArray).forEach(parts::add);
-        Optional.ofNullable(object.get("oneOf")).ifPresent(exclusive::add);
-        if (JsonKeywords.constrains(object)) {
-          parts.add(plain(object));
-        }
-      }
-    }
-    return List.copyOf(parts);
-  }
-
-  /** Whether a part has the alternatives of a {@code oneOf}. */
-  boolean isExclusive(JsonNode part) {
-    return exclusive.contains(part);
-  }
-
-  /** Without subschemas in place, what is unevaluated is what is additional. */
-  private ObjectNode plain(ObjectNode schema) {
-    ObjectNode plain = schema.objectNode().<ObjectNode>setAll(schema).remove(COMBINING);
-    if (!plain.has("unevaluatedProperties") && !plain.has("unevaluatedItems")) {
-      return plain;
-    }
-    if (IN_PLACE.stream().anyMatch(schema::has) || schema.has("contains")) {
-      return plain.set(EVALUATED, evaluated(schema));
-    }
-    Optional.ofNullable(plain.remove("unevaluatedProperties"))
-        .ifPresent(it -> plain.putIfAbsent("additionalProperties", it));
-    Optional.ofNullable(plain.remove("unevaluatedItems"))
-        .ifPresent(it ->
-            plain.putIfAbsent(plain.path("items").isArray() ? "additionalItems" : "items", it));
-    return plain;
-  }
-
-  private ObjectNode evaluated(ObjectNode first) {
-    ObjectNode names = first.objectNode();
-    Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Deque<JsonNode> due = new ArrayDeque<>(List.of(first));
-    while (!due.isEmpty()) {
-      JsonNode schema = due.remove();
       steps.take(1);
-      if (schema.isObject() && seen.add(schema)) {
-        addEvaluated(schema, names);
-        target(schema).ifPresent(due::add);
-        for (String keyword : IN_PLACE) {
-          JsonNode value = schema.path(keyword);
-          (value.isArray() || keyword.equals("dependentSchemas") ? value : List.of(value))
-              .forEach(due::add);
-        }
+      JsonNode schema = graph.resolve(due.remove());
+      if (Keywords.isFalse(schema)) {
+        types.clear();
+      } else if (schema.isObject() && isNew(schema)) {
+        graph.target(schema).ifPresent(due::add);
+        schema.path("allOf").forEach(due::add);
+        addOwnKeywords(schema);
       }
+      if (size() > MAX_SIZE) {
+        throw new Steps.ExhaustedException();
+      }
+    }
+    if (parts.size() > before) {
+      values()
+          .ifPresent(values -> {
+            Set<JsonType> listed = EnumSet.noneOf(JsonType.class);
+            values.values().forEach(value -> listed.addAll(JsonType.of(value)));
+            types.retainAll(listed);
+          });
+    }
+    return this;
+  }
+
+  private boolean isNew(JsonNode node) {
+    return graph.classOf(node).map(classes::add).orElse(true);
+  }
+
+  private void addOwnKeywords(JsonNode schema) {
+    if (Keywords.hasPlain(schema)) {
+      parts.add(schema);
+      steps.take(schema.path("type").size() / 8);
+      types.retainAll(JsonType.declaredBy(schema, ALL_TYPES));
+      for (JsonNode implied : Evaluator.impliedBy(schema, graph, steps)) {
+        parts.add(implied);
+        impliedNames += implied.valueStream().mapToInt(JsonNode::size).sum();
+      }
+    }
+    if (schema.path("anyOf").isArray() && isNew(schema.get("anyOf"))) {
+      choices.add(new AnyOf(schema.get("anyOf")));
+    }
+    if (schema.path("oneOf").isArray() && isNew(schema.get("oneOf"))) {
+      choices.add(new OneOf(schema.get("oneOf")));
+    }
+    if (schema.has("if") && (schema.has("then") || schema.has("else"))) {
+      choices.add(new Conditional(schema));
+    }
+    if (schema.has("not")) {
+      negated.add(schema.get("not"));
+    }
+  }
+
+  /** The choices that have not been split into cases. */
+  List<Choice> choices() {
+    return Collections.unmodifiableList(choices);
+  }
+
+  Conjunction withChoices(List<Choice> kept) {
+    Conjunction copy = copy();
+    copy.choices.clear();
+    copy.choices.addAll(kept);
+    return copy;
+  }
+
+  /** Each value that meets these conditions and the choice is in one of these cases. */
+  Stream<Conjunction> cases(Choice choice) {
+    return switch (choice) {
+      case AnyOf(JsonNode alternatives) -> alternatives.valueStream().map(this::and);
+      case OneOf(JsonNode alternatives) -> exclusiveCases(alternatives);
+      case Conditional(JsonNode schema) ->
+          Stream.of(true, false)
+              .map(holds ->
+                  assuming(schema.path("if"), holds)
+                      .add(List.of(schema.path(holds ? "then" : "else"))));
+    };
+  }
+
+  private Stream<Conjunction> exclusiveCases(JsonNode alternatives) {
+    steps.take(alternatives.size() / 4);
+    Map<Integer, Long> counts =
+        alternatives
+            .valueStream()
+            .flatMap(alternative -> graph.classOf(alternative).stream())
+            .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    return IntStream.range(0, alternatives.size())
+        .mapToObj(index -> {
+          Conjunction each = and(alternatives.get(index));
+          each.chosen.add(new Chosen(alternatives, index, counts));
+          return each;
+        });
+  }
+
+  /** Whether an equal schema, or an equal list of alternatives, is known to accept the value. */
+  boolean includes(JsonNode node) {
+    return graph.classOf(node).filter(classes::contains).isPresent();
+  }
+
+  /** Whether an equal schema is known to refuse the value. */
+  boolean excludes(JsonNode schema) {
+    steps.take(1 + (negated.size() + chosen.size()) / 8);
+    return negated.stream().anyMatch(each -> graph.areEqual(each, schema))
+        || chosen.stream()
+            .anyMatch(each ->
+                graph.classOf(schema).map(each.counts()::get).orElse(0L)
+                    > (graph.areEqual(each.alternatives().get(each.index()), schema) ? 1 : 0));
+  }
+
+  /** The schemas that refuse the value because of a {@code not} or an {@code else}. */
+  Stream<JsonNode> negated() {
+    return negated.stream();
+  }
+
+  /** The schemas that refuse the value because it fits another alternative of their oneOf. */
+  Stream<JsonNode> unchosen() {
+    return chosen.stream()
+        .flatMap(each ->
+            IntStream.range(0, each.alternatives().size())
+                .filter(index -> index != each.index())
+                .mapToObj(each.alternatives()::get));
+  }
+
+  /** Forgets which schemas refuse the value. */
+  Conjunction withoutNegations() {
+    Conjunction copy = copy();
+    copy.negated.clear();
+    copy.chosen.clear();
+    return copy;
+  }
+
+  List<JsonNode> parts() {
+    steps.take(parts.size() / 4);
+    return Collections.unmodifiableList(parts);
+  }
+
+  /** The values that the parts have for a keyword. */
+  List<JsonNode> all(String keyword) {
+    return parts().stream().filter(it -> it.has(keyword)).map(it -> it.get(keyword)).toList();
+  }
+
+  Set<JsonType> types() {
+    return Collections.unmodifiableSet(types);
+  }
+
+  Optional<Bound> bound(String keyword) {
+    return Bound.strictest(parts(), keyword);
+  }
+
+  Set<String> required() {
+    Set<String> names = new LinkedHashSet<>();
+    for (JsonNode list : all("required")) {
+      steps.take(list.size() / 4);
+      list.forEach(name -> names.add(name.asText()));
     }
     return names;
   }
 
-  private void addEvaluated(JsonNode schema, ObjectNode names) {
-    for (String keyword :
-        List.of(
-            "properties",
-            "patternProperties",
-            "additionalProperties",
-            "prefixItems",
-            "items",
-            "additionalItems",
-            "contains")) {
-      JsonNode value = schema.path(keyword);
-      steps.take(value.size());
-      if (keyword.equals("properties") || keyword.equals("patternProperties")) {
-        value.fieldNames().forEachRemaining(name -> names.putNull(keyword + "/" + name));
-      } else if (value.isArray()) {
-        IntStream.range(0, value.size()).forEach(index -> names.putNull("items/" + index));
-      } else if (!value.isMissingNode()) {
-        names.putNull(keyword);
-      }
-    }
+  /** The number of first items that have a schema of their own. */
+  int tupleSize() {
+    return parts().stream().mapToInt(part -> Keywords.tuple(part).size()).max().orElse(0);
   }
 
-  /** One object that takes at least the values that all of these take. */
-  ObjectNode merge(List<JsonNode> parts) {
-    ObjectNode merged = JsonNodeFactory.instance.objectNode();
-    for (JsonNode part : parts) {
-      steps.take(part.size() / 8);
-      GROUPS.stream().filter(group -> group.stream().anyMatch(part::has)).forEach(merged::remove);
-      for (Map.Entry<String, JsonNode> keyword : part.properties()) {
-        JsonNode before = merged.get(keyword.getKey());
-        JsonNode value = keyword.getValue();
-        merged.set(
-            keyword.getKey(), before == null ? value : both(keyword.getKey(), before, value));
-      }
-    }
-    return merged;
+  List<JsonNode> item(int index) {
+    return parts().stream().map(part -> Keywords.item(part, index)).toList();
   }
 
-  private JsonNode both(String keyword, JsonNode first, JsonNode second) {
-    steps.take((long) first.size() + second.size());
-    if (keyword.equals("properties")
-        && first instanceof ObjectNode a
-        && second instanceof ObjectNode b) {
-      return a.objectNode().<ObjectNode>setAll(a).setAll(b);
+  /** The schemas that certainly apply to a property. A pattern that cannot be run might not. */
+  List<JsonNode> property(String name) {
+    List<JsonNode> schemas = new ArrayList<>();
+    for (JsonNode part : parts()) {
+      boolean isAdditional = !part.path("properties").has(name);
+      schemas.add(part.path("properties").path(name));
+      for (Map.Entry<String, JsonNode> pattern : part.path("patternProperties").properties()) {
+        Optional<Boolean> matches = patterns.finds(pattern.getKey(), name);
+        isAdditional &= !matches.orElse(true);
+        if (matches.orElse(false)) {
+          schemas.add(pattern.getValue());
+        }
+      }
+      if (isAdditional) {
+        schemas.add(part.path("additionalProperties"));
+      }
     }
-    if (keyword.equals("required")
-        && first instanceof ArrayNode a
-        && second instanceof ArrayNode b) {
-      return a.arrayNode().addAll(a).addAll(b);
-    }
-    int order = first.decimalValue().compareTo(second.decimalValue());
-    boolean isFirstStricter =
-        (LOWER_BOUNDS.contains(keyword) && order > 0)
-            || (UPPER_BOUNDS.contains(keyword) && order < 0)
-            || (keyword.equals("type") && second.isArray());
-    return isFirstStricter ? first : second;
+    schemas.removeIf(graph::acceptsAll);
+    return schemas;
+  }
+
+  /** The possible values by their text, if an {@code enum} or a {@code const} lists them. */
+  Optional<Map<String, JsonNode>> values() {
+    Optional<Map<String, JsonNode>> values =
+        parts().stream()
+            .flatMap(part -> Keywords.listsOfValues(part).stream())
+            .map(list -> JsonValues.byText(list, steps))
+            .reduce((common, next) -> {
+              common.keySet().retainAll(next.keySet());
+              return common;
+            });
+    values.ifPresent(this::removeImpossible);
+    return values;
+  }
+
+  /** Removes the listed values that a type, a bound or a pattern refuses. */
+  private void removeImpossible(Map<String, JsonNode> byText) {
+    List<Bound> numbers = bounds("minimum", "maximum");
+    List<Bound> lengths = bounds("minLength", "maxLength");
+    List<JsonNode> regexes = all("pattern");
+    byText
+        .values()
+        .removeIf(value -> {
+          if (Collections.disjoint(types, JsonType.of(value))) {
+            return true;
+          }
+          if (!value.isTextual()) {
+            return value.isNumber() && !admit(numbers, value.decimalValue());
+          }
+          String text = value.textValue();
+          return !admit(lengths, BigDecimal.valueOf(text.codePointCount(0, text.length())))
+              || regexes.stream().anyMatch(it -> !patterns.finds(it.asText(), text).orElse(true));
+        });
+  }
+
+  private List<Bound> bounds(String lower, String upper) {
+    return Stream.concat(bound(lower).stream(), bound(upper).stream()).toList();
+  }
+
+  private static boolean admit(List<Bound> bounds, BigDecimal number) {
+    return bounds.stream().allMatch(bound -> bound.admits(number));
   }
 }

@@ -2,6 +2,7 @@ package io.barnabas.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
+import java.util.List;
 
 /** The versions of JSON Schema. */
 enum Draft {
@@ -19,11 +20,15 @@ enum Draft {
 
   /** A schema that names none, or an unknown one, is of draft 7, as in other registries. */
   static Draft of(JsonNode schema) {
+    return of(schema, DRAFT_7);
+  }
+
+  static Draft of(JsonNode schema, Draft ifUnknown) {
     String address = schema.path("$schema").asText();
     return Arrays.stream(values())
         .filter(draft -> address.contains(draft.inAddress))
         .findFirst()
-        .orElse(DRAFT_7);
+        .orElse(ifUnknown);
   }
 
   String idKeyword() {
@@ -32,5 +37,31 @@ enum Draft {
 
   boolean ignoresKeywordsBesideRef() {
     return compareTo(DRAFT_7) <= 0;
+  }
+
+  /** The keywords of later drafts, which a validator ignores in a schema of this one. */
+  List<String> laterKeywords() {
+    return Arrays.stream(values())
+        .filter(draft -> draft.compareTo(this) > 0)
+        .flatMap(draft -> draft.newKeywords().stream())
+        .toList();
+  }
+
+  private List<String> newKeywords() {
+    return switch (this) {
+      case DRAFT_4 -> List.of();
+      case DRAFT_6 -> List.of("const", "contains", "propertyNames");
+      case DRAFT_7 -> List.of("if", "then", "else");
+      case DRAFT_2019_09 ->
+          List.of(
+              "$recursiveRef",
+              "dependentRequired",
+              "dependentSchemas",
+              "minContains",
+              "maxContains",
+              "unevaluatedProperties",
+              "unevaluatedItems");
+      case DRAFT_2020_12 -> List.of("$dynamicRef", "prefixItems");
+    };
   }
 }

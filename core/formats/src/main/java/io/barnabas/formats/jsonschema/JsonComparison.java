@@ -1,213 +1,271 @@
 package io.barnabas.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.barnabas.formats.jsonschema.Conjunction.Choice;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.Steps;
-import java.util.ArrayList;
+import io.barnabas.world.Printable;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Decides whether a reader's schema takes every value that a writer's takes. Where it cannot tell,
- * it refuses. But as in other registries, a {@code oneOf} may gain alternatives. For one use.
+ * Proves that a reader's schema accepts every value that a writer's schema accepts. If it finds no
+ * proof, the schemas count as incompatible. For one use.
+ *
+ * <p>The writer's schema gives the known conditions, as a {@link Conjunction}. Each keyword of the
+ * reader must follow from them. If it does not follow directly, it must follow in each case of one
+ * of the writer's {@code anyOf}, {@code oneOf} or {@code if}.
  */
-final class JsonComparison {
+final class JsonComparison implements Subschemas {
   private static final int MAX_STEPS = 1_000_000;
-
   private static final int PAIR_STEPS = 4;
-
-  private static final int RESULT_BYTES = 160;
-  private static final int PROBLEM_BYTES = 800;
   private static final int MAX_DEPTH = 200;
 
-  private final Direction direction;
+  /** The cases of several choices multiply, so more than these are only tried one at a time. */
+  private static final int MAX_COMBINED_CHOICES = 3;
+
+  /** A failed proof costs more than a successful one, and further ones only add to the report. */
+  private static final int MAX_FAILED_PARTS = 3;
+
+  /** The result of a failed proof that no value exists. It is never shown. */
+  private static final List<Incompatibility> NOT_EMPTY =
+      List.of(new Incompatibility("NOT_EMPTY", TOP, "a value may exist", ""));
+
+  /** One condition of the reader. It returns no problems if it follows from the writer's. */
+  private interface Check extends Function<Conjunction, List<Incompatibility>> {}
+
+  private final SchemaGraph graph;
   private final Steps steps = new Steps(MAX_STEPS);
-
-  /** Once these are spent, nothing more is remembered, which only costs steps. */
-  private final Steps heapBytes;
-
-  private final Conjunction conjunction;
+  private final Conjunction anyValue;
+  private final Results results;
   private final JsonKeywords keywords;
-
-  /** The outcome for a pair of schemas. While they are being compared, they count as fitting. */
-  private static final class Result {
-    private List<Incompatibility> problems = List.of();
-    private boolean wasReused;
-    private boolean isVoid;
-  }
-
-  /** By the reader's and the writer's schema. */
-  private final IdentityHashMap<JsonNode, IdentityHashMap<JsonNode, Result>> results =
-      new IdentityHashMap<>();
-
-  /** The results without problems, in the order in which they were reached. */
-  private final List<Result> fitting = new ArrayList<>();
-
-  /** The alternative that fitted last. Versions mostly keep their order, so the next is likely. */
-  private final IdentityHashMap<JsonNode, Integer> lastFitting = new IdentityHashMap<>();
+  private final JsonAlternatives alternatives;
+  private final JsonUnevaluated unevaluated;
+  private final Contradictions contradictions;
 
   private int depth;
+  private int openConditions;
 
-  private JsonComparison(Bundle reader, Bundle writer, Direction direction, long characters) {
-    this.direction = direction;
-    heapBytes = new Steps(SchemaLimits.rememberedBytes(characters));
-    conjunction = new Conjunction(reader, writer, steps, heapBytes);
-    keywords = new JsonKeywords(this::compare, direction, steps);
+  private JsonComparison(SchemaGraph graph, Direction direction, long characters) {
+    this.graph = graph;
+    Patterns patterns = new Patterns(steps);
+    // Failed attempts have their own share, so that they cannot crowd out the proofs.
+    long rememberedBytes = SchemaLimits.rememberedBytes(characters);
+    Steps proofBytes = new Steps(rememberedBytes - rememberedBytes / 3);
+    anyValue = new Conjunction(graph, patterns, steps);
+    results = new Results(proofBytes, new Steps(rememberedBytes / 3));
+    contradictions = new Contradictions(this, patterns);
+    JsonProperties properties = new JsonProperties(this, graph, patterns, direction, steps);
+    keywords = new JsonKeywords(this, properties, direction, steps);
+    alternatives = new JsonAlternatives(this, direction, steps, proofBytes);
+    unevaluated = new JsonUnevaluated(this, graph, keywords, steps);
   }
 
   static List<Incompatibility> problems(
       Bundle reader, Bundle writer, Direction direction, long characters) {
+    Optional<String> ambiguous = reader.ambiguousRef().or(writer::ambiguousRef);
+    if (ambiguous.isPresent()) {
+      return List.of(
+          new Incompatibility(
+              "REFERENCE_AMBIGUOUS",
+              TOP,
+              "the reference '%s' does not have exactly one target, so it cannot be compared"
+                  .formatted(Printable.shortened(ambiguous.get(), 200)),
+              "Use a plain $ref instead, and register that version with the level NONE."));
+    }
     try {
-      return new JsonComparison(reader, writer, direction, characters)
-          .compare(reader.root(), writer.root(), "#");
+      return new JsonComparison(new SchemaGraph(reader, writer), direction, characters)
+          .compare(reader.root(), List.of(writer.root()), TOP);
     } catch (Steps.ExhaustedException | StackOverflowError e) {
       return Incompatibility.tooComplex();
     }
   }
 
-  private List<Incompatibility> compare(JsonNode read, JsonNode written, String path) {
-    steps.take(PAIR_STEPS);
-    JsonNode reader = conjunction.followed(read);
-    JsonNode writer = conjunction.followed(written);
-    // A missing keyword, true and false are shared nodes, so their results have no one path.
-    if (!reader.isObject() || !writer.isObject()) {
-      return compareAll(reader, conjunction.parts(writer), path);
+  @Override
+  public List<Incompatibility> compare(JsonNode read, List<JsonNode> written, String path) {
+    steps.take(1 + written.size() / 4);
+    if (graph.acceptsAll(read)
+        || written.stream().anyMatch(it -> graph.acceptsNothing(it) || graph.areEqual(it, read))) {
+      return List.of();
     }
-    IdentityHashMap<JsonNode, Result> byWriter =
-        results.computeIfAbsent(reader, _ -> new IdentityHashMap<>(2));
-    Result known = byWriter.get(writer);
-    if (known != null && !known.isVoid) {
-      known.wasReused = true;
-      return known.problems;
-    }
-    Result result = new Result();
-    byWriter.put(writer, result);
-    int earlier = fitting.size();
-    result.problems = compareAll(reader, conjunction.parts(writer), path);
-    if (!heapBytes.tryTake(RESULT_BYTES + (long) PROBLEM_BYTES * result.problems.size())) {
-      byWriter.remove(writer);
-      if (byWriter.isEmpty()) {
-        results.remove(reader);
-      }
-    } else if (result.problems.isEmpty()) {
-      fitting.add(result);
-    }
-    if (!result.problems.isEmpty() && result.wasReused) {
-      // These may have counted on this pair.
-      while (fitting.size() > earlier) {
-        fitting.removeLast().isVoid = true;
-      }
-    }
-    return result.problems;
+    List<Integer> writers =
+        written.stream().filter(it -> !graph.acceptsAll(it)).map(graph::idOf).distinct().toList();
+    Results.Key key = new Results.Key(graph.idOf(read), writers);
+    List<Incompatibility> problems =
+        results
+            .find(key)
+            .orElseGet(() -> {
+              Conjunction values = anyValue.of(written);
+              // Pairs of different constants are many and cheap, so they are not remembered.
+              return values.types().isEmpty()
+                  ? List.of()
+                  : results.compute(key, () -> compareInPlace(read, values, TOP));
+            });
+    steps.take(problems.size() / 4);
+    return problems.stream().map(problem -> movedTo(path, problem)).toList();
   }
 
-  private List<Incompatibility> compareAll(JsonNode reader, List<JsonNode> written, String path) {
+  /**
+   * A result is remembered with relative paths, because references can lead to it from anywhere.
+   */
+  private static Incompatibility movedTo(String parent, Incompatibility problem) {
+    String path =
+        problem.path().startsWith(TOP)
+            ? SchemaLimits.path(parent, "", problem.path().substring(TOP.length()))
+            : problem.path();
+    return new Incompatibility(problem.rule(), path, problem.problem(), problem.remedy());
+  }
+
+  @Override
+  public List<Incompatibility> compareInPlace(JsonNode read, Conjunction written, String path) {
+    steps.take(PAIR_STEPS);
+    enter(written);
     Problems problems = new Problems();
-    for (JsonNode part : conjunction.parts(reader)) {
-      problems.addAll(comparePart(part, written, path));
-      if (becomesExclusive(part, written)) {
-        problems.add(
-            new Incompatibility(
-                "COMBINED_TYPE_CHANGED",
-                path,
-                "%s may write a value that fits several alternatives, which oneOf in %s refuses"
-                    .formatted(direction.writer(), direction.reader()),
-                "Keep anyOf or oneOf as it was."));
+    Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    Deque<JsonNode> due = new ArrayDeque<>(List.of(read));
+    int failedParts = 0;
+    while (!due.isEmpty() && !written.types().isEmpty() && failedParts < MAX_FAILED_PARTS) {
+      steps.take(1);
+      JsonNode schema = graph.resolve(due.remove());
+      if (Keywords.isFalse(schema) && !isEmpty(written)) {
+        problems.add(alternatives.noAlternative(written, path));
+      } else if (schema.isObject() && !written.includes(schema) && seen.add(schema)) {
+        graph.target(schema).ifPresent(due::add);
+        schema.path("allOf").forEach(due::add);
+        List<Incompatibility> own = compareOwnKeywords(schema, written, path);
+        failedParts += own.isEmpty() ? 0 : 1;
+        problems.addAll(own);
       }
+    }
+    leave(written);
+    return problems.list();
+  }
+
+  /** Bounds the stack and the heap that nested proofs take. */
+  private void enter(Conjunction written) {
+    depth++;
+    openConditions += written.size();
+    if (depth > MAX_DEPTH || openConditions > Conjunction.MAX_SIZE) {
+      throw new Steps.ExhaustedException();
+    }
+  }
+
+  private void leave(Conjunction written) {
+    depth--;
+    openConditions -= written.size();
+  }
+
+  private List<Incompatibility> compareOwnKeywords(
+      JsonNode read, Conjunction written, String path) {
+    Problems problems = new Problems();
+    if (Keywords.hasPlain(read)) {
+      problems.addAll(prove(written, values -> keywords.compare(read, values, path)));
+      problems.addAll(prove(written, values -> unevaluated.compare(read, values, path)));
+    }
+    for (String keyword : List.of("anyOf", "oneOf")) {
+      JsonNode list = read.path(keyword);
+      if (list.isArray() && !written.includes(list)) {
+        Check check = values -> alternatives.compare(list, keyword.equals("oneOf"), values, path);
+        problems.addAll(proveCasesFirst(written, check));
+      }
+    }
+    if (read.has("not") && !refuses(read.get("not"), written)) {
+      problems.add(keywords.refusal("NOT_TYPE_EXTENDED", path, "not"));
+    }
+    if (read.has("if")) {
+      compareBranch(read, "then", written, path, problems);
+      compareBranch(read, "else", written, path, problems);
     }
     return problems.list();
   }
 
-  /** Whether an anyOf has become a oneOf, of whose alternatives several take the same type. */
-  private boolean becomesExclusive(JsonNode read, List<JsonNode> written) {
-    if (!conjunction.isExclusive(read)
-        || written.stream().noneMatch(JsonNode::isArray)
-        || written.stream().anyMatch(conjunction::isExclusive)) {
-      return false;
-    }
-    List<String> types =
-        read.valueStream()
-            .map(alternative ->
-                keywords.writtenTypes(conjunction.merge(conjunction.parts(alternative))))
-            .flatMap(own -> own.stream().map(type -> type.replace("integer", "number")).distinct())
-            .toList();
-    return Set.copyOf(types).size() < types.size();
+  @Override
+  public boolean refuses(JsonNode schema, Conjunction written) {
+    return written.excludes(schema)
+        || written.negated().anyMatch(wider -> fitsInPlace(wider, anyValue.of(List.of(schema))))
+        || isEmpty(written.and(schema));
   }
 
-  private List<Incompatibility> comparePart(JsonNode read, List<JsonNode> written, String path) {
-    steps.take(1L + written.size());
-    if (++depth > MAX_DEPTH) {
-      throw new Steps.ExhaustedException();
+  private void compareBranch(
+      JsonNode read, String branch, Conjunction written, String path, Problems problems) {
+    if (!read.has(branch)) {
+      return;
     }
-    boolean fits =
-        written.stream().anyMatch(JsonNode::isBoolean)
-            || (written.size() > 1
-                && written.stream().anyMatch(it -> comparePart(read, List.of(it), path).isEmpty()));
-    List<Incompatibility> problems = fits ? List.of() : compareCases(read, written, path);
-    depth--;
-    return problems;
+    Conjunction values = written.assuming(read.path("if"), branch.equals("then"));
+    List<Incompatibility> found =
+        compareInPlace(read.path(branch), values, SchemaLimits.path(path, "/", branch));
+    if (!found.isEmpty() && !isEmpty(values)) {
+      problems.addAll(
+          written.conditionalsOn(read.path("if")).isEmpty()
+              ? List.of(keywords.refusal("CONDITION_CHANGED", path, "if"))
+              : found);
+    }
   }
 
-  /** Each of the writer's alternatives must fit. */
-  private List<Incompatibility> compareCases(JsonNode read, List<JsonNode> written, String path) {
-    Problems problems = new Problems();
-    for (int i = 0; i < written.size(); i++) {
-      if (written.get(i).isArray()) {
-        for (JsonNode alternative : written.get(i)) {
-          List<JsonNode> chosen = new ArrayList<>(written);
-          chosen.remove(i);
-          chosen.addAll(conjunction.parts(alternative));
-          problems.addAll(comparePart(read, chosen, path));
-        }
-        return problems.list();
-      }
-    }
-    ObjectNode plain = conjunction.merge(written);
-    if (read.isObject()) {
-      return keywords.compare(read, plain, path);
-    }
-    for (String type : keywords.writtenTypes(plain)) {
-      ObjectNode single = plain.objectNode().<ObjectNode>setAll(plain).put("type", type);
-      problems.addAll(chooseAlternative(read, single, path));
-    }
-    // Merging keeps only one of two patterns, for example, and an alternative may ask for both.
-    boolean fitsUnmerged =
-        !problems.list().isEmpty()
-            && written.size() > 1
-            && read.valueStream().anyMatch(it -> compareAll(it, written, path).isEmpty());
-    return fitsUnmerged ? List.of() : problems.list();
+  @Override
+  public boolean isEmpty(Conjunction written) {
+    Check check =
+        values ->
+            contradictions.existIn(values, Stream.concat(values.negated(), values.unchosen()))
+                ? List.of()
+                : NOT_EMPTY;
+    return prove(written, check).isEmpty();
   }
 
-  /** One of the reader's alternatives must fit. The schema false has none. */
-  private List<Incompatibility> chooseAlternative(JsonNode read, ObjectNode written, String path) {
-    List<List<Incompatibility>> ofSameType = new ArrayList<>();
-    int first = lastFitting.getOrDefault(read, 0);
-    for (int i = 0; i < read.size(); i++) {
-      int index = (first + i) % read.size();
-      List<Incompatibility> problems = compareAll(read.get(index), List.of(written), path);
-      if (problems.isEmpty()) {
-        lastFitting.put(read, index);
+  private List<Incompatibility> prove(Conjunction written, Check check) {
+    List<Incompatibility> problems = written.types().isEmpty() ? List.of() : check.apply(written);
+    return problems.isEmpty() || written.choices().isEmpty()
+        ? problems
+        : proveByCases(written, check);
+  }
+
+  /** The writer's alternatives mostly match the reader's one by one, and rarely all match one. */
+  private List<Incompatibility> proveCasesFirst(Conjunction written, Check check) {
+    if (written.choices().isEmpty()) {
+      return check.apply(written);
+    }
+    List<Incompatibility> problems = proveByCases(written, check);
+    return written.choices().size() > MAX_COMBINED_CHOICES
+            && !problems.isEmpty()
+            && check.apply(written).isEmpty()
+        ? List.of()
+        : problems;
+  }
+
+  /** The attempt with the fewest problems is reported, because its choice is the relevant one. */
+  private List<Incompatibility> proveByCases(Conjunction written, Check check) {
+    List<Choice> choices = written.choices();
+    Conjunction decided = written.withChoices(List.of());
+    List<Incompatibility> fewest = proveEachCase(decided, choices.getFirst(), check);
+    List<Choice> others = choices.subList(1, choices.size());
+    for (int i = 0; i < others.size() && !fewest.isEmpty(); i++) {
+      List<Incompatibility> problems = proveEachCase(decided, others.get(i), check);
+      fewest = problems.size() < fewest.size() ? problems : fewest;
+    }
+    return fewest.isEmpty() || others.isEmpty() || choices.size() > MAX_COMBINED_CHOICES
+        ? fewest
+        : proveEachCase(written.withChoices(others), choices.getFirst(), check);
+  }
+
+  /** Returns the problems of the first case that fails and may have a value. */
+  private List<Incompatibility> proveEachCase(Conjunction written, Choice choice, Check check) {
+    for (Conjunction each : (Iterable<Conjunction>) written.cases(choice)::iterator) {
+      enter(each);
+      List<Incompatibility> problems = prove(each, check);
+      leave(each);
+      if (!problems.isEmpty() && !contradictions.existIn(each, each.negated())) {
         return problems;
       }
-      if (problems.stream()
-          .noneMatch(it -> it.path().equals(path) && it.rule().contains("TYPE_"))) {
-        ofSameType.add(problems);
-      }
     }
-    return ofSameType.size() == 1
-        ? ofSameType.getFirst()
-        : List.of(
-            new Incompatibility(
-                "SUM_TYPE_NARROWED",
-                path,
-                "%s may write a value of type %s that no alternative in %s takes"
-                    .formatted(
-                        direction.writer(), written.path("type").asText(), direction.reader()),
-                direction.choose(
-                    "Keep each alternative.", "Put the new alternative into a new property.")));
+    return List.of();
   }
 }

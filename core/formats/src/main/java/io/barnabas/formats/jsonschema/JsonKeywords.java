@@ -1,348 +1,263 @@
 package io.barnabas.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.Steps;
 import io.barnabas.world.Printable;
 import java.math.BigDecimal;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /** The rules for the plain keywords of one schema. {@link JsonProperties} has those of objects. */
 final class JsonKeywords {
-  private static final List<String> ALL_TYPES =
-      List.of("null", "boolean", "number", "string", "array", "object");
-
-  private static final Set<String> CONSTRAINING =
-      Set.of(
-          "type",
-          "enum",
-          "const",
-          "minimum",
-          "maximum",
-          "exclusiveMinimum",
-          "exclusiveMaximum",
-          "multipleOf",
-          "minLength",
-          "maxLength",
-          "pattern",
-          "items",
-          "prefixItems",
-          "additionalItems",
-          "unevaluatedItems",
-          "contains",
-          "minContains",
-          "maxContains",
-          "minItems",
-          "maxItems",
-          "uniqueItems",
-          "properties",
-          "patternProperties",
-          "additionalProperties",
-          "unevaluatedProperties",
-          "propertyNames",
-          "required",
-          "dependencies",
-          "dependentRequired",
-          "dependentSchemas",
-          "minProperties",
-          "maxProperties",
-          "not",
-          "if",
-          "then",
-          "else");
-
   private final Subschemas subschemas;
+  private final JsonProperties properties;
   private final Direction direction;
   private final Steps steps;
-  private final JsonProperties properties;
 
-  JsonKeywords(Subschemas subschemas, Direction direction, Steps steps) {
+  JsonKeywords(Subschemas subschemas, JsonProperties properties, Direction direction, Steps steps) {
     this.subschemas = subschemas;
+    this.properties = properties;
     this.direction = direction;
     this.steps = steps;
-    this.properties = new JsonProperties(subschemas, direction, steps);
   }
 
-  static boolean constrains(JsonNode schema) {
-    return CONSTRAINING.stream().anyMatch(schema::has);
-  }
-
-  /** As in other registries, a schema with properties and no type is meant for objects. */
-  Set<String> writtenTypes(JsonNode written) {
-    Set<String> types = declaredTypes(written);
-    Optional<List<JsonNode>> values = values(written);
-    if (values.isPresent()) {
-      Set<String> ofValues = new LinkedHashSet<>();
-      values.get().forEach(value -> ofValues.add(typeOf(value)));
-      ofValues.removeIf(type -> !takes(types, type));
-      return ofValues;
-    }
-    return !written.has("type") && written.has("properties") ? Set.of("object") : types;
-  }
-
-  private Set<String> declaredTypes(JsonNode schema) {
-    JsonNode type = schema.path("type");
-    steps.take(type.size() / 8);
-    Set<String> types = new LinkedHashSet<>(type.isMissingNode() ? ALL_TYPES : List.of());
-    (type.isTextual() ? List.of(type) : type).forEach(each -> types.add(each.asText()));
-    return types;
-  }
-
-  private static boolean takes(Set<String> types, String type) {
-    return types.contains(type) || (type.equals("integer") && types.contains("number"));
-  }
-
-  private static String typeOf(JsonNode value) {
-    return value.isNumber() && value.decimalValue().stripTrailingZeros().scale() <= 0
-        ? "integer"
-        : value.getNodeType().name().toLowerCase(Locale.ROOT);
-  }
-
-  private Optional<List<JsonNode>> values(JsonNode schema) {
-    if (schema.has("const")) {
-      JsonNode only = schema.get("const");
-      boolean isListed =
-          !schema.has("enum")
-              || schema.path("enum").valueStream().map(this::text).anyMatch(text(only)::equals);
-      return Optional.of(isListed ? List.of(only) : List.of());
-    }
-    steps.take(schema.path("enum").size() / 8);
-    return Optional.ofNullable(schema.get("enum")).map(all -> all.valueStream().toList());
-  }
-
-  /** The same for equal values. Hashing the nodes would not count its work. */
-  private String text(JsonNode value) {
-    String text =
-        value.isNumber()
-            ? value.decimalValue().stripTrailingZeros().toString()
-            : JsonTrees.sorted(value, String::compareTo).toString();
-    steps.take(1 + text.length() / 64);
-    return text;
-  }
-
-  List<Incompatibility> compare(JsonNode read, JsonNode written, String path) {
-    Set<String> types = writtenTypes(written);
-    Set<String> taken = declaredTypes(read);
-    List<String> refused = types.stream().filter(type -> !takes(taken, type)).limit(8).toList();
+  List<Incompatibility> compare(JsonNode read, Conjunction written, String path) {
+    Set<JsonType> types = written.types();
+    steps.take(1 + read.path("type").size() / 8);
+    Set<JsonType> refused = EnumSet.noneOf(JsonType.class);
+    refused.addAll(types);
+    refused.removeAll(JsonType.declaredBy(read, Set.of()));
     if (!refused.isEmpty()) {
-      return List.of(
-          new Incompatibility(
-              types.size() > refused.size()
-                      || (taken.contains("integer") && types.contains("number"))
-                  ? "TYPE_NARROWED"
-                  : "TYPE_CHANGED",
-              path,
-              "%s may write %s, which %s refuses"
-                  .formatted(direction.writer(), String.join(" or ", refused), direction.reader()),
-              "Keep the type, and add a property for the new one."));
+      return List.of(typeRefused(refused, types, path));
     }
     Pair pair = new Pair(read, written, path);
-    pair.compareValues();
-    pair.compareConditions();
-    if (types.contains("number") || types.contains("integer")) {
+    pair.compareUnresolved();
+    Keywords.listsOfValues(read).forEach(pair::compareValues);
+    if (types.stream().anyMatch(JsonType::isNumber)) {
       pair.compareNumbers();
     }
-    if (types.contains("string")) {
-      pair.compareSizes("Length");
-      pair.requireSame("pattern");
+    if (types.contains(JsonType.STRING)) {
+      pair.compareSizes("minLength", "maxLength");
+      pair.comparePattern();
     }
-    if (types.contains("array")) {
+    if (types.contains(JsonType.ARRAY)) {
       pair.compareArrays();
     }
-    if (types.contains("object")) {
-      pair.compareSizes("Properties");
-      pair.compareSubschemas("propertyNames", "unevaluatedProperties");
+    if (types.contains(JsonType.OBJECT)) {
+      pair.compareSizes("minProperties", "maxProperties");
       pair.problems.addAll(properties.compare(read, written, path));
     }
     return pair.problems.list();
   }
 
-  private record Bound(BigDecimal value, boolean isExclusive) {}
+  private Incompatibility typeRefused(Set<JsonType> refused, Set<JsonType> written, String path) {
+    return new Incompatibility(
+        written.size() > refused.size() ? "TYPE_NARROWED" : "TYPE_CHANGED",
+        path,
+        "%s may write %s, which %s refuses"
+            .formatted(direction.writer(), JsonType.describe(refused), direction.reader()),
+        typeRemedy(refused, written));
+  }
 
-  /** One schema of the reader and one of the writer. */
+  private String typeRemedy(Set<JsonType> refused, Set<JsonType> written) {
+    if (refused.equals(Set.of(JsonType.DECIMAL_INTEGER))) {
+      return "In draft 4, 1.0 is not an integer. If no producer writes integers like that, register"
+          + " this version with the level NONE.";
+    }
+    if (written.size() < JsonType.values().length) {
+      return "Keep the type, and add a property for the new one.";
+    }
+    return direction.choose(
+        "Leave out \"type\". If all records have this type, register this version with the level"
+            + " NONE.",
+        "Keep \"type\": a schema without it allows all types.");
+  }
+
+  Incompatibility refusal(String rule, String path, String keyword) {
+    return new Incompatibility(
+        rule,
+        SchemaLimits.path(path, "/", keyword),
+        "%s may write values that this keyword of %s refuses"
+            .formatted(direction.writer(), direction.reader()),
+        direction.choose(
+            "Keep the keyword as it was, or loosen it.",
+            "Keep the keyword as it was, or tighten it."));
+  }
+
+  /** One schema of the reader, and the writer's conditions for the same value. */
   private final class Pair {
     private final JsonNode read;
-    private final JsonNode written;
+    private final Conjunction written;
     private final String path;
     private final Problems problems = new Problems();
 
-    Pair(JsonNode read, JsonNode written, String path) {
+    Pair(JsonNode read, Conjunction written, String path) {
       this.read = read;
       this.written = written;
       this.path = path;
     }
 
-    void compareValues() {
-      Optional<Set<String>> taken =
-          values(read)
-              .map(all -> all.stream().map(JsonKeywords.this::text).collect(Collectors.toSet()));
-      if (taken.isEmpty()) {
-        return;
+    void compareUnresolved() {
+      if (read.has(Keywords.UNRESOLVED)) {
+        problems.add(
+            new Incompatibility(
+                "REFERENCE_UNRESOLVED",
+                path,
+                "%s refers to '%s', which is not registered, so its constraints are unknown"
+                    .formatted(
+                        direction.reader(),
+                        Printable.shortened(read.get(Keywords.UNRESOLVED).asText(), 200)),
+                "Add that schema as a reference, and register this version with the level NONE."));
       }
-      Optional<String> lost =
-          values(written)
-              .map(all ->
-                  all.stream().map(JsonKeywords.this::text).filter(it -> !taken.get().contains(it)))
-              .map(Stream::findFirst)
-              .orElse(Optional.of("other values"));
-      lost.ifPresent(value ->
-          problems.add(
-              new Incompatibility(
-                  "ENUM_ARRAY_NARROWED",
-                  path,
-                  "%s may write %s, which %s does not list"
-                      .formatted(
-                          direction.writer(), Printable.shortened(value, 80), direction.reader()),
-                  direction.choose(
-                      "Keep each value.", "Put the new values into a new property."))));
     }
 
-    void compareConditions() {
-      JsonNode evaluated = read.path(Conjunction.EVALUATED);
-      steps.take(written.path(Conjunction.EVALUATED).size());
+    void compareValues(Iterable<JsonNode> listed) {
+      Set<String> taken = JsonValues.byText(listed, steps).keySet();
       written
-          .path(Conjunction.EVALUATED)
-          .propertyStream()
-          .map(Map.Entry::getKey)
-          .filter(place -> !evaluated.isMissingNode() && !evaluated.has(place))
-          .findFirst()
-          .ifPresent(place -> refuse("EVALUATED_PART_REMOVED", place));
-      if (read.has("not") && (!written.has("not") || !fits(written, read, "not"))) {
-        refuse("NOT_TYPE_EXTENDED", "not");
-      }
-      if (read.has("if")) {
-        if (written.has("if") && fits(read, written, "if") && fits(written, read, "if")) {
-          compareSubschemas("then", "else");
-        } else {
-          refuse("CONDITION_CHANGED", "if");
-        }
-      }
-    }
-
-    private boolean fits(JsonNode reader, JsonNode writer, String keyword) {
-      return subschemas.compare(reader.path(keyword), writer.path(keyword), path).isEmpty();
-    }
-
-    void compareSubschemas(String... keywords) {
-      for (String keyword : keywords) {
-        if (read.has(keyword)) {
-          problems.addAll(
-              subschemas.compare(read.path(keyword), written.path(keyword), at(keyword)));
-        }
-      }
+          .values()
+          .map(all -> all.keySet().stream().filter(it -> !taken.contains(it)).findFirst())
+          .orElse(Optional.of("other values"))
+          .ifPresent(value ->
+              problems.add(
+                  new Incompatibility(
+                      "ENUM_ARRAY_NARROWED",
+                      path,
+                      "%s may write %s, which %s does not list"
+                          .formatted(
+                              direction.writer(),
+                              Printable.shortened(value, 80),
+                              direction.reader()),
+                      direction.choose(
+                          "Keep each value.", "Put the new values into a new property."))));
     }
 
     void compareNumbers() {
-      compareBound("minimum", "exclusiveMinimum", 1);
-      compareBound("maximum", "exclusiveMaximum", -1);
+      compareBound("minimum");
+      compareBound("maximum");
       BigDecimal step = read.path("multipleOf").decimalValue();
-      BigDecimal writtenStep = written.path("multipleOf").decimalValue();
-      steps.take(step.signum() > 0 ? step.precision() + writtenStep.precision() : 0);
+      List<JsonNode> writtenSteps = written.all("multipleOf");
       if (step.signum() > 0
-          && (writtenStep.signum() <= 0 || writtenStep.remainder(step).signum() != 0)) {
-        refuse(
-            written.has("multipleOf") ? "MULTIPLE_OF_CHANGED" : "MULTIPLE_OF_ADDED", "multipleOf");
+          && writtenSteps.stream().noneMatch(it -> isMultiple(it.decimalValue(), step))) {
+        refuse("multipleOf", writtenSteps.isEmpty() ? "_ADDED" : "_CHANGED");
       }
     }
 
-    void compareSizes(String unit) {
-      if (read.path("min" + unit).decimalValue().signum() > 0) {
-        compareBound("min" + unit, "", 1);
+    private boolean isMultiple(BigDecimal number, BigDecimal step) {
+      steps.take((long) step.precision() + number.precision());
+      return number.signum() > 0 && number.remainder(step).signum() == 0;
+    }
+
+    void compareSizes(String lower, String upper) {
+      if (read.path(lower).decimalValue().signum() > 0) {
+        compareBound(lower);
       }
-      compareBound("max" + unit, "", -1);
+      compareBound(upper);
     }
 
-    /** The sign is 1 for a lower bound. */
-    private void compareBound(String inclusive, String exclusive, int sign) {
-      Comparator<Bound> strictness =
-          Comparator.comparing((Bound it) -> sign > 0 ? it.value() : it.value().negate())
-              .thenComparing(Bound::isExclusive);
-      Optional<Bound> limit = bounds(read, inclusive, exclusive).max(strictness);
-      Optional<Bound> kept = bounds(written, inclusive, exclusive).max(strictness);
-      if (limit.isPresent()
-          && (kept.isEmpty() || strictness.compare(limit.get(), kept.get()) > 0)) {
-        String keyword = limit.get().isExclusive() ? exclusive : inclusive;
-        String change = sign > 0 ? "_INCREASED" : "_DECREASED";
-        refuse(rule(keyword) + (kept.isEmpty() ? "_ADDED" : change), keyword);
-      }
+    private void compareBound(String keyword) {
+      Bound.strictest(List.of(read), keyword)
+          .ifPresent(limit -> {
+            Optional<Bound> kept = written.bound(keyword);
+            if (kept.isEmpty()) {
+              refuse(limit.name(), "_ADDED");
+            } else if (!kept.get().implies(limit)) {
+              refuse(limit.name(), limit.isLower() ? "_INCREASED" : "_DECREASED");
+            }
+          });
     }
 
-    /** In draft 4 the exclusive keyword is a boolean. */
-    private static Stream<Bound> bounds(JsonNode schema, String inclusive, String exclusive) {
-      return Stream.of(inclusive, exclusive)
-          .filter(keyword -> !keyword.isEmpty() && schema.path(keyword).isNumber())
-          .map(keyword ->
-              new Bound(
-                  schema.path(keyword).decimalValue(),
-                  keyword.equals(exclusive) || schema.path(exclusive).booleanValue()));
-    }
-
-    void requireSame(String keyword) {
-      if (read.has(keyword)
-          && (!written.has(keyword)
-              || !text(read.get(keyword)).equals(text(written.get(keyword))))) {
-        refuse(rule(keyword) + (written.has(keyword) ? "_CHANGED" : "_ADDED"), keyword);
+    void comparePattern() {
+      if (read.has("pattern")) {
+        String regex = JsonValues.text(read.get("pattern"), steps);
+        List<JsonNode> kept = written.all("pattern");
+        if (kept.stream().noneMatch(it -> JsonValues.text(it, steps).equals(regex))) {
+          refuse("pattern", kept.isEmpty() ? "_ADDED" : "_CHANGED");
+        }
       }
     }
 
     void compareArrays() {
-      compareSizes("Items");
-      if (read.path("uniqueItems").booleanValue() && !written.path("uniqueItems").booleanValue()) {
-        refuse("UNIQUE_ITEMS_ADDED", "uniqueItems");
+      compareSizes("minItems", "maxItems");
+      if (read.path("uniqueItems").booleanValue()
+          && written.all("uniqueItems").stream().noneMatch(JsonNode::booleanValue)) {
+        refuse("uniqueItems", "_ADDED");
       }
-      if (read.has("contains") && !written.has("contains")) {
-        refuse("CONTAINS_ADDED", "contains");
-      } else {
-        compareSubschemas("contains", "unevaluatedItems");
-      }
-      requireSame("minContains");
-      requireSame("maxContains");
-      int positions = Math.max(tuple(read).size(), tuple(written).size());
+      compareContains();
+      int positions = Math.max(Keywords.tuple(read).size(), written.tupleSize());
       for (int i = 0; i <= positions; i++) {
         String place = at(i == positions ? "items" : "items/" + i);
-        problems.addAll(subschemas.compare(item(read, i), item(written, i), place));
+        problems.addAll(subschemas.compare(Keywords.item(read, i), written.item(i), place));
       }
     }
 
-    private static JsonNode tuple(JsonNode schema) {
-      return schema.path(schema.path("items").isArray() ? "items" : "prefixItems");
+    private void compareContains() {
+      if (read.has("contains") && Keywords.minContains(read).signum() > 0) {
+        requireOneContains("contains", this::compareMinContains);
+      }
+      if (read.has("contains") && read.path("maxContains").isNumber()) {
+        requireOneContains("maxContains", this::compareMaxContains);
+      }
     }
 
-    private static JsonNode item(JsonNode schema, int index) {
-      return index < tuple(schema).size()
-          ? tuple(schema).path(index)
-          : schema.path(schema.path("items").isArray() ? "additionalItems" : "items");
+    /** One of the writer's schemas that have {@code contains} must pass the check. */
+    private void requireOneContains(
+        String keyword, Function<JsonNode, List<Incompatibility>> check) {
+      List<List<Incompatibility>> attempts =
+          written.parts().stream().filter(part -> part.has("contains")).map(check).toList();
+      if (attempts.isEmpty()) {
+        refuse(keyword, "_ADDED");
+      } else if (attempts.stream().noneMatch(List::isEmpty)) {
+        problems.addAll(attempts.getFirst());
+      }
     }
 
-    private static String rule(String keyword) {
-      return keyword.replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT);
+    /** The reader must count each item that the writer counts. */
+    private List<Incompatibility> compareMinContains(JsonNode part) {
+      if (Keywords.minContains(part).compareTo(Keywords.minContains(read)) < 0) {
+        return List.of(problem("minContains", part.has("minContains") ? "_INCREASED" : "_ADDED"));
+      }
+      return subschemas.compare(
+          read.get("contains"), List.of(part.get("contains")), at("contains"));
+    }
+
+    /** The reader must count only items that the writer counts. */
+    private List<Incompatibility> compareMaxContains(JsonNode part) {
+      if (!part.path("maxContains").isNumber()) {
+        return List.of(problem("maxContains", "_ADDED"));
+      }
+      if (part.get("maxContains").decimalValue().compareTo(read.get("maxContains").decimalValue())
+          > 0) {
+        return List.of(problem("maxContains", "_DECREASED"));
+      }
+      return subschemas.fits(part.get("contains"), List.of(read.get("contains")))
+          ? List.of()
+          : List.of(
+              new Incompatibility(
+                  "CONTAINS_CHANGED",
+                  at("contains"),
+                  "%s counts more items here than %s, so it may find more than maxContains"
+                      .formatted(direction.reader(), direction.writer()),
+                  "Keep the keyword as it was."));
     }
 
     private String at(String keyword) {
       return SchemaLimits.path(path, "/", keyword);
     }
 
-    private void refuse(String rule, String keyword) {
-      problems.add(
-          new Incompatibility(
-              rule,
-              at(keyword),
-              "%s may write values that this keyword of %s refuses"
-                  .formatted(direction.writer(), direction.reader()),
-              direction.choose(
-                  "Keep the keyword as it was, or loosen it.",
-                  "Keep the keyword as it was, or tighten it.")));
+    private void refuse(String keyword, String change) {
+      problems.add(problem(keyword, change));
+    }
+
+    private Incompatibility problem(String keyword, String change) {
+      String rule = keyword.replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT) + change;
+      return refusal(rule, path, keyword);
     }
   }
 }

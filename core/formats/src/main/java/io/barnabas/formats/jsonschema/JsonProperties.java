@@ -6,85 +6,103 @@ import io.barnabas.formats.schema.Incompatibility;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.Steps;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The rules for the properties of objects. */
 final class JsonProperties {
+  private static final String PROPERTIES = "properties";
   private static final String ADDITIONAL = "additionalProperties";
   private static final String PATTERNS = "patternProperties";
 
-  private static final Pattern START = Pattern.compile("\\^[\\w-]{1,64}(?![?*{])");
-
   private final Subschemas subschemas;
+  private final SchemaGraph graph;
+  private final Patterns patterns;
   private final Direction direction;
   private final Steps steps;
-  private final Patterns patterns;
 
-  JsonProperties(Subschemas subschemas, Direction direction, Steps steps) {
+  JsonProperties(
+      Subschemas subschemas,
+      SchemaGraph graph,
+      Patterns patterns,
+      Direction direction,
+      Steps steps) {
     this.subschemas = subschemas;
+    this.graph = graph;
+    this.patterns = patterns;
     this.direction = direction;
     this.steps = steps;
-    this.patterns = new Patterns(steps);
   }
 
-  List<Incompatibility> compare(JsonNode read, JsonNode written, String path) {
+  List<Incompatibility> compare(JsonNode read, Conjunction written, String path) {
     Problems problems = new Problems();
-    Set<String> names = new LinkedHashSet<>();
-    read.path("properties").fieldNames().forEachRemaining(names::add);
-    written.path("properties").fieldNames().forEachRemaining(names::add);
-    steps.take(names.size());
-    for (String name : names) {
-      problems.addAll(compare(read, written, name, SchemaLimits.path(path, "/properties/", name)));
+    problems.addAll(
+        subschemas.compare(
+            read.path("propertyNames"),
+            written.all("propertyNames"),
+            SchemaLimits.path(path, "/", "propertyNames")));
+    for (Map.Entry<String, JsonNode> property : read.path(PROPERTIES).properties()) {
+      problems.addAll(compareNamed(read, written, property.getKey(), path));
     }
-    compareOthers(read, written, path, problems);
+    if (read.has(PATTERNS) || !graph.acceptsAll(read.path(ADDITIONAL))) {
+      for (JsonNode named : written.all(PROPERTIES)) {
+        steps.take(named.size() / 8);
+        for (Map.Entry<String, JsonNode> property : named.properties()) {
+          if (!read.path(PROPERTIES).has(property.getKey())) {
+            problems.addAll(compareNamed(read, written, property.getKey(), path));
+          }
+        }
+      }
+      comparePatterns(read, written, path, problems);
+      compareAdditional(read, written, path, problems);
+    }
     compareRequired(read, written, path, problems);
     compareDependencies(read, written, path, problems);
     return problems.list();
   }
 
-  /** Each of the reader's schemas for a name must take what one of the writer's takes. */
-  private List<Incompatibility> compare(JsonNode read, JsonNode written, String name, String path) {
-    List<JsonNode> writers = schemasOf(written, name, false);
-    for (JsonNode reader : schemasOf(read, name, true)) {
-      if (writers.stream().noneMatch(it -> subschemas.compare(reader, it, path).isEmpty())) {
-        if (!written.path("properties").has(name) && isOpen(writers.getFirst())) {
-          return List.of(addedToOpen(path));
-        }
-        return isClosed(reader)
-            ? List.of(removedFromClosed(path))
-            : subschemas.compare(reader, writers.getFirst(), path);
+  /** Each of the reader's schemas that may apply to a name must accept the written values. */
+  private List<Incompatibility> compareNamed(
+      JsonNode read, Conjunction written, String name, String parent) {
+    String path = SchemaLimits.path(parent, "/properties/", name);
+    List<JsonNode> writers = written.property(name);
+    Problems problems = new Problems();
+    boolean isAdditional = !read.path(PROPERTIES).has(name);
+    problems.addAll(compareValues(read.path(PROPERTIES).path(name), writers, path));
+    for (Map.Entry<String, JsonNode> pattern : read.path(PATTERNS).properties()) {
+      Optional<Boolean> matches = patterns.finds(pattern.getKey(), name);
+      isAdditional &= !matches.orElse(false);
+      // If a pattern that cannot be run does match, the writer's equal pattern matches too.
+      if (matches.orElse(true)) {
+        List<JsonNode> matching = concat(writers, ofPattern(written, pattern.getKey()));
+        problems.addAll(compareValues(pattern.getValue(), matching, path));
       }
     }
-    return List.of();
-  }
-
-  /** The schemas that apply to a name. A pattern that cannot be run counts against the change. */
-  private List<JsonNode> schemasOf(JsonNode object, String name, boolean isReader) {
-    List<JsonNode> schemas = new ArrayList<>();
-    Optional.ofNullable(object.path("properties").get(name)).ifPresent(schemas::add);
-    for (Map.Entry<String, JsonNode> pattern : object.path(PATTERNS).properties()) {
-      steps.take(1);
-      if (patterns.finds(pattern.getKey(), name).orElse(isReader && schemas.isEmpty())) {
-        schemas.add(pattern.getValue());
-      }
+    if (isAdditional) {
+      problems.addAll(compareValues(read.path(ADDITIONAL), writers, path));
     }
-    return schemas.isEmpty() ? List.of(object.path(ADDITIONAL)) : schemas;
+    boolean isNew =
+        writers.isEmpty() && written.all(PROPERTIES).stream().noneMatch(it -> it.has(name));
+    return isNew && !problems.list().isEmpty() ? List.of(addedToOpen(path)) : problems.list();
   }
 
-  private static boolean isOpen(JsonNode schema) {
-    return schema.isEmpty() && !isClosed(schema);
+  private List<Incompatibility> compareValues(JsonNode read, List<JsonNode> written, String path) {
+    List<Incompatibility> problems = subschemas.compare(read, written, path);
+    return !problems.isEmpty() && graph.acceptsNothing(read)
+        ? List.of(removedFromClosed(path))
+        : problems;
   }
 
-  private static boolean isClosed(JsonNode schema) {
-    return schema.isBoolean() && !schema.booleanValue();
+  private static List<JsonNode> ofPattern(Conjunction written, String regex) {
+    return written.all(PATTERNS).stream().map(it -> it.path(regex)).toList();
+  }
+
+  private static List<JsonNode> concat(List<JsonNode> first, List<JsonNode> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private Incompatibility addedToOpen(String path) {
@@ -110,102 +128,126 @@ final class JsonProperties {
             "Use the level BACKWARD, and upgrade the consumers first."));
   }
 
-  /** The properties that neither schema names. */
-  private void compareOthers(JsonNode read, JsonNode written, String path, Problems problems) {
-    Set<String> regexes = new LinkedHashSet<>();
-    read.path(PATTERNS).fieldNames().forEachRemaining(regexes::add);
-    written.path(PATTERNS).fieldNames().forEachRemaining(regexes::add);
-    for (String regex : regexes) {
-      problems.addAll(
-          subschemas.compare(
-              ofPattern(read, regex),
-              ofPattern(written, regex),
-              SchemaLimits.path(path, "/" + PATTERNS + "/", regex)));
+  /** Checks the properties that no schema names, and that a pattern of the reader matches. */
+  private void comparePatterns(JsonNode read, Conjunction written, String path, Problems problems) {
+    for (Map.Entry<String, JsonNode> pattern : read.path(PATTERNS).properties()) {
+      String regex = pattern.getKey();
+      List<List<JsonNode>> options = new ArrayList<>();
+      for (JsonNode part : written.parts()) {
+        options.add(
+            part.path(PATTERNS).has(regex)
+                ? List.of(part.path(PATTERNS).path(regex))
+                : optionsOf(part, other -> !patterns.areDisjoint(regex, other)));
+      }
+      String place = SchemaLimits.path(path, "/" + PATTERNS + "/", regex);
+      problems.addAll(compareUnnamed(pattern.getValue(), options, place));
     }
-    compareNewPatterns(read, written, path, problems);
-    String place = SchemaLimits.path(path, "/", ADDITIONAL);
-    if (!subschemas.compare(read.path(ADDITIONAL), written.path(ADDITIONAL), place).isEmpty()) {
+  }
+
+  /** Checks the properties that no schema names, and that no pattern of the reader matches. */
+  private void compareAdditional(
+      JsonNode read, Conjunction written, String path, Problems problems) {
+    List<List<JsonNode>> options =
+        written.parts().stream()
+            .map(part -> optionsOf(part, regex -> !read.path(PATTERNS).has(regex)))
+            .toList();
+    if (!compareUnnamed(read.path(ADDITIONAL), options, path).isEmpty()) {
       problems.add(
           new Incompatibility(
-              isClosed(read.path(ADDITIONAL))
+              graph.acceptsNothing(read.path(ADDITIONAL))
                   ? "ADDITIONAL_PROPERTIES_REMOVED"
                   : "ADDITIONAL_PROPERTIES_NARROWED",
-              place,
+              SchemaLimits.path(path, "/", ADDITIONAL),
               "%s may write additional properties that %s refuses"
                   .formatted(direction.writer(), direction.reader()),
-              "Keep the keyword. If no record has such properties, register this version with the"
-                  + " level NONE."));
+              "Keep the keyword, and each pattern of patternProperties. If no record has such"
+                  + " properties, register this version with the level NONE."));
     }
   }
 
-  /** A new pattern also applies to names that the writer's patterns match. */
-  private void compareNewPatterns(JsonNode read, JsonNode written, String path, Problems problems) {
-    for (Map.Entry<String, JsonNode> added : read.path(PATTERNS).properties()) {
-      if (!written.path(PATTERNS).has(added.getKey())) {
-        String place = SchemaLimits.path(path, "/" + PATTERNS + "/", added.getKey());
-        String start = start(added.getKey());
-        for (Map.Entry<String, JsonNode> earlier : written.path(PATTERNS).properties()) {
-          steps.take(1 + earlier.getKey().length() / 64);
-          String other = start(earlier.getKey());
-          if (start.startsWith(other) || other.startsWith(start)) {
-            problems.addAll(subschemas.compare(added.getValue(), earlier.getValue(), place));
-          }
-        }
+  /** The schemas of which at least one applies to a property that the writer does not name. */
+  private List<JsonNode> optionsOf(JsonNode part, Predicate<String> mayMatch) {
+    List<JsonNode> options = new ArrayList<>(List.of(part.path(ADDITIONAL)));
+    steps.take(part.path(PATTERNS).size());
+    for (Map.Entry<String, JsonNode> pattern : part.path(PATTERNS).properties()) {
+      if (mayMatch.test(pattern.getKey())) {
+        options.add(pattern.getValue());
       }
     }
+    return options;
   }
 
-  /** Letters with which each name that an expression matches begins; perhaps none. */
-  private static String start(String regex) {
-    Matcher literal = START.matcher(regex);
-    return regex.indexOf('|') < 0 && literal.lookingAt() ? literal.group() : "";
+  /** The certain schemas must suffice, alone or together with each option of one part. */
+  private List<Incompatibility> compareUnnamed(
+      JsonNode read, List<List<JsonNode>> optionsByPart, String path) {
+    List<JsonNode> certain =
+        optionsByPart.stream().filter(it -> it.size() == 1).map(List::getFirst).toList();
+    List<Incompatibility> problems = subschemas.compare(read, certain, path);
+    for (List<JsonNode> options : optionsByPart) {
+      if (options.size() > 1 && !problems.isEmpty()) {
+        problems =
+            options.stream()
+                .map(option -> subschemas.compare(read, concat(certain, List.of(option)), path))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+      }
+    }
+    return problems;
   }
 
-  private static JsonNode ofPattern(JsonNode object, String regex) {
-    return Objects.requireNonNullElse(object.path(PATTERNS).get(regex), object.path(ADDITIONAL));
-  }
-
-  /** As in other registries, a default makes up for a missing property. */
-  private void compareRequired(JsonNode read, JsonNode written, String path, Problems problems) {
-    for (String name : missing(read.path("required"), written.path("required"))) {
-      if (!read.path("properties").path(name).has("default") && !problems.isFull()) {
+  /** A default does not make up for a missing property, because most validators do not apply it. */
+  private void compareRequired(JsonNode read, Conjunction written, String path, Problems problems) {
+    if (!read.has("required")) {
+      return;
+    }
+    for (String name : missing(read.path("required"), written)) {
+      if (!problems.isFull()) {
         problems.add(
             new Incompatibility(
                 "REQUIRED_ATTRIBUTE_ADDED",
                 SchemaLimits.path(path, "/properties/", name),
                 "%s requires this property, and %s may leave it out"
                     .formatted(direction.reader(), direction.writer()),
-                direction.choose(
-                    "Leave it out of \"required\", or give it a default.", "Keep it required.")));
+                direction.choose("Leave it out of \"required\"", "Keep it required")
+                    + ", even if it has a default: most validators do not apply defaults."));
       }
     }
   }
 
-  private List<String> missing(JsonNode wanted, JsonNode given) {
-    steps.take(((long) wanted.size() + given.size()) / 4);
-    Set<String> names = given.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+  private List<String> missing(JsonNode wanted, Conjunction written) {
+    steps.take(wanted.size() / 4);
+    Set<String> names = written.required();
     return wanted.valueStream().map(JsonNode::asText).filter(it -> !names.contains(it)).toList();
   }
 
   private void compareDependencies(
-      JsonNode read, JsonNode written, String path, Problems problems) {
-    for (String keyword : List.of("dependencies", "dependentRequired", "dependentSchemas")) {
+      JsonNode read, Conjunction written, String path, Problems problems) {
+    for (String keyword : Keywords.DEPENDENCIES) {
       for (Map.Entry<String, JsonNode> each : read.path(keyword).properties()) {
-        steps.take(1);
-        JsonNode kept = written.path(keyword).path(each.getKey());
+        Conjunction present = written.having(each.getKey());
         String place = SchemaLimits.path(path, "/" + keyword + "/", each.getKey());
-        if (!each.getValue().isArray()) {
-          problems.addAll(subschemas.compare(each.getValue(), kept, place));
-        } else if (!missing(each.getValue(), kept).isEmpty() && !problems.isFull()) {
-          problems.add(
-              new Incompatibility(
-                  "DEPENDENCY_ARRAY_EXTENDED",
-                  place,
-                  "%s requires more properties with this one than %s writes"
-                      .formatted(direction.reader(), direction.writer()),
-                  "Keep the list as it was."));
+        List<Incompatibility> found =
+            each.getValue().isArray()
+                ? compareDependentNames(each.getValue(), present, place)
+                : subschemas.compareInPlace(each.getValue(), present, place);
+        if (!found.isEmpty() && !subschemas.isEmpty(written.property(each.getKey()))) {
+          problems.addAll(found);
         }
       }
     }
+  }
+
+  private List<Incompatibility> compareDependentNames(
+      JsonNode names, Conjunction written, String path) {
+    return missing(names, written).isEmpty()
+        ? List.of()
+        : List.of(
+            new Incompatibility(
+                "DEPENDENCY_ARRAY_EXTENDED",
+                path,
+                "%s requires more properties with this one than %s writes"
+                    .formatted(direction.reader(), direction.writer()),
+                "Keep the list as it was."));
   }
 }

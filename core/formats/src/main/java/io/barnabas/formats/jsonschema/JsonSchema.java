@@ -15,18 +15,21 @@ import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.formats.schema.Steps;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A JSON Schema. */
 public final class JsonSchema implements Schema {
   private final String canonical;
-  private final long characters;
+  private final List<Referenced> references;
   private final Bundle bundle;
   private final JsonValidator validator;
 
-  private JsonSchema(String canonical, long characters, Bundle bundle) {
-    this.characters = characters;
+  private JsonSchema(String canonical, List<Referenced> references, Bundle bundle) {
     this.canonical = canonical;
+    this.references = List.copyOf(references);
     this.bundle = bundle;
     this.validator = new JsonValidator(bundle);
   }
@@ -46,10 +49,7 @@ public final class JsonSchema implements Schema {
       JsonValidator.checkSchema(root);
     }
     String canonical = root.toString();
-    return new JsonSchema(
-        canonical,
-        SchemaLimits.characters(text, references),
-        new Bundle(root, references, values, isStrict));
+    return new JsonSchema(canonical, references, new Bundle(root, references, values, isStrict));
   }
 
   @Override
@@ -70,10 +70,26 @@ public final class JsonSchema implements Schema {
   }
 
   @Override
+  public Set<String> topLevelFields() {
+    return JsonTrees.schema(canonical, false, JsonTrees.newBudget())
+        .path("properties")
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
-    return writer instanceof JsonSchema other
-        ? JsonComparison.problems(bundle, other.bundle, direction, characters + other.characters)
-        : Incompatibility.ofTypes(this, writer, direction);
+    if (!(writer instanceof JsonSchema other)) {
+      return Incompatibility.ofTypes(this, writer, direction);
+    }
+    if (canonical.equals(other.canonical) && references.equals(other.references)) {
+      return List.of();
+    }
+    long characters =
+        SchemaLimits.characters(canonical, references)
+            + SchemaLimits.characters(other.canonical, other.references);
+    return JsonComparison.problems(bundle, other.bundle, direction, characters);
   }
 
   /** Does not validate: a record that breaks its schema is one that people want to see. */

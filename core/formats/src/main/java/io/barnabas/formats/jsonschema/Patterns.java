@@ -18,6 +18,9 @@ final class Patterns {
   /** About 1 MiB. */
   private static final int MAX_KEPT_INSTRUCTIONS = 20_000;
 
+  private static final java.util.regex.Pattern START =
+      java.util.regex.Pattern.compile("\\^([\\w-]{1,64})(?![?*{])");
+
   private final Steps steps;
   private final Map<String, Optional<Pattern>> compiled = new HashMap<>();
   private long keptInstructions;
@@ -29,6 +32,7 @@ final class Patterns {
 
   /** Whether a part of the text matches; empty if the expression cannot be run. */
   Optional<Boolean> finds(String regex, String text) {
+    steps.take(1);
     if (keptInstructions > MAX_KEPT_INSTRUCTIONS) {
       compiled.clear();
       keptInstructions = 0;
@@ -36,9 +40,23 @@ final class Patterns {
     return compiled
         .computeIfAbsent(regex, this::compile)
         .map(pattern -> {
-          steps.take(1 + (long) pattern.programSize() * text.length() / MATCH_STEPS);
+          steps.take((long) pattern.programSize() * text.length() / MATCH_STEPS);
           return pattern.matcher(text).find();
         });
+  }
+
+  /** Whether no text matches both expressions, because they require different first letters. */
+  boolean areDisjoint(String one, String other) {
+    steps.take(1 + ((long) one.length() + other.length()) / 256);
+    String first = start(one);
+    String second = start(other);
+    return !first.startsWith(second) && !second.startsWith(first);
+  }
+
+  /** The letters with which each text that an expression matches begins; perhaps none. */
+  private static String start(String regex) {
+    java.util.regex.Matcher literal = START.matcher(regex);
+    return regex.indexOf('|') < 0 && literal.lookingAt() ? literal.group(1) : "";
   }
 
   private Optional<Pattern> compile(String regex) {

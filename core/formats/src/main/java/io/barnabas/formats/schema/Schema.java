@@ -45,9 +45,7 @@ public interface Schema {
   }
 
   /** The names of the fields of the outermost record or object, or of the outermost messages. */
-  default Set<String> topLevelFields() {
-    return Set.of();
-  }
+  Set<String> topLevelFields();
 
   /**
    * Why a consumer with this schema could not read all that a producer with the other one writes.
