@@ -108,7 +108,7 @@ class MirrorCommandsTest {
   }
 
   @Test
-  void aPartitionStopsIfTheSourceDeletesWhatItLacks() throws Exception {
+  void aCopyContinuesIfTheSourceDeletesWhatItLacks() throws Exception {
     try (ServedNode source = start("source", Map.of());
         ServedNode target = start("target", Map.of())) {
       Terminal there = source.terminal();
@@ -124,12 +124,12 @@ class MirrorCommandsTest {
       here.await("mirror status old", it -> it.contains("paused. Lag: 3 records"));
       there.output("topics trim orders --before end --execute");
       here.output("mirror resume old");
-      here.await("mirror status old --json", it -> it.contains("DELETED_BEFORE_COPIED"));
-      Terminal.Result status = here.run("mirror status old");
-      assertThat(status.exitCode()).isEqualTo(3);
-      assertThat(status.output()).contains("no longer copies 1 partition", "orders-0: ", "--force");
-      assertThat(target.get("/metrics")).contains("mirror_stopped_partitions{mirror=\"old\"} 1");
-      assertThat(here.run("mirror verify old").exitCode()).isEqualTo(3);
+      there.output(produce("orders"));
+      here.await("mirror status old --json", it -> it.contains("MIRROR_SKIPPED_RECORDS"));
+      awaitCopy(here);
+      assertThat(here.output("mirror status old")).contains("partition 0 from 3 up to 6");
+      assertThat(target.get("/metrics")).contains("mirror_topics_with_gaps{mirror=\"old\"} 1");
+      assertThat(here.output("mirror verify old")).contains("3 records are equal");
     }
   }
 
@@ -166,7 +166,7 @@ class MirrorCommandsTest {
       here.await("mirror promote old --force --json", it -> it.contains("\"endOffset\":3"));
       assertThat(here.output("mirror promote old --force --execute"))
           .contains(
-              "Missing here", "or skip input", "time of the last record", "1 topic is writable");
+              "Missing here", "Groups go back", "time of the last record", "1 topic is writable");
       here.output(produce("orders"));
     }
   }
@@ -181,7 +181,7 @@ class MirrorCommandsTest {
       here.output("mirror create old --from " + source.address());
       awaitCopy(here);
       assertThat(here.output("mirror promote old --force"))
-          .containsPattern("these topics to \\d{4}-\\S+Z, less");
+          .containsPattern("complete up to \\d{4}-\\S+Z");
       var controller = target.watch().parts().orElseThrow().controller();
       var topic = controller.image().topicByName("orders").orElseThrow();
       var stop =
@@ -190,6 +190,10 @@ class MirrorCommandsTest {
               controller.image().partition(topic.id(), 0).orElseThrow().leaderEpoch(),
               new MirrorStop(MirrorStop.Reason.MARKER_MISSED, 3, 0));
       assertThat(controller.submit(new StopPartitions(List.of(stop))).get()).hasSize(1);
+      Terminal.Result status = here.run("mirror status old");
+      assertThat(status.exitCode()).isEqualTo(3);
+      assertThat(status.output()).contains("no longer copies 1 partition", "orders-0: ", "--force");
+      assertThat(target.get("/metrics")).contains("mirror_stopped_partitions{mirror=\"old\"} 1");
 
       Terminal.Result partial = here.run("mirror promote old --force --execute --json");
       assertThat(partial.exitCode()).isEqualTo(1);
@@ -231,6 +235,33 @@ class MirrorCommandsTest {
       there.output("topics config set orders cleanup.policy=delete");
       assertThat(here.output("mirror promote old --execute"))
           .contains("billing: It may have committed here");
+    }
+  }
+
+  @Test
+  void aTrialIsUndoneByThePromotionAndAResetThatTheMirrorWouldUndoIsRefused() throws Exception {
+    try (ServedNode source = start("source", Map.of());
+        ServedNode target = start("target", Map.of())) {
+      Terminal there = source.terminal();
+      Terminal here = target.terminal();
+      there.output(produce("orders"));
+      there.output("groups reset billing --topic orders --to 1 --execute");
+      there.output("groups reset workers --share --topic orders --to end --execute");
+      there.output("groups config set workers errors.deadletterqueue.topic.name=dlq.orders");
+      assertThat(here.output("mirror check --from " + source.address()))
+          .contains("workers: A share group's progress")
+          .doesNotContain("DescribeConfigs");
+      here.output("mirror create old --from " + source.address());
+      awaitCopy(here);
+      here.await("groups list", it -> it.contains("billing"));
+      assertThat(here.output("consume orders --group billing --max 2")).isEqualTo("b\nc\n");
+      here.await("mirror promote old", it -> it.contains("add --restore-offsets"));
+
+      assertThat(here.errors(1, "groups reset billing --to 0 --execute")).contains("would undo");
+      assertThat(here.errors(2, "mirror promote old --keep-offsets")).contains("needs --force");
+      here.output("mirror promote old --restore-offsets --execute");
+      assertThat(here.output("consume orders --group billing --max 1")).isEqualTo("b\n");
+      assertThat(here.output("groups config get workers")).contains("dlq.orders");
     }
   }
 

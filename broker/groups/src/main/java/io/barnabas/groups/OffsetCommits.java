@@ -3,12 +3,14 @@ package io.barnabas.groups;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -65,6 +67,10 @@ final class OffsetCommits {
       return;
     }
     boolean isOutsider = transaction.isEmpty() && request.memberId().isEmpty();
+    if (isOutsider && Groups.client(call).isAdmin() && isUndoneByMirror(known, topics.image())) {
+      call.respond(response.apply(with(refusal(known, Errors.POLICY_VIOLATION), unknown)));
+      return;
+    }
     groups.<OffsetCommitResponseData>decide(
         call,
         AclOperation.READ,
@@ -76,6 +82,23 @@ final class OffsetCommits {
             isOutsider ? Optional.of(Groups.client(call)) : Optional.empty()),
         decided -> response.apply(with(decided, unknown)),
         error -> response.apply(with(refusal(known, error), unknown)));
+  }
+
+  /**
+   * Whether a reset goes to before the group's offsets at a mirror's source. The mirror would move
+   * the group forward again within seconds, so the whole reset is refused.
+   */
+  private static boolean isUndoneByMirror(OffsetCommitRequestData reset, ClusterImage image) {
+    for (OffsetCommitRequestTopic topic : reset.topics()) {
+      for (OffsetCommitRequestPartition each : topic.partitions()) {
+        OptionalLong atSource =
+            image.mirrors().sourceOffset(reset.groupId(), topic.topicId(), each.partitionIndex());
+        if (atSource.isPresent() && each.committedOffset() < atSource.getAsLong()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**

@@ -70,6 +70,7 @@ final class LedPartitions implements AutoCloseable {
     Optional<Long> sealedEnd =
         withSealedEnd ? replica.mirror().sealedEnd().stream().boxed().findAny() : Optional.empty();
     long highWatermark = replica.highWatermark();
+    long lastStableOffset = replica.lastStableOffset();
     LogView log = replica.view();
     return new MirrorPartition(
         id.topic(),
@@ -79,7 +80,8 @@ final class LedPartitions implements AutoCloseable {
         log.logStartOffset(),
         highWatermark,
         log.logEndOffset(),
-        replica.lastStableOffset() < highWatermark,
+        lastStableOffset < highWatermark,
+        Optional.of(lastStableOffset),
         sealedEnd,
         copiers.flatMap(running -> running.progress(id.topicId(), id.partition())));
   }

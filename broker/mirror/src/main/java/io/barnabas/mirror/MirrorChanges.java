@@ -6,7 +6,6 @@ import io.barnabas.api.audit.Change.Deed;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.mirror.commands.MirrorRequest;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -57,12 +56,20 @@ final class MirrorChanges implements Auditor {
       case MirrorRequest.Pause _ -> Stream.of(": pause");
       case MirrorRequest.Resume _ -> Stream.of(": resume");
       case MirrorRequest.Delete _ -> Stream.of("");
-      case MirrorRequest.Promote(_, List<String> topics, boolean isForced, boolean ignores) -> {
-        String how =
-            (isForced ? " by force" : "") + (ignores ? ", ignoring missed tombstones" : "");
-        yield topics.stream().map(topic -> ": promote " + Change.shortened(topic) + how);
-      }
+      case MirrorRequest.Promote promote ->
+          promote.topics().stream()
+              .map(topic -> ": promote " + Change.shortened(topic) + options(promote));
       case MirrorRequest.CancelPromotion _ -> Stream.of(": cancel the promotion");
     };
+  }
+
+  private static String options(MirrorRequest.Promote promote) {
+    return (promote.isForced() ? " by force" : "")
+        + (promote.ignoresMissedTombstones() ? ", ignoring missed tombstones" : "")
+        + switch (promote.offsetChoice()) {
+          case DEFAULT -> "";
+          case RESTORE -> ", restoring the source's offsets";
+          case KEEP -> ", keeping the offsets";
+        };
   }
 }

@@ -3,6 +3,7 @@ package io.barnabas.mirror;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorGap;
 import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.TopicImage;
@@ -100,7 +101,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
     for (Mirror each : mirrors) {
       MirrorStatus status = image.mirrors().status(each.name());
       List<MirrorsReport.Note> notes =
-          status.notes().stream()
+          Stream.concat(status.notes().stream(), gapNotes(image, each.name()))
               .filter(note -> shows(access, note))
               .map(MirrorReports::reported)
               .toList();
@@ -116,6 +117,30 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
               Json.fitting(notes, NOTES_BYTES / mirrors.size())));
     }
     return states;
+  }
+
+  /** A note for each topic with gaps. It stays until the topic or the mirror is deleted. */
+  private static Stream<MirrorStatus.Note> gapNotes(ClusterImage image, String mirror) {
+    return image.mirrors().topicsOf(mirror).entrySet().stream()
+        .filter(each -> !each.getValue().gaps().isEmpty())
+        .filter(each -> image.topics().containsKey(each.getKey()))
+        .map(each -> gapNote(each.getValue()));
+  }
+
+  private static MirrorStatus.Note gapNote(MirrorTopic topic) {
+    long offsets = topic.gaps().values().stream().mapToLong(MirrorGap::totalOffsets).sum();
+    var first = topic.gaps().entrySet().iterator().next();
+    return new MirrorStatus.Note(
+        MirrorStatus.Kind.TOPIC,
+        topic.name(),
+        ("%s: the source deleted at least %s before they were copied, such as those of partition"
+                + " %s from %s up to %s.")
+            .formatted(
+                MirrorStatus.HAS_GAPS,
+                offsets == 1 ? "1 offset" : offsets + " offsets",
+                first.getKey(),
+                first.getValue().startOffset(),
+                first.getValue().endOffset()));
   }
 
   private static MirrorsReport.Note reported(MirrorStatus.Note note) {

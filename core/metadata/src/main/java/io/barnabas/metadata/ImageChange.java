@@ -116,6 +116,11 @@ final class ImageChange {
   }
 
   private void mirror(MirrorChange change) {
+    if (change instanceof MirrorChange.Defined(String name, var defined) && defined.isEmpty()) {
+      for (String group : mirrors.groupsOf(name).keySet()) {
+        mirror(MirrorChange.of(name, group, MirroredGroup.EMPTY));
+      }
+    }
     digest.replace(mirrors.present(change).map(MirrorChange::record).orElse(null), null);
     mirrors = mirrors.with(change);
     digest.replace(null, mirrors.present(change).map(MirrorChange::record).orElse(null));

@@ -1,10 +1,15 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** A change of the {@link MirrorsImage}. Written from {@link ReleaseLevels#MIRRORS} on. */
+/**
+ * A change of the {@link MirrorsImage}. Written from {@link ReleaseLevels#MIRRORS} on, unless it
+ * {@link #needsMemory}.
+ */
 public sealed interface MirrorChange {
   /** A mirror is like this from now on, or is gone if empty. */
   record Defined(String name, Optional<Mirror> mirror) implements MirrorChange {}
@@ -16,6 +21,9 @@ public sealed interface MirrorChange {
   /** See {@link MirrorsImage#usedIds}. */
   record IdUsed(Uuid id) implements MirrorChange {}
 
+  record GroupChanged(String mirror, String name, Optional<MirroredGroup> group)
+      implements MirrorChange {}
+
   static MirrorChange of(Mirror mirror) {
     return new Defined(mirror.name(), Optional.of(mirror));
   }
@@ -26,6 +34,23 @@ public sealed interface MirrorChange {
 
   static MirrorChange of(Uuid id, MirrorTopic topic) {
     return new TopicChanged(id, Optional.of(topic));
+  }
+
+  /** A group of which there is nothing to remember is removed. */
+  static MirrorChange of(String mirror, String name, MirroredGroup group) {
+    return new GroupChanged(mirror, name, Optional.of(group).filter(each -> !each.isEmpty()));
+  }
+
+  /** Whether it may only be written from {@link ReleaseLevels#MIRROR_MEMORY} on. */
+  default boolean needsMemory() {
+    return switch (this) {
+      case GroupChanged _ -> true;
+      case TopicChanged(_, Optional<MirrorTopic> topic) ->
+          topic
+              .filter(it -> !it.gaps().isEmpty() || it.offsetChoice() != OffsetChoice.DEFAULT)
+              .isPresent();
+      case Defined _, Observed _, IdUsed _ -> false;
+    };
   }
 
   default MetadataRecord record() {
@@ -45,6 +70,11 @@ public sealed interface MirrorChange {
         out.string(name);
         out.optional(status, MirrorChange::writeStatus);
       }
+      case TopicChanged(Uuid id, Optional<MirrorTopic> topic) when needsMemory() -> {
+        out.count(4);
+        out.uuid(id);
+        writeTopicWithMemory(out, topic.orElseThrow());
+      }
       case TopicChanged(Uuid id, Optional<MirrorTopic> topic) -> {
         out.count(2);
         out.uuid(id);
@@ -53,6 +83,12 @@ public sealed interface MirrorChange {
       case IdUsed(Uuid id) -> {
         out.count(3);
         out.uuid(id);
+      }
+      case GroupChanged(String mirror, String name, Optional<MirroredGroup> group) -> {
+        out.count(5);
+        out.string(mirror);
+        out.string(name);
+        out.optional(group, MirrorChange::writeGroup);
       }
     }
   }
@@ -69,6 +105,8 @@ public sealed interface MirrorChange {
       case 1 -> new Observed(in.string(), in.optional(MirrorChange::readStatus));
       case 2 -> new TopicChanged(in.uuid(), in.optional(MirrorChange::readTopic));
       case 3 -> new IdUsed(in.uuid());
+      case 4 -> new TopicChanged(in.uuid(), Optional.of(readTopicWithMemory(in)));
+      case 5 -> new GroupChanged(in.string(), in.string(), in.optional(MirrorChange::readGroup));
       default -> throw new IllegalArgumentException("A change of a mirror of type " + type);
     };
   }
@@ -141,6 +179,57 @@ public sealed interface MirrorChange {
         in.map(
             RecordInput::count,
             each -> new MirrorStop(each.constant(reasons), each.int64(), each.int64())),
-        in.list(RecordInput::int64));
+        in.list(RecordInput::int64),
+        Map.of(),
+        OffsetChoice.DEFAULT);
+  }
+
+  private static void writeTopicWithMemory(RecordOutput out, MirrorTopic topic) {
+    writeTopic(out, topic);
+    out.map(
+        topic.gaps(),
+        RecordOutput::count,
+        (each, gap) -> {
+          each.int64(gap.startOffset());
+          each.int64(gap.endOffset());
+          each.int64(gap.totalOffsets());
+        });
+    out.constant(topic.offsetChoice());
+  }
+
+  private static MirrorTopic readTopicWithMemory(RecordInput in) {
+    return readTopic(in)
+        .withGaps(
+            in.map(
+                RecordInput::count,
+                each -> new MirrorGap(each.int64(), each.int64(), each.int64())))
+        .withOffsetChoice(in.constant(List.of(OffsetChoice.values())));
+  }
+
+  private static void writeGroup(RecordOutput out, MirroredGroup group) {
+    out.list(group.latest(), MirrorChange::writeOffset);
+    out.list(group.complete(), MirrorChange::writeOffset);
+    out.int64(group.completeAtMs());
+    out.map(group.settings(), RecordOutput::string, RecordOutput::string);
+  }
+
+  private static MirroredGroup readGroup(RecordInput in) {
+    return new MirroredGroup(
+        in.list(MirrorChange::readOffset),
+        in.list(MirrorChange::readOffset),
+        in.int64(),
+        in.map(RecordInput::string, RecordInput::string));
+  }
+
+  private static void writeOffset(RecordOutput out, MirroredGroup.Offset offset) {
+    out.uuid(offset.topicId());
+    out.count(offset.partition());
+    out.int64(offset.offset());
+    out.int32(offset.leaderEpoch());
+    out.string(offset.metadata());
+  }
+
+  private static MirroredGroup.Offset readOffset(RecordInput in) {
+    return new MirroredGroup.Offset(in.uuid(), in.count(), in.int64(), in.int32(), in.string());
   }
 }

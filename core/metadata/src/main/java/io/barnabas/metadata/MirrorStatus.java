@@ -29,6 +29,12 @@ public record MirrorStatus(
   /** Begins the note on a selected topic of which there is no copy. */
   public static final String NOT_COPIED = "It is not copied";
 
+  /** Begins the note on a topic whose copy has skipped records that the source had deleted. */
+  public static final String HAS_GAPS = "Its copy has skipped deleted records";
+
+  /** Begins the note on a group whose offsets may not be the source's. */
+  public static final String COMMITTED_HERE = "It may have committed here";
+
   /** Begins the note on a step that has failed twice in a row. */
   public static final String STEP_FAILS = "Following the source keeps failing";
 

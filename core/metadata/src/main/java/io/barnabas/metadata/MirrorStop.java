@@ -26,7 +26,9 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
                   .formatted(sourceOffset, offset);
           case RECREATED -> "The topic was deleted and created again at the source.";
           case DELETED_BEFORE_COPIED ->
-              "The source deleted the offsets from %s up to %s before they were copied."
+              ("The source deleted the offsets from %s up to %s before they were copied. If no"
+                      + " transaction is open here and the last upgrade is finalized, resume the"
+                      + " mirror to skip them.")
                   .formatted(offset, sourceOffset);
           case MARKER_MISSED ->
               ("The source may have compacted away the marker of the transaction at offset %s,"

@@ -18,6 +18,7 @@ import org.apache.kafka.common.Uuid;
  * @param endOffsets of each partition when the topic became writable. Until then, 0 marks a
  *     partition that was empty at the source, and a negative number or no entry any other. A -2 at
  *     the end lets a planned promotion ignore missed tombstones
+ * @param gaps of the partitions that have skipped records which the source had deleted
  */
 public record MirrorTopic(
     String mirror,
@@ -26,7 +27,9 @@ public record MirrorTopic(
     Phase phase,
     Promotion promotion,
     Map<Integer, MirrorStop> stopped,
-    List<Long> endOffsets) {
+    List<Long> endOffsets,
+    Map<Integer, MirrorGap> gaps,
+    OffsetChoice offsetChoice) {
   private static final long IGNORES_TOMBSTONES = -2;
 
   /** The ordinals are stored. */
@@ -50,14 +53,36 @@ public record MirrorTopic(
     FORCED
   }
 
+  /** What the promotion does with the groups' offsets in this topic. The ordinals are stored. */
+  public enum OffsetChoice {
+    /**
+     * Groups that have committed here keep their offsets. The others get the source's, in a forced
+     * promotion those of a time up to which the promoted topics are complete.
+     */
+    DEFAULT,
+    /** Groups that have committed here get the source's offsets too. */
+    RESTORE,
+    /** A forced promotion moves no group back. */
+    KEEP
+  }
+
   public MirrorTopic {
+    gaps = Collections.unmodifiableMap(new TreeMap<>(gaps));
     stopped = Collections.unmodifiableMap(new TreeMap<>(stopped));
     endOffsets = List.copyOf(endOffsets);
   }
 
   public static MirrorTopic copying(String mirror, String name, Uuid sourceId) {
     return new MirrorTopic(
-        mirror, name, sourceId, Phase.COPYING, Promotion.NONE, Map.of(), List.of());
+        mirror,
+        name,
+        sourceId,
+        Phase.COPYING,
+        Promotion.NONE,
+        Map.of(),
+        List.of(),
+        Map.of(),
+        OffsetChoice.DEFAULT);
   }
 
   public boolean isReadOnly() {
@@ -74,11 +99,27 @@ public record MirrorTopic(
   }
 
   public MirrorTopic in(Phase next, Promotion asked) {
-    return new MirrorTopic(mirror, name, sourceId, next, asked, stopped, endOffsets);
+    return new MirrorTopic(
+        mirror, name, sourceId, next, asked, stopped, endOffsets, gaps, offsetChoice);
   }
 
   public MirrorTopic withStopped(Map<Integer, MirrorStop> others) {
-    return new MirrorTopic(mirror, name, sourceId, phase, promotion, others, endOffsets);
+    return new MirrorTopic(
+        mirror, name, sourceId, phase, promotion, others, endOffsets, gaps, offsetChoice);
+  }
+
+  public MirrorGap gap(int partition) {
+    return gaps.getOrDefault(partition, MirrorGap.NONE);
+  }
+
+  public MirrorTopic withGaps(Map<Integer, MirrorGap> others) {
+    return new MirrorTopic(
+        mirror, name, sourceId, phase, promotion, stopped, endOffsets, others, offsetChoice);
+  }
+
+  public MirrorTopic withOffsetChoice(OffsetChoice choice) {
+    return new MirrorTopic(
+        mirror, name, sourceId, phase, promotion, stopped, endOffsets, gaps, choice);
   }
 
   /** Whether a partition's copy begins at offset 0, wherever the source's log starts by now. */
@@ -110,10 +151,12 @@ public record MirrorTopic(
     if (ignoresTombstones) {
       marks.add(IGNORES_TOMBSTONES);
     }
-    return new MirrorTopic(mirror, name, sourceId, phase, promotion, stopped, marks);
+    return new MirrorTopic(
+        mirror, name, sourceId, phase, promotion, stopped, marks, gaps, offsetChoice);
   }
 
   public MirrorTopic promotedAt(List<Long> ends) {
-    return new MirrorTopic(mirror, name, sourceId, Phase.PROMOTED, promotion, Map.of(), ends);
+    return new MirrorTopic(
+        mirror, name, sourceId, Phase.PROMOTED, promotion, Map.of(), ends, gaps, offsetChoice);
   }
 }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -18,14 +19,17 @@ import org.pcollections.TreePSet;
  *     topic is deleted
  * @param usedIds the sources' topic ids that copies have had here. A second copy gets another id,
  *     because a broker that was away would take its old files for that copy's
+ * @param groups by the names of the mirror and of the group
  */
 public record MirrorsImage(
     PSortedMap<String, Mirror> byName,
     PSortedMap<String, MirrorStatus> statuses,
     PSortedMap<Uuid, MirrorTopic> topics,
-    PSortedSet<Uuid> usedIds) {
+    PSortedSet<Uuid> usedIds,
+    PSortedMap<String, PSortedMap<String, MirroredGroup>> groups) {
   static final MirrorsImage EMPTY =
-      new MirrorsImage(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePSet.empty());
+      new MirrorsImage(
+          TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
 
   public Optional<Mirror> mirror(String name) {
     return Optional.ofNullable(byName.get(name));
@@ -47,16 +51,39 @@ public record MirrorsImage(
     return found;
   }
 
+  /** The groups that a mirror remembers, by name. */
+  public PSortedMap<String, MirroredGroup> groupsOf(String mirror) {
+    return groups.getOrDefault(mirror, TreePMap.empty());
+  }
+
+  public MirroredGroup group(String mirror, String name) {
+    return groupsOf(mirror).getOrDefault(name, MirroredGroup.EMPTY);
+  }
+
+  /**
+   * The offset that a group was last seen to have at the source. Empty unless the partition is a
+   * read-only copy, whose mirror therefore moves the group forward to that offset.
+   */
+  public OptionalLong sourceOffset(String group, Uuid topicId, int partition) {
+    return topic(topicId)
+        .map(copy -> group(copy.mirror(), group).latestOffset(topicId, partition))
+        .orElse(OptionalLong.empty());
+  }
+
   MirrorsImage with(MirrorChange change) {
     return switch (change) {
       case MirrorChange.Defined(String name, Optional<Mirror> mirror) ->
-          new MirrorsImage(put(byName, name, mirror), statuses, topics, usedIds);
+          new MirrorsImage(put(byName, name, mirror), statuses, topics, usedIds, groups);
       case MirrorChange.Observed(String name, Optional<MirrorStatus> status) ->
-          new MirrorsImage(byName, put(statuses, name, status), topics, usedIds);
+          new MirrorsImage(byName, put(statuses, name, status), topics, usedIds, groups);
       case MirrorChange.TopicChanged(Uuid id, Optional<MirrorTopic> topic) ->
-          new MirrorsImage(byName, statuses, put(topics, id, topic), usedIds);
+          new MirrorsImage(byName, statuses, put(topics, id, topic), usedIds, groups);
       case MirrorChange.IdUsed(Uuid id) ->
-          new MirrorsImage(byName, statuses, topics, usedIds.plus(id));
+          new MirrorsImage(byName, statuses, topics, usedIds.plus(id), groups);
+      case MirrorChange.GroupChanged(String mirror, String name, Optional<MirroredGroup> group) -> {
+        var ofMirror = Optional.of(put(groupsOf(mirror), name, group)).filter(it -> !it.isEmpty());
+        yield new MirrorsImage(byName, statuses, topics, usedIds, put(groups, mirror, ofMirror));
+      }
     };
   }
 
@@ -73,6 +100,9 @@ public record MirrorsImage(
       case MirrorChange.TopicChanged(Uuid id, _) ->
           Optional.ofNullable(topics.get(id)).map(topic -> MirrorChange.of(id, topic));
       case MirrorChange.IdUsed(Uuid id) -> Optional.of(about).filter(_ -> usedIds.contains(id));
+      case MirrorChange.GroupChanged(String mirror, String name, _) ->
+          Optional.ofNullable(groupsOf(mirror).get(name))
+              .map(group -> MirrorChange.of(mirror, name, group));
     };
   }
 
@@ -83,6 +113,8 @@ public record MirrorsImage(
     statuses.forEach((name, status) -> changes.add(MirrorChange.of(name, status)));
     topics.forEach((id, topic) -> changes.add(MirrorChange.of(id, topic)));
     usedIds.forEach(id -> changes.add(new MirrorChange.IdUsed(id)));
+    groups.forEach((mirror, ofMirror) ->
+        ofMirror.forEach((name, group) -> changes.add(MirrorChange.of(mirror, name, group))));
     return changes;
   }
 }

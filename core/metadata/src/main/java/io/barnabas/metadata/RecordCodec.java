@@ -60,6 +60,7 @@ public final class RecordCodec {
   static final int MIRROR_CHANGED = 23;
   static final int BALANCER_REMEMBERED = 24;
   static final int DELETED_TOPIC_REMEMBERED = 25;
+  static final int MIRROR_REMEMBERED = 26;
 
   private RecordCodec() {}
 
@@ -169,7 +170,7 @@ public final class RecordCodec {
       }
       case MetadataRecord.MirrorChanged(MirrorChange change) -> {
         change.write(body);
-        yield MIRROR_CHANGED;
+        yield change.needsMemory() ? MIRROR_REMEMBERED : MIRROR_CHANGED;
       }
       case MetadataRecord.BrokerRegistered _,
           MetadataRecord.BrokerChanged _,
@@ -345,7 +346,7 @@ public final class RecordCodec {
               in.string(), in.optional(RecordCodec::readDelegationToken));
       case DELEGATION_TOKENS_USED -> new MetadataRecord.DelegationTokensUsed();
       case BALANCER_CHANGED, BALANCER_REMEMBERED -> BalancerChange.read(in).record();
-      case MIRROR_CHANGED -> MirrorChange.read(in).record();
+      case MIRROR_CHANGED, MIRROR_REMEMBERED -> MirrorChange.read(in).record();
       default -> throw new IllegalStateException("Kind " + kind);
     };
   }

@@ -26,6 +26,7 @@ record RecordLayouts(List<Since> newer) {
               new Since(RecordCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS),
               new Since(RecordCodec.BALANCER_CHANGED, 0, ReleaseLevels.BALANCER),
               new Since(RecordCodec.MIRROR_CHANGED, 0, ReleaseLevels.MIRRORS),
+              new Since(RecordCodec.MIRROR_REMEMBERED, 0, ReleaseLevels.MIRROR_MEMORY),
               new Since(RecordCodec.DELETED_TOPIC_REMEMBERED, 0, ReleaseLevels.DELETED_TOPICS),
               new Since(RecordCodec.BALANCER_REMEMBERED, 0, ReleaseLevels.BALANCER_MEMORY),
               // These layouts have the health of replicas and the trust in the ISR.

@@ -32,6 +32,12 @@ public final class ReleaseLevels {
   /** The level from which on a cluster may have mirrors. */
   public static final short MIRRORS = 2;
 
+  /**
+   * The level from which on mirrors remember gaps, the offsets and settings of the source's groups,
+   * and what a promotion is to do with offsets.
+   */
+  public static final short MIRROR_MEMORY = 4;
+
   /** The level from which on topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
 
@@ -111,6 +117,11 @@ public final class ReleaseLevels {
   /** Whether the cluster is at {@link #BUCKET_FACTS}. */
   public static boolean hasBucketFacts(ClusterImage image) {
     return Features.release(image) >= BUCKET_FACTS;
+  }
+
+  /** Whether the cluster is at {@link #MIRROR_MEMORY}. */
+  public static boolean hasMirrorMemory(ClusterImage image) {
+    return Features.release(image) >= MIRROR_MEMORY;
   }
 
   /** Whether the cluster is at {@link #REPLICA_HEALTH}. */

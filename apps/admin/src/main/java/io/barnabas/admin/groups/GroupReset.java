@@ -21,6 +21,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** New offsets for a group, planned or committed. Those of a share group are start offsets. */
 public record GroupReset(
@@ -112,7 +113,15 @@ public record GroupReset(
     } else {
       Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
       partitions.forEach(each -> offsets.put(each.id(), new OffsetAndMetadata(each.then())));
-      GroupErrors.await(group, admin.alterConsumerGroupOffsets(group, offsets).all());
+      try {
+        GroupErrors.await(group, admin.alterConsumerGroupOffsets(group, offsets).all());
+      } catch (PolicyViolationException e) {
+        throw new AdminException(
+            ("The group %s is further ahead at the source of a mirror, which would undo this reset."
+                    + " Reset the group at the source, or here after the promotion.")
+                .formatted(group),
+            e);
+      }
     }
     return new GroupReset(group, isShare, true, partitions);
   }

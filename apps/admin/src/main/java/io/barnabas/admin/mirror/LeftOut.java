@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,6 +25,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -93,10 +95,23 @@ record LeftOut(Admin source, Admin here) {
   }
 
   private List<Note> groups() {
-    return Blocking.await(source.listGroups().all()).stream()
-        .filter(it -> it.type().equals(Optional.of(GroupType.SHARE)))
-        .map(it -> new Note(Kind.GROUP, it.groupId(), "A share group's progress is not copied."))
-        .toList();
+    List<ConfigResource> shareGroups =
+        Blocking.await(source.listGroups().all()).stream()
+            .filter(it -> it.type().equals(Optional.of(GroupType.SHARE)))
+            .map(it -> new ConfigResource(ConfigResource.Type.GROUP, it.groupId()))
+            .toList();
+    var settings = source.describeConfigs(shareGroups).values();
+    List<Note> notes = new ArrayList<>();
+    for (ConfigResource group : shareGroups) {
+      notes.add(new Note(Kind.GROUP, group.name(), "A share group's progress is not copied."));
+      try {
+        var _ = Blocking.await(Objects.requireNonNull(settings.get(group)));
+      } catch (AuthorizationException _) {
+        notes.add(
+            new Note(Kind.GROUP, group.name(), "Its settings need DescribeConfigs at the source."));
+      }
+    }
+    return notes;
   }
 
   private List<Note> acls() {

@@ -6,7 +6,9 @@ import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorStop;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -68,6 +70,9 @@ public record Promotion(
       Optional<Long> endOffset,
       Optional<Long> lagRecords,
       boolean isTransactionOpen) {}
+
+  /** What the operator has chosen for a promotion, beyond its topics and whether it is forced. */
+  public record Options(boolean ignoresMissedTombstones, OffsetChoice offsetChoice) {}
 
   /**
    * Changes nothing.
@@ -135,6 +140,14 @@ public record Promotion(
         completeUntilMs,
         unresolved,
         leftOut);
+  }
+
+  /** The groups whose offsets may not be the source's, because they have committed here. */
+  public List<String> groupsUsedHere() {
+    return leftOut.stream()
+        .filter(note -> note.sentence().startsWith(MirrorStatus.COMMITTED_HERE))
+        .map(MirrorsReport.Note::subject)
+        .toList();
   }
 
   private static long lagRecords(List<Behind> behind) {
@@ -231,11 +244,14 @@ public record Promotion(
    * @throws AdminException if the time runs out, which does not end the promotion
    */
   public Promotion execute(
-      Reports reports, boolean ignoresMissedTombstones, Duration limit, Consumer<String> progress) {
+      Reports reports, Options options, Duration limit, Consumer<String> progress) {
     long beganNanos = Times.nanos();
     for (int from = 0; from < topics.size(); from += TOPICS_PER_REQUEST) {
       List<String> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST));
-      begin(reports, new MirrorRequest.Promote(mirror, some, isForced, ignoresMissedTombstones));
+      begin(
+          reports,
+          new MirrorRequest.Promote(
+              mirror, some, isForced, options.ignoresMissedTombstones(), options.offsetChoice()));
     }
     String said = "";
     for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {

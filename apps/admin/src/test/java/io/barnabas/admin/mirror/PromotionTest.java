@@ -17,7 +17,15 @@ class PromotionTest {
   private static Optional<Long> completeUntilMs(long sourceEnd, long copiedBytes) {
     var copy =
         new MirrorPartition.Copy(
-            0, sourceEnd, 0, 5_000, copiedBytes, Optional.empty(), false, Optional.empty());
+            0,
+            sourceEnd,
+            0,
+            5_000,
+            copiedBytes,
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.empty());
     var led =
         new MirrorPartition(
             ID.topic(),
@@ -28,6 +36,7 @@ class PromotionTest {
             100,
             100,
             false,
+            Optional.of(100L),
             Optional.empty(),
             Optional.of(copy));
     return Promotion.completeUntilMs(60_000, List.of(ID), Map.of(ID, led));

@@ -13,8 +13,10 @@ import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,6 +46,16 @@ final class PromoteCommand extends MirrorCommand.Named {
       description = "After a clean verify: do not wait for topics that may keep deleted keys.")
   private boolean ignoresMissedTombstones;
 
+  @Option(
+      names = "--restore-offsets",
+      description = "Give the source's offsets also to the groups that have committed here.")
+  private boolean restoresOffsets;
+
+  @Option(
+      names = "--keep-offsets",
+      description = "With --force: do not move groups back to where the topics are complete.")
+  private boolean keepsOffsets;
+
   @Option(names = "--execute", description = "Do it, and wait until the topics are writable.")
   private boolean executes;
 
@@ -66,6 +78,10 @@ final class PromoteCommand extends MirrorCommand.Named {
         Times.duration(timeout)
             .orElseThrow(
                 () -> new InvalidArgumentException("The option --timeout is like 90s or 10m."));
+    if (keepsOffsets && (restoresOffsets || !isForced)) {
+      throw new InvalidArgumentException(
+          "The option --keep-offsets needs --force, and excludes --restore-offsets.");
+    }
     MirrorView view = Mirrors.named(reports, mirror);
     Promotion plan = Promotion.plan(reports, view, topics, isForced);
     if (!executes || !isForced || abortsUnresolved || plan.unresolved().isEmpty()) {
@@ -87,9 +103,9 @@ final class PromoteCommand extends MirrorCommand.Named {
     if (!out.isJson() && !plan.topics().isEmpty()) {
       print(plan, out);
       MirrorText.printLeftOut(plan.leftOut(), out);
+      printRestoration(plan.groupsUsedHere(), out);
     }
-    Promotion result =
-        executes ? plan.execute(reports, ignoresMissedTombstones, limit, out::progress) : plan;
+    Promotion result = executes ? plan.execute(reports, options(), limit, out::progress) : plan;
     if (!out.isJson()) {
       // The last copy of offsets and settings may have found more.
       MirrorText.printLeftOut(
@@ -110,6 +126,22 @@ final class PromoteCommand extends MirrorCommand.Named {
     }
   }
 
+  private Promotion.Options options() {
+    OffsetChoice unlessRestored = keepsOffsets ? OffsetChoice.KEEP : OffsetChoice.DEFAULT;
+    return new Promotion.Options(
+        ignoresMissedTombstones, restoresOffsets ? OffsetChoice.RESTORE : unlessRestored);
+  }
+
+  private void printRestoration(List<String> groups, Output out) {
+    if (!groups.isEmpty()) {
+      out.line(
+          (restoresOffsets
+                  ? "The source's offsets replace those of %s, whose members must be stopped."
+                  : "To give %s the source's offsets in the promotion, add --restore-offsets.")
+              .formatted(Amounts.some(groups)));
+    }
+  }
+
   private void cancel(String mirror, Reports reports, Output out) {
     if (isForced || !topics.equals(Mirror.ALL_TOPICS)) {
       throw new InvalidArgumentException("The option --cancel takes neither --topics nor --force.");
@@ -127,7 +159,7 @@ final class PromoteCommand extends MirrorCommand.Named {
         .formatted(Amounts.some(plan.unresolved().stream().map(String::valueOf).toList()));
   }
 
-  private static void print(Promotion plan, Output out) {
+  private void print(Promotion plan, Output out) {
     out.line("To promote: %s.".formatted(Amounts.some(plan.topics())));
     Table table = new Table("PARTITION", ">COPIED TO", ">KNOWN LAG", "TRANSACTION");
     for (Promotion.Behind each : plan.behind()) {
@@ -149,15 +181,17 @@ final class PromoteCommand extends MirrorCommand.Named {
         out.line(unresolved(plan));
       }
       out.line(
-          "Groups may read again, or skip input whose output is missing here: their offsets can be"
-              + " newer than the topics that lag.");
-      out.line(
-          "Reset groups that write to these topics to %s, less the lag that they had then."
+          "These topics are complete up to %s."
               .formatted(
                   plan.completeUntilMs()
                       .map(ms -> Instant.ofEpochMilli(ms).toString())
                       .orElse(
                           "the time of the last record here in the partition furthest behind")));
+      out.line(
+          keepsOffsets
+              ? "Groups keep their offsets, so they may skip input whose output is missing here."
+              : "Groups go back to their last known offsets before that time, and read again from"
+                  + " there. The result names those that cannot, and so may skip input.");
     } else {
       out.line(
           "It waits until the source gets no records, the lag is 0 and no transaction is open.");

@@ -71,6 +71,10 @@ final class MirrorMetrics {
             "Selected topics without a copy, or whose copy keeps other records than the source.",
             MirrorMetrics::differing),
         new Gauge<>(
+            "topics_with_gaps",
+            "Topics whose copy has skipped records that the source had deleted.",
+            MirrorMetrics::withGaps),
+        new Gauge<>(
             "stopped_partitions",
             "Partitions that are no longer copied.",
             it -> stopped(it, topics)));
@@ -86,6 +90,13 @@ final class MirrorMetrics {
             .filter(note -> DIFFERENCES.stream().anyMatch(note.sentence()::startsWith))
             .map(Note::subject)
             .distinct()
+            .count();
+  }
+
+  private static int withGaps(MirrorState mirror) {
+    return (int)
+        mirror.notes().stream()
+            .filter(note -> note.sentence().startsWith(MirrorStatus.HAS_GAPS))
             .count();
   }
 

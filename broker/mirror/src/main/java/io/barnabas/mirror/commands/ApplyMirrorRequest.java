@@ -10,6 +10,7 @@ import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.MirrorStop;
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.metadata.MirrorTopic.Promotion;
 import io.barnabas.metadata.RecordOutput;
@@ -114,11 +115,17 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     topics(image)
         .forEach((id, topic) -> {
           Map<Integer, MirrorStop> stopped = new TreeMap<>(topic.stopped());
-          if (stopped.values().removeIf(stop -> stop.reason() == MirrorStop.Reason.INVALID_BATCH)) {
+          if (stopped.values().removeIf(stop -> isRetried(stop.reason()))) {
             records.addAll(MirrorEpochs.change(image, id, topic.withStopped(stopped)));
           }
         });
     return records;
+  }
+
+  /** A gap may have stopped a partition before the cluster could store gaps. */
+  private static boolean isRetried(MirrorStop.Reason reason) {
+    return reason == MirrorStop.Reason.INVALID_BATCH
+        || reason == MirrorStop.Reason.DELETED_BEFORE_COPIED;
   }
 
   private List<MetadataRecord> delete(ClusterImage image) {
@@ -138,9 +145,15 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
   }
 
   private List<MetadataRecord> promote(ClusterImage image, MirrorRequest.Promote promote) {
+    require(
+        promote.offsetChoice() == OffsetChoice.DEFAULT || ReleaseLevels.hasMirrorMemory(image),
+        "The options --restore-offsets and --keep-offsets need level %s of %s."
+            .formatted(ReleaseLevels.MIRROR_MEMORY, Features.RELEASE));
+    require(
+        promote.offsetChoice() != OffsetChoice.KEEP || promote.isForced(),
+        "The option --keep-offsets needs --force.");
     Map<Uuid, MirrorTopic> topics = topics(image);
     List<MetadataRecord> records = new ArrayList<>();
-    boolean ignores = promote.ignoresMissedTombstones();
     for (String name : new TreeSet<>(promote.topics())) {
       require(Topic.isValid(name), "The request has an invalid topic name.");
       Uuid id = image.topicIds().getOrDefault(name, Uuid.ZERO_UUID);
@@ -148,23 +161,38 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
       if (topic == null) {
         throw new InvalidRequestException("The mirror has no topic %s.".formatted(name));
       }
-      if (promote.isForced() && topic.isReadOnly() && !topic.isForced()) {
-        records.addAll(MirrorEpochs.change(image, id, topic.in(Phase.SEALED, Promotion.FORCED)));
-      } else if (topic.promotion() == Promotion.NONE) {
-        require(!existing(image).isPaused(), "The mirror is paused. Resume it, or use --force.");
-        require(
-            topic.stopped().isEmpty(),
-            "The topic %s has stopped partitions, so only --force promotes it.".formatted(name));
-        MirrorTopic planned = topic.in(Phase.COPYING, Promotion.PLANNED);
-        records.add(MirrorChange.of(id, planned.ignoringMissedTombstones(ignores)).record());
-      } else if (ignores
-          && topic.isReadOnly()
-          && !topic.isForced()
-          && !topic.ignoresMissedTombstones()) {
-        records.add(MirrorChange.of(id, topic.ignoringMissedTombstones(true)).record());
+      MirrorTopic next = topic.isReadOnly() ? promoting(image, topic, promote) : topic;
+      if (next.isForced() && !topic.isForced()) {
+        records.addAll(MirrorEpochs.change(image, id, next));
+      } else if (!next.equals(topic)) {
+        records.add(MirrorChange.of(id, next).record());
       }
     }
     return records;
+  }
+
+  /** A request that is repeated without an option leaves that option as it is. */
+  private MirrorTopic promoting(
+      ClusterImage image, MirrorTopic topic, MirrorRequest.Promote promote) {
+    MirrorTopic chosen =
+        promote.offsetChoice() == OffsetChoice.DEFAULT
+            ? topic
+            : topic.withOffsetChoice(promote.offsetChoice());
+    if (topic.isForced()) {
+      return chosen;
+    } else if (promote.isForced()) {
+      return chosen.in(Phase.SEALED, Promotion.FORCED);
+    } else if (topic.promotion() == Promotion.PLANNED) {
+      return promote.ignoresMissedTombstones() ? chosen.ignoringMissedTombstones(true) : chosen;
+    }
+    require(!existing(image).isPaused(), "The mirror is paused. Resume it, or use --force.");
+    require(
+        topic.stopped().isEmpty(),
+        "The topic %s has stopped partitions, so only --force promotes it."
+            .formatted(topic.name()));
+    return chosen
+        .in(Phase.COPYING, Promotion.PLANNED)
+        .ignoringMissedTombstones(promote.ignoresMissedTombstones());
   }
 
   private List<MetadataRecord> cancel(ClusterImage image) {
@@ -172,7 +200,9 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     topics(image)
         .forEach((id, topic) -> {
           if (topic.isReadOnly() && topic.promotion() == Promotion.PLANNED) {
-            records.addAll(MirrorEpochs.change(image, id, topic.in(Phase.COPYING, Promotion.NONE)));
+            MirrorTopic copying =
+                topic.in(Phase.COPYING, Promotion.NONE).withOffsetChoice(OffsetChoice.DEFAULT);
+            records.addAll(MirrorEpochs.change(image, id, copying));
           }
         });
     return records;

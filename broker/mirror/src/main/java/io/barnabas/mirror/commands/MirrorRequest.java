@@ -2,6 +2,7 @@ package io.barnabas.mirror.commands;
 
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorChange;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.UnreadableMetadataException;
@@ -50,7 +51,7 @@ public sealed interface MirrorRequest {
 
   record Pause(String name) implements MirrorRequest {}
 
-  /** Also tries partitions again that an invalid batch has stopped. */
+  /** Also tries partitions again that an invalid batch or a gap has stopped. */
   record Resume(String name) implements MirrorRequest {}
 
   /** Refused while the mirror has topics that are not promoted. */
@@ -60,9 +61,14 @@ public sealed interface MirrorRequest {
    * Begins the promotion of topics, all or none. Safe to repeat.
    *
    * @param ignoresMissedTombstones also changes a planned promotion that is waiting
+   * @param offsetChoice also changes a promotion that is waiting, unless it is the default
    */
   record Promote(
-      String name, List<String> topics, boolean isForced, boolean ignoresMissedTombstones)
+      String name,
+      List<String> topics,
+      boolean isForced,
+      boolean ignoresMissedTombstones,
+      OffsetChoice offsetChoice)
       implements MirrorRequest {
     public Promote {
       topics = List.copyOf(topics);
@@ -70,6 +76,11 @@ public sealed interface MirrorRequest {
 
     public Promote(String name, List<String> topics, boolean isForced) {
       this(name, topics, isForced, false);
+    }
+
+    public Promote(
+        String name, List<String> topics, boolean isForced, boolean ignoresMissedTombstones) {
+      this(name, topics, isForced, ignoresMissedTombstones, OffsetChoice.DEFAULT);
     }
   }
 
@@ -98,6 +109,13 @@ public sealed interface MirrorRequest {
       case Pause _ -> out.count(2);
       case Resume _ -> out.count(3);
       case Delete _ -> out.count(4);
+      case Promote promote when promote.offsetChoice() != OffsetChoice.DEFAULT -> {
+        out.count(8);
+        out.list(promote.topics(), RecordOutput::string);
+        out.bool(promote.isForced());
+        out.bool(promote.ignoresMissedTombstones());
+        out.string(promote.offsetChoice().name());
+      }
       case Promote promote -> {
         // Earlier releases cannot read type 7, which a forced promotion does not need.
         out.count(promote.ignoresMissedTombstones() && !promote.isForced() ? 7 : 5);
@@ -148,6 +166,13 @@ public sealed interface MirrorRequest {
       case 4 -> new Delete(name);
       case 5, 7 -> new Promote(name, in.list(RecordInput::string), in.bool(), type == 7);
       case 6 -> new CancelPromotion(name);
+      case 8 ->
+          new Promote(
+              name,
+              in.list(RecordInput::string),
+              in.bool(),
+              in.bool(),
+              OffsetChoice.valueOf(in.string()));
       default -> throw new IllegalArgumentException("A request of type " + type);
     };
   }

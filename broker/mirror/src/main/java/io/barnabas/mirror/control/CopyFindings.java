@@ -4,6 +4,7 @@ import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.mirror.commands.MarkEmptyAtSource;
+import io.barnabas.mirror.commands.StoreGaps;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;
 import java.util.List;
@@ -53,6 +54,18 @@ final class CopyFindings {
     return mayLackTombstones.stream()
         .map(id -> note(leaders.image().topicById(id).orElseThrow().name()))
         .toList();
+  }
+
+  void storeGaps(LeaderReports leaders) throws IOException {
+    Map<Uuid, Map<Integer, MirrorPartition.Gap>> gaps = new TreeMap<>();
+    for (MirrorPartition each : leaders.partitions().values()) {
+      each.copy()
+          .flatMap(MirrorPartition.Copy::gap)
+          .ifPresent(gap ->
+              gaps.computeIfAbsent(each.topicId(), _ -> new TreeMap<>())
+                  .put(each.partition(), gap));
+    }
+    boolean _ = target.decide(new StoreGaps(gaps));
   }
 
   void storeEmptyPartitions(LeaderReports leaders) throws IOException {

@@ -3,23 +3,28 @@ package io.barnabas.mirror.control;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirroredGroup.Offset;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,7 +32,6 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the offsets of the source's groups, and fits them to the logs here. For one thread. */
 final class GroupFollower {
-  private static final int LIST_VERSION = 4;
   private static final int FIND_VERSION = 3;
   private static final long MAX_NAME_BYTES = 16 << 20;
 
@@ -35,15 +39,23 @@ final class GroupFollower {
   private final SourceCluster source;
   private final LocalGroups local;
   private final OwnCommits own;
+  private final OffsetCheckpoints checkpoints;
 
   /** The groups that were listed last. While its coordinator moves, no broker lists a group. */
-  private Set<String> known = Set.of();
+  private Set<String> known;
 
-  GroupFollower(TargetCluster target, SourceCluster source, OwnCommits own) {
+  GroupFollower(
+      TargetCluster target,
+      SourceCluster source,
+      LocalGroups local,
+      OwnCommits own,
+      OffsetCheckpoints checkpoints) {
     this.own = own;
     this.target = target;
     this.source = source;
-    local = new LocalGroups(target, own);
+    this.local = local;
+    this.checkpoints = checkpoints;
+    known = checkpoints.groups();
   }
 
   /**
@@ -61,10 +73,13 @@ final class GroupFollower {
     Set<String> groups = new TreeSet<>(known);
     groups.addAll(listed.keySet());
     own.prune(groups, topic -> target.readOnly(topic).isPresent());
+    OffsetReading reading =
+        new OffsetReading(target.node().world().clock().wallTimeMillis(), target.nowNanos());
     Optional<IOException> failure = Optional.empty();
     for (String group : groups) {
       Integer coordinator = listed.get(group);
       var offsets = fetch(group, coordinator == null ? find(group) : coordinator, isFinal);
+      read(group, offsets, metadata, leaders.image(), reading);
       try {
         copy(group, offsets, metadata, leaders)
             .ifPresent(why -> notes.accept(new Note(Kind.GROUP, group, why)));
@@ -73,18 +88,63 @@ final class GroupFollower {
         failure = Optional.of(e);
       }
     }
+    boolean hasCoordinators = hasCoordinators(metadata);
+    if (hasCoordinators) {
+      checkpoints.take(reading, metadata);
+    }
     if (failure.isPresent()) {
       throw new IOException("The offsets of some groups are not copied yet.", failure.get());
     }
     known = listed.keySet();
-    SourceMetadata.Topic offsets = metadata.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
-    if (offsets != null
-        && !offsets.partitions().stream()
-            .allMatch(leader -> metadata.brokers().containsKey(leader.broker()))) {
+    if (!hasCoordinators) {
       throw new IOException("Some groups of the source have no coordinator.");
     }
     checkSealedAreListed(metadata, leaders);
     own.sawAll();
+  }
+
+  private static boolean hasCoordinators(SourceMetadata metadata) {
+    SourceMetadata.Topic offsets = metadata.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
+    return offsets == null
+        || offsets.partitions().stream()
+            .allMatch(leader -> metadata.brokers().containsKey(leader.broker()));
+  }
+
+  /** Adds a group's offsets in the partitions that are still copied to the round's checkpoint. */
+  private void read(
+      String group,
+      OffsetFetchResponseData response,
+      SourceMetadata metadata,
+      ClusterImage image,
+      OffsetReading reading) {
+    if (Errors.forCode(response.errorCode()).exception() instanceof RetriableException) {
+      reading.fail();
+    }
+    List<Offset> offsets = new ArrayList<>();
+    for (var topic : response.topics()) {
+      Uuid id = image.topicIds().getOrDefault(topic.name(), Uuid.ZERO_UUID);
+      Optional<MirrorTopic> copy =
+          image
+              .mirrors()
+              .topic(id)
+              .filter(it -> it.mirror().equals(target.mirror().name()))
+              .filter(it -> SourceCluster.original(metadata, it).isPresent());
+      for (var each : topic.partitions()) {
+        int partition = each.partitionIndex();
+        if (partition < 0 || copy.filter(it -> !it.stopped().containsKey(partition)).isEmpty()) {
+          continue;
+        }
+        LocalGroups.Position there = LocalGroups.Position.of(each);
+        if (each.errorCode() != 0) {
+          reading.fail();
+        } else if (there.offset() >= 0) {
+          // Most offsets have no metadata, and then share one string.
+          String text = there.metadata().isEmpty() ? "" : there.metadata();
+          offsets.add(new Offset(id, partition, there.offset(), there.leaderEpoch(), text));
+        }
+      }
+    }
+    reading.add(group, offsets);
   }
 
   /** A broker with outdated metadata may omit a topic, whose offsets were then skipped. */
@@ -109,19 +169,11 @@ final class GroupFollower {
     Map<String, Integer> groups = new HashMap<>();
     long bytes = 0;
     for (int broker : metadata.brokers().keySet()) {
-      var response =
-          source
-              .client()
-              .call(
-                  broker,
-                  ListGroupsResponseData.class,
-                  ApiKeys.LIST_GROUPS,
-                  LIST_VERSION,
-                  _ -> new ListGroupsRequestData());
-      if (!SourceCluster.isGranted(response.errorCode(), "its groups")) {
+      var listed = source.groups(broker);
+      if (listed.isEmpty()) {
         notes.accept(new Note(Kind.GROUP, "", "Offsets need Describe on the source's groups."));
       }
-      for (var group : response.groups()) {
+      for (var group : listed.orElse(List.of())) {
         bytes += HeapShare.bytesOf(group.groupId());
         if (bytes > MAX_NAME_BYTES) {
           throw new IOException("The source has too many groups. Hide some with its ACLs.");
@@ -202,16 +254,23 @@ final class GroupFollower {
     // A group's offsets here are also looked at while the leaders of its partitions are silent.
     boolean isOfMirror =
         offsets.topics().stream().anyMatch(it -> target.readOnly(it.name()).isPresent());
-    Optional<String> refusal = isOfMirror ? local.commit(group, wanted) : Optional.empty();
+    Predicate<TopicPartition> isRestored =
+        leaders
+            .restoring()
+            .and(id -> isSameLog(leaders.of(id).orElseThrow(), metadata, leaders.image()));
+    if (!isOfMirror || local.commit(group, wanted, isRestored)) {
+      return Optional.empty();
+    }
     // The offsets of sealed partitions get no later chance.
     wanted
         .keySet()
         .removeIf(id -> leaders.of(id).flatMap(MirrorPartition::sealedEndOffset).isEmpty());
-    if (refusal.isPresent() && !wanted.isEmpty() && local.commit(group, wanted).isPresent()) {
+    if (!wanted.isEmpty() && !local.commit(group, wanted, isRestored)) {
       throw new IOException(
-          "It is ahead at the source. Stop its members here until the promotion is complete.");
+          "It has other offsets at the source. Stop its members here until the promotion is"
+              + " complete.");
     }
-    return refusal;
+    return Optional.of("It has members in this cluster, so its offsets are not copied.");
   }
 
   /** The source's offsets may mean other records once a partition has stopped. */

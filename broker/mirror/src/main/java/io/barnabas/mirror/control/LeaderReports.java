@@ -1,6 +1,7 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -108,6 +110,16 @@ record LeaderReports(
 
   static List<TopicPartition> ids(String topic, int count) {
     return IntStream.range(0, count).mapToObj(number -> new TopicPartition(topic, number)).toList();
+  }
+
+  /** The sealed partitions whose promotion gives all groups the source's offsets. */
+  Predicate<TopicPartition> restoring() {
+    return id ->
+        of(id)
+            .filter(here -> here.sealedEndOffset().isPresent())
+            .flatMap(here -> image.mirrors().topic(here.topicId()))
+            .filter(topic -> topic.offsetChoice() == OffsetChoice.RESTORE)
+            .isPresent();
   }
 
   /** The ends of the copied records, once all partitions of a topic have completed their seal. */

@@ -7,20 +7,30 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.mirror.control.OwnCommits.Origin;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
@@ -34,6 +44,8 @@ final class LocalGroups {
   static final int FETCH_VERSION = 7;
   private static final int COMMIT_VERSION = 9;
   private static final int DESCRIBE_VERSION = 5;
+  private static final int DELETE_VERSION = 0;
+  private static final int LIST_VERSION = 4;
   private static final int NO_EPOCH = -1;
 
   /** Keeps a commit's records within one batch, unless their metadata is long. */
@@ -61,6 +73,13 @@ final class LocalGroups {
   /** A position at the source, and the same within the log here. */
   record Wanted(long sourceOffset, Position position) {}
 
+  /** The outcome of {@link #moveBack}. */
+  enum Move {
+    UNCHANGED,
+    MOVED,
+    HAS_MEMBERS
+  }
+
   private final TargetCluster target;
   private final OwnCommits own;
   private final TopicCreator creator;
@@ -71,11 +90,82 @@ final class LocalGroups {
     creator = target.node().client().newTopicCreator();
   }
 
-  /** Commits the offsets that differ. Returns why the group is left out, if it is. */
-  Optional<String> commit(String group, Map<TopicPartition, Wanted> wanted) throws IOException {
+  /**
+   * Commits the offsets that differ. Returns false if the group's members prevent that.
+   *
+   * @param isRestored the partitions in which even a group that has committed here gets the
+   *     source's offset, or loses its own if the source has none
+   */
+  boolean commit(
+      String group, Map<TopicPartition, Wanted> wanted, Predicate<TopicPartition> isRestored)
+      throws IOException {
     int coordinator = coordinator(group);
     Map<TopicPartition, Position> present = present(coordinator, group);
-    Map<TopicPartition, Position> changed = changed(coordinator, group, wanted, present);
+    Map<TopicPartition, Position> changed =
+        changed(coordinator, group, wanted, present, isRestored);
+    List<TopicPartition> surplus =
+        present.keySet().stream().filter(isRestored.and(id -> !wanted.containsKey(id))).toList();
+    if (!send(coordinator, group, changed, present) || !delete(coordinator, group, surplus)) {
+      return false;
+    }
+    noteRestored(group, present, changed, isRestored);
+    return true;
+  }
+
+  /**
+   * Lowers the offsets that are above the given ones, and sets those that are missing. A group that
+   * has committed here is moved only in the restored partitions.
+   */
+  Move moveBack(
+      String group, Map<TopicPartition, Position> earlier, Predicate<TopicPartition> isRestored)
+      throws IOException {
+    int coordinator = coordinator(group);
+    Map<TopicPartition, Position> present = present(coordinator, group);
+    List<Origin> origins =
+        present.entrySet().stream()
+            .map(each -> own.originOf(group, each.getKey(), each.getValue().offset()))
+            .toList();
+    boolean isUsedHere =
+        own.isUsedHere(group)
+            || origins.contains(Origin.CLIENT)
+            || (origins.contains(Origin.UNKNOWN) && hasHadMembers(coordinator, group));
+    if (isUsedHere) {
+      own.markUsedHere(group);
+    }
+    Map<TopicPartition, Position> changed = new LinkedHashMap<>();
+    earlier.forEach((id, position) -> {
+      Position here = present.get(id);
+      if (here == null
+          || (position.offset() < here.offset() && (!isUsedHere || isRestored.test(id)))) {
+        changed.put(id, position);
+      }
+    });
+    if (!send(coordinator, group, changed, present)) {
+      return Move.HAS_MEMBERS;
+    }
+    noteRestored(group, present, changed, isRestored.and(earlier::containsKey));
+    return changed.isEmpty() ? Move.UNCHANGED : Move.MOVED;
+  }
+
+  /** A group no longer counts as used here once all its offsets are restored. */
+  private void noteRestored(
+      String group,
+      Map<TopicPartition, Position> before,
+      Map<TopicPartition, Position> changed,
+      Predicate<TopicPartition> isRestored) {
+    if (before.keySet().stream().allMatch(isRestored)) {
+      before.forEach((id, old) -> own.expect(group, id, changed.getOrDefault(id, old).offset()));
+      own.unmark(group);
+    }
+  }
+
+  /** Returns false if the group has members. */
+  private boolean send(
+      int coordinator,
+      String group,
+      Map<TopicPartition, Position> changed,
+      Map<TopicPartition, Position> present)
+      throws IOException {
     for (var some :
         changed.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
       target.confirmCurrent();
@@ -88,13 +178,43 @@ final class LocalGroups {
           response.topics().stream().flatMap(topic -> topic.partitions().stream()).toList()) {
         if (each.errorCode() == Errors.UNKNOWN_MEMBER_ID.code()) {
           some.forEach(it -> own.expect(group, it.getKey(), offsetIn(present, it)));
-          return Optional.of("It has members in this cluster, so its offsets are not copied.");
+          return false;
         }
         check(each.errorCode());
       }
       some.forEach(it -> own.expect(group, it.getKey(), it.getValue().offset()));
     }
-    return Optional.empty();
+    return true;
+  }
+
+  /** Returns false if the group's members read these partitions. */
+  private boolean delete(int coordinator, String group, List<TopicPartition> ids)
+      throws IOException {
+    for (var some : ids.stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
+      var request = new OffsetDeleteRequestData().setGroupId(group);
+      for (TopicPartition id : some) {
+        if (request.topics().find(id.topic()) == null) {
+          request.topics().add(new OffsetDeleteRequestTopic().setName(id.topic()));
+        }
+        var partition = new OffsetDeleteRequestPartition().setPartitionIndex(id.partition());
+        request.topics().find(id.topic()).partitions().add(partition);
+      }
+      target.confirmCurrent();
+      var response =
+          target.call(coordinator, OffsetDeleteResponseData.class, DELETE_VERSION, request);
+      List<Short> errors = new ArrayList<>(List.of(response.errorCode()));
+      response
+          .topics()
+          .forEach(it -> it.partitions().forEach(each -> errors.add(each.errorCode())));
+      for (short error : errors) {
+        if (error == Errors.NON_EMPTY_GROUP.code()
+            || error == Errors.GROUP_SUBSCRIBED_TO_TOPIC.code()) {
+          return false;
+        }
+        check(error);
+      }
+    }
+    return true;
   }
 
   private static long offsetIn(
@@ -129,7 +249,8 @@ final class LocalGroups {
       int coordinator,
       String group,
       Map<TopicPartition, Wanted> wanted,
-      Map<TopicPartition, Position> present)
+      Map<TopicPartition, Position> present,
+      Predicate<TopicPartition> isRestored)
       throws IOException {
     boolean isUsedHere = own.isUsedHere(group) || hasCommitted(coordinator, group, wanted, present);
     if (isUsedHere) {
@@ -146,8 +267,9 @@ final class LocalGroups {
     Map<TopicPartition, Position> changed = new LinkedHashMap<>();
     wanted.forEach((id, next) -> {
       Position here = present.get(id);
+      boolean onlyMovesForward = isUsedHere && !isRestored.test(id);
       if (here == null
-          || (isUsedHere
+          || (onlyMovesForward
               ? next.position().offset() > here.offset()
               : !next.position().equals(here))) {
         changed.put(id, next.position());
@@ -190,6 +312,42 @@ final class LocalGroups {
             .getFirst();
     check(described.errorCode());
     return !described.groupState().equals("Empty") || !described.protocolType().isEmpty();
+  }
+
+  /** The partitions of the mirror's read-only topics in which a group has offsets. */
+  Set<TopicPartition> partitionsOf(String group) throws IOException {
+    return present(coordinator(group), group).keySet();
+  }
+
+  /**
+   * Lists some of this cluster's groups.
+   *
+   * @param hasHadMembers false for the groups that are only offsets, as the mirror creates them
+   */
+  Set<String> list(boolean hasHadMembers) throws IOException {
+    Set<Integer> coordinators = new TreeSet<>();
+    target
+        .image()
+        .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
+        .ifPresent(it -> it.partitions().values().forEach(each -> coordinators.add(each.leader())));
+    if (coordinators.contains(PartitionImage.NO_LEADER)) {
+      throw new IOException("Some groups have no coordinator in this cluster.");
+    }
+    Set<String> groups = new TreeSet<>();
+    for (int broker : coordinators) {
+      var response =
+          target.call(
+              broker, ListGroupsResponseData.class, LIST_VERSION, new ListGroupsRequestData());
+      if (response.errorCode() != 0) {
+        throw new IOException(
+            "A coordinator in this cluster did not list its groups: %s."
+                .formatted(Errors.forCode(response.errorCode())));
+      }
+      response.groups().stream()
+          .filter(group -> group.protocolType().isEmpty() != hasHadMembers)
+          .forEach(group -> groups.add(group.groupId()));
+    }
+    return groups;
   }
 
   private static OffsetCommitRequestData request(

@@ -1,5 +1,6 @@
 package io.barnabas.mirror.control;
 
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.mirror.source.SourceMetadata;
@@ -7,6 +8,7 @@ import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -15,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The rounds of one mirror. Each compares the source, the leaders here and the image, so a new
- * active controller needs nothing from the last one. For one thread.
+ * active controller needs only the metadata. For one thread.
  */
 final class MirrorLoop {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorLoop.class);
@@ -33,6 +35,9 @@ final class MirrorLoop {
   private final StatusNotes notes;
   private final TopicFollower topics;
   private final GroupFollower groups;
+  private final GroupSettingsFollower groupSettings;
+  private final OffsetCheckpoints checkpoints;
+  private final ForcedOffsets forcedOffsets;
   private final AccessFollower access;
   private final Promoter promoter;
   private final OwnCommits commits;
@@ -45,18 +50,28 @@ final class MirrorLoop {
 
   private boolean isSourceUsable = true;
 
-  MirrorLoop(TargetCluster target, OwnCommits commits) {
-    this.commits = commits;
+  MirrorLoop(TargetCluster target, GroupMemory memory) {
+    commits = memory.commits();
     findings = new CopyFindings(target);
     this.target = target;
     source = new SourceCluster(target);
-    notes = new StatusNotes(target);
+    notes = new StatusNotes(target, MirrorLoop::isRenewedInEachRound);
     topics = new TopicFollower(target, source);
-    groups = new GroupFollower(target, source, commits);
+    LocalGroups local = new LocalGroups(target, commits);
+    checkpoints = new OffsetCheckpoints(target, source, memory.history());
+    forcedOffsets = new ForcedOffsets(target, local, memory.history());
+    groups = new GroupFollower(target, source, local, commits, checkpoints);
+    groupSettings = new GroupSettingsFollower(target, source, local);
     access = new AccessFollower(target, source);
     promoter = new Promoter(target, source);
     sourceDueNanos = target.nowNanos();
     fullRoundDueNanos = sourceDueNanos;
+  }
+
+  private static boolean isRenewedInEachRound(Note note) {
+    return ForcedOffsets.isPreview(note)
+        || GroupSettingsFollower.isOwn(note)
+        || note.sentence().startsWith(MirrorStatus.COMMITTED_HERE);
   }
 
   void run() {
@@ -96,7 +111,13 @@ final class MirrorLoop {
     List<Note> tombstones = findings.missedTombstones(leaders);
     notes.keep(
         Kind.TOPIC, Stream.concat(tombstones.stream(), topics.otherRetentions().stream()).toList());
-    notes.keep(Kind.GROUP, commits.notes());
+    checkpoints.advance(leaders);
+    Optional<String> offsetsObstacle = forcedOffsets.moveBack(leaders);
+    notes.keep(
+        Kind.GROUP,
+        Stream.of(forcedOffsets.notes(), commits.notes(), groupSettings.notes())
+            .flatMap(List::stream)
+            .toList());
     // A topic must not become writable before the notes on it can be read.
     notes.store();
     var round =
@@ -108,10 +129,12 @@ final class MirrorLoop {
     notes.take(
         Kind.PROMOTION,
         waits -> {
-          promoter.advanceForced(leaders, waits);
+          promoter.advanceForced(leaders, offsetsObstacle, waits);
           promoter.advancePlanned(leaders, round, waits);
         });
     findings.storeEmptyPartitions(leaders);
+    findings.storeGaps(leaders);
+    checkpoints.store();
   }
 
   private void follow(SourceMetadata metadata, LeaderReports leaders) throws IOException {
@@ -121,7 +144,13 @@ final class MirrorLoop {
     boolean hasAll = notes.take(Kind.TOPIC, each -> topics.follow(metadata, leaders, isFull, each));
     if (isFull) {
       fullRoundDueNanos = target.nowNanos() + FULL_ROUND_NANOS;
-      notes.take(Kind.SETTING, topics::tellLeftOutSettings);
+      hasAll &=
+          notes.take(
+              Kind.SETTING,
+              each -> {
+                topics.tellLeftOutSettings(each);
+                groupSettings.follow();
+              });
       hasAll &= notes.take(Kind.ACL, access::followAcls);
       notes.take(Kind.QUOTA, access::followQuotas);
       notes.take(Kind.USER, access::tellMissingUsers);

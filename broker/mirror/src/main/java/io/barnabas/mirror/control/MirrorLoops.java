@@ -4,7 +4,6 @@ import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorsImage;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +16,7 @@ import org.apache.kafka.common.Uuid;
  * one definition of its mirror in one term, and begins when the one before has ended. Thread-safe.
  */
 public final class MirrorLoops implements AutoCloseable {
-  private record Running(TargetCluster target, OwnCommits commits, WorldThread thread) {}
+  private record Running(TargetCluster target, GroupMemory memory, WorldThread thread) {}
 
   private final MirrorLoopContext node;
   private final ReentrantLock lock = new ReentrantLock();
@@ -59,32 +58,28 @@ public final class MirrorLoops implements AutoCloseable {
       return;
     }
     TargetCluster target = new TargetCluster(node, mirror);
-    OwnCommits commits =
+    GroupMemory memory =
         last.filter(each -> each.target().hasTermOf(target))
-            .map(Running::commits)
-            .orElseGet(() ->
-                new OwnCommits(
-                    mirror.name(),
-                    target.storedNotes(),
-                    node.world().heap().of(HeapShare.MIRRORED_OFFSETS)));
+            .map(Running::memory)
+            .orElseGet(() -> GroupMemory.of(target));
     // A round for many partitions computes for a while, which would keep a carrier thread.
     WorldThread thread =
         node.world()
             .threads()
-            .startPlatform("barnabas-mirror-" + mirror.name(), () -> run(target, commits, last));
-    loops.put(mirror.name(), new Running(target, commits, thread));
+            .startPlatform("barnabas-mirror-" + mirror.name(), () -> run(target, memory, last));
+    loops.put(mirror.name(), new Running(target, memory, thread));
   }
 
-  private void run(TargetCluster target, OwnCommits commits, Optional<Running> last) {
+  private void run(TargetCluster target, GroupMemory memory, Optional<Running> last) {
     last.ifPresent(each -> each.thread().join());
-    last.map(Running::commits).filter(old -> !old.equals(commits)).ifPresent(OwnCommits::close);
+    last.map(Running::memory).filter(old -> !old.equals(memory)).ifPresent(GroupMemory::close);
     try (target) {
-      new MirrorLoop(target, commits).run();
+      new MirrorLoop(target, memory).run();
     }
     lock.lock();
     try {
       if (loops.values().removeIf(each -> each.target().equals(target))) {
-        commits.close();
+        memory.close();
       }
     } finally {
       lock.unlock();

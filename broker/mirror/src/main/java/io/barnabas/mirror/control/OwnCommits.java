@@ -1,5 +1,6 @@
 package io.barnabas.mirror.control;
 
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.world.Printable;
@@ -26,8 +27,9 @@ final class OwnCommits {
   private static final long ENTRY_BYTES = 160;
   private static final int MAX_USED_HERE = 10_000;
   private static final String USED_HERE =
-      "It may have committed here, so its offsets only move forward to the source's, and it may"
-          + " skip records. To get the source's offsets, delete it here before the promotion.";
+      MirrorStatus.COMMITTED_HERE
+          + ", so its offsets only move forward to the source's, and it may skip records. To get"
+          + " the source's offsets, delete it here before the promotion.";
 
   enum Origin {
     MIRROR,

@@ -4,6 +4,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.metadata.MirrorTopic.Promotion;
 import io.barnabas.mirror.commands.AdvancePromotion;
@@ -91,15 +92,25 @@ final class Promoter {
     return topics;
   }
 
-  void advanceForced(LeaderReports leaders, Consumer<Note> waits) throws IOException {
+  /**
+   * Promotes the sealed topics of forced promotions.
+   *
+   * @param offsetsObstacle why the groups are not moved back yet
+   */
+  void advanceForced(LeaderReports leaders, Optional<String> offsetsObstacle, Consumer<Note> waits)
+      throws IOException {
     Map<Uuid, MirrorTopic> next = new TreeMap<>();
     promoting(leaders.image(), MirrorTopic::isForced)
-        .forEach((id, topic) ->
-            leaders
-                .sealedEnds(id)
-                .ifPresentOrElse(
-                    offsets -> next.put(id, topic.promotedAt(offsets)),
-                    () -> waits.accept(waiting(topic.name(), NOT_REPLICATED))));
+        .forEach((id, topic) -> {
+          Optional<List<Long>> sealedEnds = leaders.sealedEnds(id);
+          if (sealedEnds.isEmpty()) {
+            waits.accept(waiting(topic.name(), NOT_REPLICATED));
+          } else if (offsetsObstacle.isPresent() && topic.offsetChoice() != OffsetChoice.KEEP) {
+            waits.accept(waiting(topic.name(), offsetsObstacle.get()));
+          } else {
+            next.put(id, topic.promotedAt(sealedEnds.get()));
+          }
+        });
     advance(leaders, next);
   }
 

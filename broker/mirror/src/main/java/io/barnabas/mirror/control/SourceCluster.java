@@ -17,13 +17,25 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /** A mirror's source, as its loop reads it. For the loop's thread. */
 final class SourceCluster {
+  private static final int LIST_GROUPS_VERSION = 5;
+  private static final int DESCRIBE_CONFIGS_VERSION = 4;
+
   private final TargetCluster target;
   private final Predicate<String> pattern;
   private volatile @Nullable SourceClient client;
@@ -112,6 +124,46 @@ final class SourceCluster {
     return client()
         .offsets(
             metadata, ids, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+  }
+
+  /** The groups that a broker coordinates. Empty if the mirror's principal lacks an ACL. */
+  Optional<List<ListedGroup>> groups(int broker) throws IOException {
+    var response =
+        client()
+            .call(
+                broker,
+                ListGroupsResponseData.class,
+                ApiKeys.LIST_GROUPS,
+                LIST_GROUPS_VERSION,
+                _ -> new ListGroupsRequestData());
+    return isGranted(response.errorCode(), "its groups")
+        ? Optional.of(response.groups())
+        : Optional.empty();
+  }
+
+  /** All settings of some topics or groups. */
+  List<DescribeConfigsResult> settings(ConfigResource.Type type, List<String> names)
+      throws IOException {
+    if (names.isEmpty()) {
+      return List.of();
+    }
+    DescribeConfigsRequestData request = new DescribeConfigsRequestData();
+    for (String name : names) {
+      request
+          .resources()
+          .add(
+              new DescribeConfigsResource()
+                  .setResourceType(type.id())
+                  .setResourceName(name)
+                  .setConfigurationKeys(null));
+    }
+    return client()
+        .callAny(
+            DescribeConfigsResponseData.class,
+            ApiKeys.DESCRIBE_CONFIGS,
+            DESCRIBE_CONFIGS_VERSION,
+            _ -> request)
+        .results();
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
@@ -45,11 +46,19 @@ final class StatusNotes {
   private final Map<Kind, List<Note>> byKind = new EnumMap<>(Kind.class);
   private final Map<Kind, List<Note>> lasting = new EnumMap<>(Kind.class);
 
-  StatusNotes(TargetCluster target) {
+  /**
+   * Begins with the stored notes, each of which stays until the step of its kind has run.
+   *
+   * @param isKept the stored notes that {@link #keep} replaces, even if that step cannot run
+   */
+  StatusNotes(TargetCluster target, Predicate<Note> isKept) {
     this.target = target;
     status = target.node().world().tasks().of(BackgroundTask.MIRRORS);
     warnings = new RareLog(target.node().world().clock(), LOG_PAUSE_NANOS, Kind.values().length);
-    byKind.putAll(target.storedNotes().stream().collect(Collectors.groupingBy(Note::kind)));
+    byKind.putAll(
+        target.storedNotes().stream()
+            .filter(isKept.negate())
+            .collect(Collectors.groupingBy(Note::kind)));
   }
 
   /**

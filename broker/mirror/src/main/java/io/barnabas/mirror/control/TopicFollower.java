@@ -36,11 +36,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.slf4j.Logger;
@@ -50,7 +46,6 @@ import org.slf4j.LoggerFactory;
 final class TopicFollower {
   private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
   private static final int TOPICS_AT_ONCE = 50;
-  private static final int DESCRIBE_CONFIGS_VERSION = 4;
   private static final int MAX_LEFT_OUT = 200;
   private static final int MAX_CHARACTERS = 300;
 
@@ -201,27 +196,9 @@ final class TopicFollower {
 
   private Map<String, DescribeConfigsResult> describe(List<String> topics) throws IOException {
     Map<String, DescribeConfigsResult> results = new HashMap<>();
-    if (!topics.isEmpty()) {
-      DescribeConfigsRequestData request = new DescribeConfigsRequestData();
-      for (String name : topics) {
-        request
-            .resources()
-            .add(
-                new DescribeConfigsResource()
-                    .setResourceType(ConfigResource.Type.TOPIC.id())
-                    .setResourceName(name)
-                    .setConfigurationKeys(null));
-      }
-      source
-          .client()
-          .callAny(
-              DescribeConfigsResponseData.class,
-              ApiKeys.DESCRIBE_CONFIGS,
-              DESCRIBE_CONFIGS_VERSION,
-              _ -> request)
-          .results()
-          .forEach(result -> results.put(result.resourceName(), result));
-    }
+    source
+        .settings(ConfigResource.Type.TOPIC, topics)
+        .forEach(result -> results.put(result.resourceName(), result));
     return results;
   }
 

@@ -1,6 +1,7 @@
 package io.barnabas.mirror.copy;
 
 import io.barnabas.log.LogView;
+import io.barnabas.metadata.MirrorGap;
 import io.barnabas.metadata.MirrorStop;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
@@ -8,6 +9,7 @@ import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Printable;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +53,8 @@ final class CopiedPartition {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean isEnabled;
   private volatile long deleteRetentionMs;
+  private volatile Optional<MirrorGap> storedGap = Optional.empty();
+  private volatile Optional<MirrorPartition.Gap> foundGap = Optional.empty();
   private volatile long heldUntilOffset;
   private volatile boolean mayLackTombstones;
   private volatile Optional<String> error = Optional.empty();
@@ -89,7 +93,7 @@ final class CopiedPartition {
   }
 
   MirrorPartition.Copy report() {
-    return progress.report(error, mayLackTombstones, stop);
+    return progress.report(error, mayLackTombstones, stop, foundGap.filter(_ -> awaitsStoredGap()));
   }
 
   boolean isOf(Replica present, int epoch) {
@@ -99,6 +103,19 @@ final class CopiedPartition {
   void configure(boolean enabled, long topicDeleteRetentionMs) {
     deleteRetentionMs = topicDeleteRetentionMs;
     isEnabled = enabled;
+  }
+
+  /** Takes the partition's last gap from the metadata. Without one, any gap stops the copy. */
+  void takeStoredGap(MirrorGap gap) {
+    storedGap = Optional.of(gap);
+  }
+
+  private boolean isStored(long gapStartOffset) {
+    return storedGap.filter(gap -> gapStartOffset < gap.endOffset()).isPresent();
+  }
+
+  private boolean awaitsStoredGap() {
+    return foundGap.filter(gap -> !isStored(gap.startOffset())).isPresent();
   }
 
   boolean isLeader() {
@@ -166,7 +183,9 @@ final class CopiedPartition {
     if (present == null
         || !present.address().equals(broker)
         || !isActive()
-        || replica.highWatermark() < heldUntilOffset) {
+        || replica.highWatermark() < heldUntilOffset
+        || awaitsStoredGap()
+        || awaitsFollowersAtStart()) {
       return Optional.empty();
     }
     lock.lock();
@@ -178,6 +197,20 @@ final class CopiedPartition {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * A skip raises the high watermark before the followers have skipped too. If records were
+   * appended meanwhile, a follower that became the leader would seem to have lost committed ones.
+   */
+  private boolean awaitsFollowersAtStart() {
+    LogView view = replica.log().view();
+    if (view.logEndOffset() == 0 || view.logStartOffset() < view.logEndOffset()) {
+      return false;
+    }
+    List<Integer> isr = replica.inSyncReplicas();
+    return replica.replication().followers(/* mayWait= */ true).stream()
+        .anyMatch(each -> isr.contains(each.node()) && each.log().end() < view.logEndOffset());
   }
 
   private long logEnd() {
@@ -291,7 +324,7 @@ final class CopiedPartition {
       if (!progress.hasBegun() && sourceStart != asked.offset()) {
         followStart();
       } else if (progress.hasBegun() && sourceStart > view.logEndOffset()) {
-        stop(MirrorStop.Reason.DELETED_BEFORE_COPIED, sourceStart);
+        skipTo(sourceStart);
       } else if (sourceStart > asked.offset()) {
         stop(MirrorStop.Reason.MARKER_MISSED, asked.offset());
       } else if (sourceEnd < view.logEndOffset() && view.logStartOffset() < view.logEndOffset()) {
@@ -306,6 +339,28 @@ final class CopiedPartition {
       retryLater(e);
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * Continues at the source's log start, once the metadata has the gap. The source has also deleted
+   * all records that are here, so the log is emptied, and consumers get OFFSET_OUT_OF_RANGE as they
+   * would there. The log start never passes an open transaction, whose marker may be in the gap.
+   */
+  private void skipTo(long sourceStart) {
+    long endOffset = logEnd();
+    if (storedGap.isEmpty() || !replica.mirror().openTransactions().isEmpty()) {
+      stop(MirrorStop.Reason.DELETED_BEFORE_COPIED, sourceStart);
+    } else if (isStored(endOffset)) {
+      replica.mirror().startAt(sourceStart, leaderEpoch);
+      LOG.warn(
+          "The source deleted the offsets from {} up to {} of {} before they were copied. The copy"
+              + " continues at the source's log start",
+          endOffset,
+          sourceStart,
+          name());
+    } else {
+      foundGap = Optional.of(new MirrorPartition.Gap(endOffset, sourceStart));
     }
   }
 

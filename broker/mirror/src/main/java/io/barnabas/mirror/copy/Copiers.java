@@ -6,6 +6,7 @@ import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorsImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.replica.Replica;
@@ -114,9 +115,7 @@ public final class Copiers implements AutoCloseable {
               image
                   .topicById(id)
                   .filter(_ -> topic.isReadOnly())
-                  .ifPresent(here ->
-                      led.addAll(
-                          follow(here, topic, mirror.isPaused(), deleteRetentionMs(image, here)))));
+                  .ifPresent(here -> led.addAll(follow(image, here, topic, mirror.isPaused()))));
       led.forEach(each -> all.put(idOf(each.replica()), each));
       if (!led.isEmpty()) {
         route(image.mirrors(), mirror, led).ifPresent(used::add);
@@ -134,7 +133,8 @@ public final class Copiers implements AutoCloseable {
 
   /** Returns the partitions of the topic that this node copies. */
   private List<CopiedPartition> follow(
-      TopicImage here, MirrorTopic topic, boolean isPaused, long deleteRetentionMs) {
+      ClusterImage image, TopicImage here, MirrorTopic topic, boolean isPaused) {
+    long deleteRetentionMs = deleteRetentionMs(image, here);
     List<CopiedPartition> led = new ArrayList<>();
     here.partitions()
         .forEach((index, state) -> {
@@ -150,6 +150,9 @@ public final class Copiers implements AutoCloseable {
             mustRetry = true;
           } else if (topic.phase() == MirrorTopic.Phase.COPYING) {
             CopiedPartition partition = copyOf(replica.get(), epoch, topic);
+            if (ReleaseLevels.hasMirrorMemory(image)) {
+              partition.takeStoredGap(topic.gap(index));
+            }
             partition.configure(
                 !isPaused && !topic.stopped().containsKey(index), deleteRetentionMs);
             led.add(partition);

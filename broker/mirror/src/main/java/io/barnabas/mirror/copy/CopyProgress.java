@@ -123,7 +123,10 @@ final class CopyProgress {
   }
 
   MirrorPartition.Copy report(
-      Optional<String> error, boolean mayLackTombstones, Optional<MirrorStop> stop) {
+      Optional<String> error,
+      boolean mayLackTombstones,
+      Optional<MirrorStop> stop,
+      Optional<MirrorPartition.Gap> gap) {
     return new MirrorPartition.Copy(
         sourceStart,
         sourceEnd,
@@ -133,6 +136,7 @@ final class CopyProgress {
         error,
         mayLackTombstones,
         stop.map(each ->
-            new MirrorPartition.Stop(each.reason().name(), each.offset(), each.sourceOffset())));
+            new MirrorPartition.Stop(each.reason().name(), each.offset(), each.sourceOffset())),
+        gap);
   }
 }

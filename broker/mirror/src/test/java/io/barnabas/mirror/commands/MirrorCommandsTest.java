@@ -11,17 +11,26 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorChange;
+import io.barnabas.metadata.MirrorGap;
 import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorStop;
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.metadata.MirrorTopic.Promotion;
+import io.barnabas.metadata.MirroredGroup;
+import io.barnabas.metadata.RecordCodec;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.security.CreateAcls;
+import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
+import io.barnabas.reports.mirror.MirrorPartition.Gap;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +44,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -104,6 +114,83 @@ class MirrorCommandsTest {
   void create() {
     direct(new MirrorRequest.Create(MIRROR));
     follow("t");
+  }
+
+  private void finalizeUpgrade() {
+    var level = new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.MIRROR_MEMORY);
+    image = image.apply(List.of(level));
+  }
+
+  private static MirrorRequest promotion(boolean isForced, OffsetChoice choice) {
+    return new MirrorRequest.Promote("m", List.of("t"), isForced, false, choice);
+  }
+
+  @Test
+  void aChoiceOfOffsetsNeedsItsLevelAndLastsUntilThePromotionIsCalledOff() {
+    assertRefused(promotion(false, OffsetChoice.RESTORE), "need level 4");
+    finalizeUpgrade();
+    assertRefused(promotion(false, OffsetChoice.KEEP), "needs --force");
+    direct(promotion(false, OffsetChoice.DEFAULT));
+    direct(promotion(false, OffsetChoice.RESTORE));
+    direct(promotion(false, OffsetChoice.DEFAULT));
+    assertThat(topic().offsetChoice()).isEqualTo(OffsetChoice.RESTORE);
+    direct(new MirrorRequest.CancelPromotion("m"));
+    assertThat(topic().offsetChoice()).isEqualTo(OffsetChoice.DEFAULT);
+  }
+
+  @Test
+  void aGapThatIsReportedAgainCountsOnceAndWaitsForItsLevel() {
+    finalizeUpgrade();
+    for (Gap gap : List.of(new Gap(10, 20), new Gap(8, 22), new Gap(30, 35))) {
+      decide(new StoreGaps(Map.of(ID, Map.of(0, gap))));
+    }
+    assertThat(topic().gap(0)).isEqualTo(new MirrorGap(30, 35, 15));
+    List<MetadataRecord> records = List.of(MirrorChange.of(ID, topic()).record());
+    assertThatThrownBy(() -> RecordCodec.encode(records, (short) 3))
+        .hasMessageContaining("may not be written at level 3");
+  }
+
+  @Test
+  void resumingRetriesAPartitionThatAGapHasStopped() {
+    stop(MirrorStop.Reason.DELETED_BEFORE_COPIED);
+    direct(new MirrorRequest.Resume("m"));
+    assertThat(topic().stopped()).isEmpty();
+  }
+
+  private void stop(MirrorStop.Reason reason) {
+    var stopped = topic().withStopped(Map.of(0, new MirrorStop(reason, 3, 5)));
+    image = image.apply(List.of(MirrorChange.of(ID, stopped).record()));
+  }
+
+  @Test
+  void theOffsetsOfGroupsWaitForTheirLevelAndGoWithTheirMirror() {
+    var offset = new MirroredGroup.Offset(ID, 0, 7, 1, "text");
+    var group = MirroredGroup.EMPTY.withOffsets(List.of(offset), List.of(offset), 9);
+    assertThat(decide(new StoreGroupOffsets("m", Map.of("g", group)))).isFalse();
+    finalizeUpgrade();
+    decide(new StoreGroupOffsets("m", Map.of("g", group)));
+    assertThat(image.mirrors().sourceOffset("g", ID, 0)).hasValue(7);
+
+    image = image.apply(List.of(new MetadataRecord.TopicDeleted(ID)));
+    direct(new MirrorRequest.Delete("m"));
+    assertThat(image.mirrors().groups()).isEmpty();
+  }
+
+  @Test
+  void aGroupGetsTheSettingsThatAreValidHereAlsoBeforeTheUpgradeIsFinalized() {
+    Map<String, String> there =
+        Map.of(
+            ShareGroupSettings.DEAD_LETTER_TOPIC, "dlq.jobs",
+            ShareGroupSettings.DELIVERY_LIMIT, "1000");
+
+    assertThat(
+            decide(
+                new FollowGroupSettings("m", Map.of("g", there), Set.of(), GroupBounds.DEFAULTS)))
+        .singleElement()
+        .matches(note -> note.sentence().contains(ShareGroupSettings.DELIVERY_LIMIT));
+    assertThat(image.configsOf(new ConfigResource(ConfigResource.Type.GROUP, "g")))
+        .containsOnlyKeys(ShareGroupSettings.DEAD_LETTER_TOPIC);
+    assertThat(image.mirrors().groups()).isEmpty();
   }
 
   @Test

@@ -6,6 +6,8 @@ import io.barnabas.log.LogView;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.MirrorStatus;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.reports.mirror.MirrorPartition.Gap;
 import io.barnabas.reports.mirror.MirrorPartition.Stop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,7 +107,7 @@ class CopiersTest {
   }
 
   @Test
-  void theLogStartFollowsTheSourcesAndStopsTheCopyWhenItPassesTheEnd() {
+  void theLogStartFollowsTheSourcesAndPassesTheEndOnceTheGapIsStored() {
     CopyingNode.run((node, source) -> {
       source.add(batch(99, 0), batch(102, 0));
       source.startAt(100);
@@ -117,9 +119,44 @@ class CopiersTest {
       source.add(batch(105, 0), batch(108, 0));
       source.startAt(108);
       node.passSeconds(2);
-      assertThat(node.progress().stop()).contains(new Stop("DELETED_BEFORE_COPIED", 105, 108));
-      assertThat(node.replica(0).view()).isEqualTo(new LogView(103, 105, 105));
+      assertThat(node.progress().gap()).contains(new Gap(105, 108));
+      assertThat(node.end()).isEqualTo(105);
+      source.startAt(109);
+      node.storeGap();
+      node.passSeconds(2);
+      assertThat(node.replica(0).view()).isEqualTo(new LogView(109, 111, 111));
+      assertThat(node.progress().gap()).isEmpty();
     });
+  }
+
+  @Test
+  void aGapStopsTheCopyUntilTheClusterCanStoreIt() {
+    CopyingNode.run((node, source) -> {
+      node.setLevel(ReleaseLevels.MIRROR_MEMORY - 1);
+      source.add(batch(0, 0));
+      node.passSeconds(2);
+      source.add(batch(3, 0), batch(6, 0));
+      source.startAt(6);
+      node.passSeconds(2);
+      assertThat(node.progress().stop()).contains(new Stop("DELETED_BEFORE_COPIED", 3, 6));
+    });
+  }
+
+  @Test
+  void afterASkipNothingIsAppendedUntilTheInSyncFollowersHaveSkippedToo() {
+    CopyingNode.run(
+        List.of(List.of(1, 2)),
+        (node, source) -> {
+          source.add(batch(0, 0));
+          node.passSeconds(1);
+          source.add(batch(3, 0), batch(6, 0));
+          source.startAt(6);
+          node.passSeconds(1);
+          node.storeGap();
+          node.passSeconds(3);
+          assertThat(node.replica(0).view().logStartOffset()).isEqualTo(6);
+          assertThat(node.end()).isEqualTo(6);
+        });
   }
 
   @Test

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.LogSlice;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.mirror.commands.StoreGaps;
 import io.barnabas.mirror.source.MirrorSettings;
 import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.replica.Replica;
@@ -84,6 +86,7 @@ final class CopyingNode {
               TOPIC_ID, i, new PartitionImage(isrs.get(i), isrs.get(i), 1, EPOCH, 0)));
     }
     node.apply(records);
+    setLevel(Features.newestRelease());
     define(0, false);
   }
 
@@ -96,6 +99,18 @@ final class CopyingNode {
 
   void change(MirrorChange change) {
     node.apply(List.of(change.record()));
+    copiers.accept(node.image());
+  }
+
+  void setLevel(int level) {
+    node.apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) level)));
+    copiers.accept(node.image());
+  }
+
+  /** Does what the active controller does with the gap that the leader reports. */
+  void storeGap() {
+    var command = new StoreGaps(Map.of(TOPIC_ID, Map.of(0, progress().gap().orElseThrow())));
+    node.apply(command.decide(node.image(), nowMs()).records());
     copiers.accept(node.image());
   }
 

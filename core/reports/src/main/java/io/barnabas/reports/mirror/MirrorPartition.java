@@ -6,6 +6,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * A copying or sealed partition, as its leader sees it.
  *
+ * @param lastStableOffset empty if the leader is of an earlier release
  * @param sealedEndOffset the end of the copied records, once the partition is sealed, has no open
  *     transaction and is wholly replicated
  * @param copy empty while the leader has no fetcher for it
@@ -19,6 +20,7 @@ public record MirrorPartition(
     long highWatermark,
     long logEndOffset,
     boolean hasOpenTransaction,
+    Optional<Long> lastStableOffset,
     Optional<Long> sealedEndOffset,
     Optional<Copy> copy) {
   /**
@@ -31,6 +33,7 @@ public record MirrorPartition(
    * @param error why the last fetch failed
    * @param mayLackTombstones whether this leader has found gaps after a long lag
    * @param stop the active controller reads it here, and stores it in the metadata
+   * @param gap the leader skips it once the active controller has stored it in the metadata
    */
   public record Copy(
       long sourceStartOffset,
@@ -40,7 +43,11 @@ public record MirrorPartition(
       long copiedBytes,
       Optional<String> error,
       boolean mayLackTombstones,
-      Optional<Stop> stop) {}
+      Optional<Stop> stop,
+      Optional<Gap> gap) {}
+
+  /** The offsets from the end of the copy up to the source's log start offset. */
+  public record Gap(long startOffset, long endOffset) {}
 
   /** The fields of the metadata's {@code MirrorStop}. */
   public record Stop(String reason, long offset, long sourceOffset) {}

@@ -102,8 +102,9 @@ public enum HeapShare {
       0.2,
       3,
       32,
-      "the offsets that mirrors have committed, up to 16 MiB for each",
-      "A further group counts as used here, so its offsets only move forward."),
+      "the offsets that mirrors have committed, and earlier ones, up to 32 MiB for each mirror",
+      "A further group counts as used here, so its offsets only move forward. A forced promotion"
+          + " moves groups further back."),
   MIRRORED_BATCH(
       1,
       1,

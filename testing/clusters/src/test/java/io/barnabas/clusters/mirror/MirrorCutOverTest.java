@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.MirroredPair;
+import io.barnabas.clusters.fixtures.TransactionalClient;
+import io.barnabas.log.LogView;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
@@ -18,10 +20,10 @@ import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.mirror.commands.MirrorRequest;
+import io.barnabas.reports.mirror.MirrorsReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -43,10 +45,6 @@ class MirrorCutOverTest {
 
   private static MetadataRecord setting(String name, String value) {
     return new MetadataRecord.ConfigChanged(RESOURCE, name, Optional.of(value));
-  }
-
-  private static void passSeconds(MirroredPair pair, int seconds) {
-    pair.target().world().threads().sleep(TimeUnit.SECONDS.toNanos(seconds));
   }
 
   @Test
@@ -96,7 +94,7 @@ class MirrorCutOverTest {
           pair.commit(pair.target(), "readers", 5, 0);
           if (failsOver) {
             pair.target().kill(pair.target().controller());
-            passSeconds(pair, 20);
+            pair.passSeconds(20);
           }
           pair.commit(pair.source(), "readers", 3, 0);
           pair.promote(false);
@@ -104,7 +102,7 @@ class MirrorCutOverTest {
 
           assertThat(pair.committed("readers")).isEqualTo("5@0");
           assertThat(pair.notes(Kind.GROUP)).extracting(Note::subject).contains("readers");
-          passSeconds(pair, 12);
+          pair.passSeconds(12);
           assertThat(pair.notes(Kind.GROUP)).extracting(Note::subject).containsExactly("readers");
         });
   }
@@ -140,7 +138,7 @@ class MirrorCutOverTest {
           copyGroup(pair);
           pair.target().kill(pair.target().controller());
           pair.commit(pair.source(), "readers", 4, 0);
-          passSeconds(pair, 20);
+          pair.passSeconds(20);
           pair.awaitCommitted("readers", "4@0");
           pair.commit(pair.source(), "readers", 1, 0);
           pair.promote(false);
@@ -153,27 +151,93 @@ class MirrorCutOverTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aCopyThatWasEmptyStopsIfTheSourceDeletesItsFirstRecords(boolean failsOver) {
+  void aCopyThatWasEmptyContinuesIfTheSourceDeletesItsFirstRecords(boolean failsOver) {
     MirroredPair.run(
         5,
         3,
         pair -> {
           pair.create();
-          passSeconds(pair, 12);
+          pair.passSeconds(12);
           pair.direct(new MirrorRequest.Pause(MIRROR));
-          passSeconds(pair, 2);
+          pair.passSeconds(2);
           write(pair.source(), 0, "a", "b");
           write(pair.source(), 2, "c");
           replica(pair.source()).deleteRecords(2).join();
           if (failsOver) {
             pair.target().kill(MirroredPair.partition(pair.target(), TOPIC).leader());
-            passSeconds(pair, 20);
+            pair.passSeconds(20);
           }
+          pair.direct(new MirrorRequest.Resume(MIRROR));
+
+          pair.awaitCopied(3);
+          assertThat(replica(pair.target()).view().logStartOffset()).isEqualTo(2);
+          assertThat(gapNotes(pair)).singleElement().asString().contains("at least 2 offsets");
+        });
+  }
+
+  private static List<String> gapNotes(MirroredPair pair) {
+    return pair.target().parts(pair.target().controller()).mirrors().get().mirrors().stream()
+        .flatMap(mirror -> mirror.notes().stream())
+        .map(MirrorsReport.Note::sentence)
+        .filter(sentence -> sentence.contains("before they were copied"))
+        .toList();
+  }
+
+  /** The source deletes all that is copied, and two more records. */
+  private static void deleteUncopied(MirroredPair pair, int sequence) throws IOException {
+    pair.direct(new MirrorRequest.Pause(MIRROR));
+    pair.passSeconds(2);
+    write(pair.source(), sequence, "never", "copied");
+    replica(pair.source()).deleteRecords(replica(pair.source()).highWatermark()).join();
+    pair.direct(new MirrorRequest.Resume(MIRROR));
+  }
+
+  @Test
+  void aCopyContinuesAfterEachGapWhichStaysReportedAfterAFailoverAndThePromotion() {
+    MirroredPair.run(
+        8,
+        3,
+        pair -> {
+          write(pair.source(), 0, "a");
+          pair.commit(pair.source(), "readers", 1, 0);
+          pair.create();
+          pair.awaitCopied(1);
+          deleteUncopied(pair, 1);
+          pair.awaitCopied(3);
+          pair.target().kill(MirroredPair.partition(pair.target(), TOPIC).leader());
+          pair.passSeconds(20);
+          deleteUncopied(pair, 3);
+          write(pair.source(), 5, "last");
+          pair.promote(false);
+          pair.awaitPhase(Phase.PROMOTED);
+
+          assertThat(replica(pair.target()).view()).isEqualTo(new LogView(5, 6, 6));
+          assertThat(pair.committed("readers")).isEqualTo("5@-1");
+          assertThat(gapNotes(pair)).singleElement().asString().contains("at least 4 offsets");
+        });
+  }
+
+  @Test
+  void aGapStopsACopyThatEndsInATransaction() {
+    MirroredPair.run(
+        9,
+        1,
+        pair -> {
+          TransactionalClient producer = new TransactionalClient(pair.source(), "payments");
+          producer.initialise();
+          producer.write(TOPIC, 0, "aborted");
+          pair.create();
+          pair.awaitCopied(1);
+          pair.direct(new MirrorRequest.Pause(MIRROR));
+          pair.passSeconds(2);
+          producer.endTransaction(false);
+          pair.await("the marker", () -> replica(pair.source()).lastStableOffset() == 2);
+          replica(pair.source()).deleteRecords(2).join();
           pair.direct(new MirrorRequest.Resume(MIRROR));
 
           pair.await("the stop", () -> !pair.topic().orElseThrow().stopped().isEmpty());
           assertThat(pair.topic().orElseThrow().stopped())
-              .containsValue(new MirrorStop(MirrorStop.Reason.DELETED_BEFORE_COPIED, 0, 2));
+              .containsValue(new MirrorStop(MirrorStop.Reason.DELETED_BEFORE_COPIED, 1, 2));
         });
   }
 
@@ -208,10 +272,10 @@ class MirrorCutOverTest {
           pair.create();
           pair.awaitCopied(1);
           pair.direct(new MirrorRequest.Pause(MIRROR));
-          passSeconds(pair, 2);
+          pair.passSeconds(2);
           writeKey(pair, "deleted", null);
           for (int i = 0; i < 6; i++) {
-            passSeconds(pair, 40);
+            pair.passSeconds(40);
             writeKey(pair, "other", "new");
           }
           pair.direct(new MirrorRequest.Resume(MIRROR));
@@ -219,7 +283,7 @@ class MirrorCutOverTest {
           pair.awaitNote(Kind.PROMOTION, "--ignore-missed-tombstones");
 
           pair.target().kill(pair.target().controller());
-          passSeconds(pair, 40);
+          pair.passSeconds(40);
           assertThat(pair.topic().orElseThrow().isReadOnly()).isTrue();
 
           if (waives) {
@@ -247,7 +311,7 @@ class MirrorCutOverTest {
           MirroredPair.decide(
               pair.source(),
               new CreatePartitions(List.of(growth), false, PartitionQuota.UNLIMITED));
-          passSeconds(pair, 1);
+          pair.passSeconds(1);
           try (TestClient client = pair.source().client(pair.source().controller())) {
             Requests.produce(client, MirroredPair.id(pair.source()), 1, 0, 0, List.of("late"));
           }

@@ -31,8 +31,6 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -53,39 +51,19 @@ class MirrorFollowingTest {
         pair -> {
           write(pair.source(), 0, "a", "b", "c");
           pair.create();
-          heartbeat(pair, 0);
+          pair.heartbeat("moved", 0);
           pair.commit(pair.source(), "moved", 1, 0);
           pair.commit(pair.source(), "staying", 9, 0);
           pair.awaitCommitted("staying", "3@-1");
           pair.awaitNote(Kind.GROUP, "has members");
           assertThat(pair.committed("moved")).isEmpty();
 
-          heartbeat(pair, -1);
+          pair.heartbeat("moved", -1);
           pair.commit(pair.target(), "moved", 3, 0);
           pair.commit(pair.source(), "staying", 2, 0);
           pair.awaitCommitted("staying", "2@0");
           assertThat(pair.committed("moved")).isEqualTo("3@0");
         });
-  }
-
-  private static void heartbeat(MirroredPair pair, int memberEpoch) {
-    var request =
-        new ConsumerGroupHeartbeatRequestData()
-            .setGroupId("moved")
-            .setMemberId("member")
-            .setMemberEpoch(memberEpoch)
-            .setRebalanceTimeoutMs(60_000)
-            .setSubscribedTopicNames(List.of(TOPIC))
-            .setTopicPartitions(List.of());
-    assertThat(
-            MirroredPair.call(
-                    pair.target(),
-                    pair.coordinator(pair.target()),
-                    1,
-                    request,
-                    ConsumerGroupHeartbeatResponseData.class)
-                .errorCode())
-        .isZero();
   }
 
   @Test
@@ -252,11 +230,11 @@ class MirrorFollowingTest {
         pair -> {
           write(pair.source(), 0, "a", "b");
           pair.create();
-          heartbeat(pair, 0);
+          pair.heartbeat("moved", 0);
           pair.commit(pair.source(), "moved", 1, 0);
           pair.promote(false);
           pair.awaitNote(Kind.PROMOTION, "not complete");
-          heartbeat(pair, -1);
+          pair.heartbeat("moved", -1);
           pair.awaitPhase(Phase.PROMOTED);
           assertThat(pair.committed("moved")).isEqualTo("1@0");
         });

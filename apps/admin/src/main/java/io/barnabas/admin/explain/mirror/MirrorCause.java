@@ -14,6 +14,7 @@ public enum MirrorCause implements Cause {
   MIRROR_SOURCE_FAILS,
   MIRROR_FETCH_FAILS,
   MIRROR_NEAR_RETENTION,
+  MIRROR_SKIPPED_RECORDS,
   MIRROR_COPYING,
   MIRROR_PAUSED,
   MIRROR_PROMOTING;
@@ -29,7 +30,7 @@ public enum MirrorCause implements Cause {
           MIRROR_FETCH_FAILS,
           MIRROR_NEAR_RETENTION ->
           Severity.WARNING;
-      case MIRROR_COPYING, MIRROR_PAUSED, MIRROR_PROMOTING -> Severity.NOTE;
+      case MIRROR_SKIPPED_RECORDS, MIRROR_COPYING, MIRROR_PAUSED, MIRROR_PROMOTING -> Severity.NOTE;
     };
   }
 }

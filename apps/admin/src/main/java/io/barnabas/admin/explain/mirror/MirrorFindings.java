@@ -64,6 +64,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             failingSteps(),
             source().or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
             nearRetention(TopicConfigs.read(admin, lagging)),
+            skippedRecords(),
             paused(),
             promoting())
         .flatMap(Optional::stream)
@@ -141,6 +142,18 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
         Finding.of(MirrorCause.MIRROR_MISSED_TOMBSTONES, what)
             .details(details)
             .step("Compare the records.", command("verify")));
+  }
+
+  /** The copy equals its source again, so this is no problem that an operator could resolve. */
+  private Optional<Finding> skippedRecords() {
+    List<String> details = topicNotes(MirrorStatus.HAS_GAPS);
+    String what =
+        "The mirror %s has skipped records that its source had deleted.".formatted(view.name());
+    return when(
+        !details.isEmpty(),
+        Finding.of(MirrorCause.MIRROR_SKIPPED_RECORDS, what)
+            .details(details)
+            .step("If consumers here need every record, raise the retention at the source."));
   }
 
   private Optional<Finding> notCopied() {

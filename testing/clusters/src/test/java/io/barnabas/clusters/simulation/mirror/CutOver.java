@@ -11,6 +11,7 @@ import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.mirror.commands.MirrorRules;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class CutOver {
   private final Simulation source;
   private final MirrorTarget target;
   private final Copies copies;
+  private final MovedGroup group;
 
   /** Gets its id before the mirror exists, so a producer of the source may have the same. */
   private final SimpleProducer early;
@@ -40,10 +42,11 @@ final class CutOver {
   /** By the id of each copy that a forced promotion was begun for. */
   private final Map<Uuid, Promotion> previews = new TreeMap<>();
 
-  CutOver(Simulation source, MirrorTarget target, Copies copies) {
+  CutOver(Simulation source, MirrorTarget target, Copies copies, MovedGroup group) {
     this.source = source;
     this.target = target;
     this.copies = copies;
+    this.group = group;
     early = new SimpleProducer(target, "early", false);
   }
 
@@ -68,7 +71,11 @@ final class CutOver {
       known.keySet().forEach(id -> previews.putIfAbsent(id, preview));
     }
     // The source's tombstones expire within a second.
-    return preview.execute(reports, /* ignoresMissedTombstones= */ true, LIMIT, _ -> {});
+    var options =
+        new Promotion.Options(
+            /* ignoresMissedTombstones= */ true,
+            group.hasHadTrial() ? OffsetChoice.RESTORE : OffsetChoice.DEFAULT);
+    return preview.execute(reports, options, LIMIT, _ -> {});
   }
 
   /** The source is at rest. */
@@ -85,6 +92,7 @@ final class CutOver {
     }
     promoteUnderFaults(target.readOnly(), true);
     previews.forEach(this::checkPreview);
+    group.check();
     moved.moveTo(target);
     write(moved);
   }
@@ -127,6 +135,7 @@ final class CutOver {
     if (source.plan().has("the source changes its retention", 40)) {
       changeRetention(topics);
     }
+    group.beforePlannedPromotion(topics);
     promoteUnderFaults(topics, false);
     for (String topic : topics) {
       copies.of(topic).forEach(MirroredPartition::checkComplete);
@@ -232,7 +241,8 @@ final class CutOver {
                   .mapToLong(it -> it.endOffset().orElse(0L))
                   .sum());
       long end = target.logEnd(partition.name()).orElse(Long.MAX_VALUE);
-      if (end < announced) {
+      // A gap that a leader had skipped may be at the end again after a failover.
+      if (end < announced && end >= copy.gap(partition.name().partition()).endOffset()) {
         throw new AssertionError(
             "a loss exceeds its preview: %s ends at %s, not at %s: %s"
                 .formatted(partition.name(), end, announced, preview));

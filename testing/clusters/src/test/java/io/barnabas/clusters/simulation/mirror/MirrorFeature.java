@@ -41,7 +41,9 @@ public final class MirrorFeature implements SimulatedFeature {
   private final Simulation source;
   private final MirrorTarget target;
   private final Copies copies;
+  private final MovedGroup group;
   private final CutOver cutOver;
+  private final long bytesPerSecond;
   private final List<String> shown = new ArrayList<>();
   private Optional<String> taken = Optional.empty();
   private boolean holdsFirstFetch;
@@ -56,7 +58,9 @@ public final class MirrorFeature implements SimulatedFeature {
     this.source = source;
     target = new MirrorTarget(source);
     copies = new Copies(source, target);
-    cutOver = new CutOver(source, target, copies);
+    group = new MovedGroup(source, target);
+    cutOver = new CutOver(source, target, copies, group);
+    bytesPerSecond = source.plan().has("a throttled mirror", 20) ? 20_000 : 0;
     holdsFirstFetch = source.plan().has(EARLY_TRIM, EARLY_TRIM_PERCENT);
     target.nodes().onEntry(this::holdFirstFetch);
     if (source.shared(SharedTopic.SPARSE).isLossy()
@@ -69,6 +73,7 @@ public final class MirrorFeature implements SimulatedFeature {
   public void prepare() {
     target.runAll();
     cutOver.prepare();
+    group.prepare();
     if (source.plan().has("a name is taken at the mirror", 12)) {
       String topic = source.anyOf(target.topics());
       taken = Optional.of(topic);
@@ -83,9 +88,9 @@ public final class MirrorFeature implements SimulatedFeature {
   @Override
   public void start() {
     var from = new MirrorSource(Tools.servers(source.nodes()), Map.of("request.timeout.ms", "400"));
-    long bytesPerSecond = source.plan().has("a throttled mirror", 20) ? 20_000 : 0;
     var mirror =
         new Mirror(NAME, from, String.join("|", target.topics()), bytesPerSecond, true, false);
+    group.start();
     source.startBackground(
         "mirror-watch",
         () -> {
@@ -121,7 +126,8 @@ public final class MirrorFeature implements SimulatedFeature {
         // A promoted topic that is deleted is never copied again, so no seed does both.
         source.plan().has("copies are deleted", 12)
             ? Action.ofOperator("delete a copy", 80, _ -> deleteCopy())
-            : Action.ofOperator("force a promotion", 25, _ -> cutOver.force()),
+            : Action.ofOperator("force a promotion", 25, this::force),
+        Action.fault("trim what the mirror lacks", 20, this::trimUncopied),
         Action.ofOperator("promote too early", 12, this::promoteAndCancel));
   }
 
@@ -129,6 +135,40 @@ public final class MirrorFeature implements SimulatedFeature {
     boolean isPaused = target.ask(operator, new MirrorRequest.Pause(NAME));
     source.sleep(source.below(1_500));
     return target.ask(operator, new MirrorRequest.Resume(NAME)) && isPaused;
+  }
+
+  /** May first let the copied offsets get ahead of the copied records. */
+  private boolean force(Operator operator) {
+    if (source.plan().has("the mirror lags before a forced promotion", 50)) {
+      // Each change of the rate limit begins a round, which would otherwise take seconds.
+      for (int round = 1; round <= 6 && !group.hasCheckpoint(); round++) {
+        throttle(operator, 1_000_000 + round);
+        source.sleep(400);
+      }
+      for (int round = 1; round <= 2; round++) {
+        throttle(operator, round);
+        source.sleep(500);
+      }
+    }
+    return cutOver.force();
+  }
+
+  private void throttle(Operator operator, long limit) {
+    target.ask(
+        operator,
+        new MirrorRequest.Update(
+            NAME, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(limit)));
+  }
+
+  /** Deletes records of the main topic while the mirror is cut off, after its copy has begun. */
+  private boolean trimUncopied() {
+    source.awaitBriefly(2_000, () -> copies.topics().contains(SharedTopic.MAIN));
+    target.tell("is cut off from the source");
+    target.connect(false);
+    writeToMain();
+    boolean isTrimmed = trimMain();
+    target.connect(true);
+    return isTrimmed;
   }
 
   /** Cuts the mirror off as soon as it has created the main topic's copy. */
@@ -146,10 +186,21 @@ public final class MirrorFeature implements SimulatedFeature {
    * then skips to the source's log start, after it has been idle for long.
    */
   private boolean trimBeforeFirstFetch() {
-    SimpleProducer producer = new SimpleProducer(source, "trimmed" + trims++, false);
-    source.partitions(SharedTopic.MAIN).forEach(producer::write);
+    writeToMain();
     source.awaitBriefly(1_500, () -> target.copy(SharedTopic.MAIN).isPresent());
     source.sleep((source.hasSlowFsyncs() ? 1_800 : 600) + source.below(400));
+    boolean isTrimmed = trimMain();
+    holdsFirstFetch = false;
+    target.connect(true);
+    return isTrimmed;
+  }
+
+  private void writeToMain() {
+    SimpleProducer producer = new SimpleProducer(source, "trimmed" + trims++, false);
+    source.partitions(SharedTopic.MAIN).forEach(producer::write);
+  }
+
+  private boolean trimMain() {
     boolean isTrimmed = false;
     for (TopicPartition partition : source.partitions(SharedTopic.MAIN)) {
       long end =
@@ -164,8 +215,6 @@ public final class MirrorFeature implements SimulatedFeature {
                   .filter(it -> source.operator().trim(it, partition.partition(), end))
                   .isPresent();
     }
-    holdsFirstFetch = false;
-    target.connect(true);
     return isTrimmed;
   }
 
@@ -255,7 +304,7 @@ public final class MirrorFeature implements SimulatedFeature {
     target.end(cutOver.wasForced());
   }
 
-  /** Ends a pause and a planned promotion that the operator has left behind. */
+  /** Ends a pause, a rate limit and a planned promotion that the operator has left behind. */
   private boolean isRunning() {
     Optional<Mirror> mirror = target.nodes().newest().mirrors().mirror(NAME);
     boolean isPaused = mirror.filter(Mirror::isPaused).isPresent();
@@ -263,12 +312,15 @@ public final class MirrorFeature implements SimulatedFeature {
         target.readOnly().stream()
             .flatMap(it -> target.copy(it).stream())
             .anyMatch(it -> it.promotion() == MirrorTopic.Promotion.PLANNED);
-    if (isPaused) {
+    boolean isThrottled = mirror.filter(it -> it.bytesPerSecond() != bytesPerSecond).isPresent();
+    if (isThrottled) {
+      throttle(target.operator(), bytesPerSecond);
+    } else if (isPaused) {
       target.ask(target.operator(), new MirrorRequest.Resume(NAME));
     } else if (isPromoting) {
       target.ask(target.operator(), new MirrorRequest.CancelPromotion(NAME));
     }
-    return mirror.isPresent() && !isPaused && !isPromoting;
+    return mirror.isPresent() && !isThrottled && !isPaused && !isPromoting;
   }
 
   /** Clients that moved would find a topic without their records. */

@@ -9,6 +9,7 @@ import io.barnabas.clusters.simulation.mirror.ReplicaContent.Entry;
 import io.barnabas.clusters.simulation.tools.CommittedNames;
 import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.log.LogView;
+import io.barnabas.metadata.MirrorGap;
 import io.barnabas.metadata.MirrorStop;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.replica.ReadLimit;
@@ -28,7 +29,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * What was seen of a partition in both clusters, and the rules for it. Each replica of the mirror,
  * up to its log end, is a prefix of what the source has committed. Only compaction and the source's
- * log start remove records from it. A copy stops only for a cause that the source has given.
+ * log start remove records from it. A copy stops, or has a gap, only for a cause that the source
+ * has given.
  */
 final class MirroredPartition {
   private final TopicIdPartition id;
@@ -230,13 +232,19 @@ final class MirroredPartition {
             || switch (stop.reason()) {
               case TRUNCATED -> source.mayLack(id.topic());
               case RECREATED -> source.history().mayBeDeleted(id.topicId());
-              case DELETED_BEFORE_COPIED -> stop.offset() < deletedTo();
+              case DELETED_BEFORE_COPIED ->
+                  stop.offset() < deletedTo() && source.has("transactions");
               case MARKER_MISSED -> source.isCompacted(id.topic());
               case INVALID_BATCH -> false;
             };
     if (!hasCause) {
       throw new AssertionError("a copy has stopped without a cause: " + topic);
     }
+    MirrorGap gap = topic.gap(id.partition());
+    if (gap.endOffset() > deletedTo()) {
+      throw new AssertionError("a copy has a gap without a cause: " + topic);
+    }
+    source.count("gaps skipped", gap.totalOffsets() > 0 ? 1 : 0);
   }
 
   private void checkPrefix(ReplicaContent copy, boolean isPromoted) {

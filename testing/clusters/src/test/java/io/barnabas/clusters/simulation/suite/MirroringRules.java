@@ -138,6 +138,19 @@ public final class MirroringRules {
             Mutation.body(
                 "io.barnabas.log.producer.ProducerStates", "enterEraOf", CodeBuilder::return_)),
         rule(
+            "A forced promotion moves groups back to where their output is complete",
+            "a group skips input",
+            Mutation.body(
+                "io.barnabas.mirror.control.OffsetHistory$Checkpoint",
+                "isCompleteFor",
+                code -> code.iconst_1().ireturn()),
+            "a group moves to the mirror",
+            "plain producer",
+            "!copies are deleted",
+            "!a name is taken at the mirror",
+            "force a promotion",
+            "the mirror lags before a forced promotion"),
+        rule(
             "A forced promotion aborts open transactions",
             "the topics are promoted|each copy catches up",
             Mutation.body(COPY + "Copiers", "abortOpenTransactions", CodeBuilder::return_),

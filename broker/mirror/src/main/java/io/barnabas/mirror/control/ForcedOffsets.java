@@ -1,0 +1,189 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorTopic.OffsetChoice;
+import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.mirror.control.LocalGroups.Position;
+import io.barnabas.mirror.control.OffsetHistory.Checkpoint;
+import io.barnabas.reports.mirror.MirrorPartition;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Moves groups back before a forced promotion, to offsets whose output the promoted topics have.
+ * The copied offsets may be newer than a topic that lags, and an application would then skip input.
+ * For one thread.
+ */
+final class ForcedOffsets {
+  /** Begins the notes on a promotion that has happened. They stay as long as the mirror. */
+  private static final String DONE = "The forced promotion";
+
+  /** Begins the note on what a promotion would do now. */
+  private static final String PREVIEW = "A forced promotion of all topics";
+
+  private static final String ADVICE =
+      " A group that writes to these topics may skip input: reset it to before its missing output.";
+
+  /** A healthy mirror moves groups back by seconds, which needs no note. */
+  private static final long NOTABLE_AGE_MS = TimeUnit.MINUTES.toMillis(1);
+
+  private static final int MAX_NOTES = 50;
+
+  private final TargetCluster target;
+  private final LocalGroups local;
+  private final OffsetHistory history;
+  private final Set<Note> outcomes = new LinkedHashSet<>();
+
+  ForcedOffsets(TargetCluster target, LocalGroups local, OffsetHistory history) {
+    this.target = target;
+    this.local = local;
+    this.history = history;
+    target.storedNotes().stream()
+        .filter(note -> note.sentence().startsWith(DONE))
+        .forEach(outcomes::add);
+  }
+
+  /** Whether a stored note is outdated once another loop runs. */
+  static boolean isPreview(Note note) {
+    return note.sentence().startsWith(PREVIEW);
+  }
+
+  /**
+   * Moves the groups back in the topics whose forced promotion waits for nothing else. Safe to
+   * repeat. Returns why these topics must stay read-only, if they must.
+   */
+  Optional<String> moveBack(LeaderReports leaders) {
+    Map<Uuid, MirrorTopic> topics = leaders.image().mirrors().topicsOf(target.mirror().name());
+    topics.values().removeIf(topic -> !topic.isForced());
+    List<Checkpoint> checkpoints = history.since(topics.keySet());
+    boolean isComplete =
+        !checkpoints.isEmpty() && checkpoints.getFirst().isCompleteFor(topics.keySet());
+    topics
+        .entrySet()
+        .removeIf(each ->
+            !each.getValue().isReadOnly()
+                || each.getValue().offsetChoice() == OffsetChoice.KEEP
+                || leaders.sealedEnds(each.getKey()).isEmpty());
+    if (topics.isEmpty()
+        || !target.image().topicIds().containsKey(Topic.GROUP_METADATA_TOPIC_NAME)) {
+      return Optional.empty();
+    }
+    if (!isComplete) {
+      note("", " had no offsets from a time at which its topics were complete." + ADVICE);
+    }
+    if (checkpoints.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      // A group's first offsets may have been copied in a round that has made no checkpoint.
+      Set<String> groups = new TreeSet<>(local.list(/* hasHadMembers= */ false));
+      checkpoints.forEach(each -> groups.addAll(each.groups().keySet()));
+      for (String group : groups) {
+        moveBack(group, checkpoints, isComplete, topics, leaders);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          "A group cannot be moved back yet. %s To promote without that, add --keep-offsets."
+              .formatted(e.getMessage()));
+    }
+  }
+
+  /** An offset that the first checkpoint lacks is taken from the earliest one that has it. */
+  private void moveBack(
+      String group,
+      List<Checkpoint> checkpoints,
+      boolean isComplete,
+      Map<Uuid, MirrorTopic> topics,
+      LeaderReports leaders)
+      throws IOException {
+    Checkpoint first = checkpoints.getFirst();
+    Map<TopicPartition, Position> earlier = positions(first.offsetsOf(group), topics, leaders);
+    Set<TopicPartition> ofFirst = Set.copyOf(earlier.keySet());
+    checkpoints.forEach(
+        each -> positions(each.offsetsOf(group), topics, leaders).forEach(earlier::putIfAbsent));
+    boolean hasOthers =
+        Stream.concat(earlier.keySet().stream(), local.partitionsOf(group).stream())
+            .filter(id -> !ofFirst.contains(id))
+            .anyMatch(id -> topics.containsKey(leaders.image().topicIds().get(id.topic())));
+    if (isComplete && hasOthers) {
+      note(group, " had no offsets of it from a time at which its topics were complete." + ADVICE);
+    }
+    if (earlier.isEmpty()) {
+      return;
+    }
+    switch (local.moveBack(group, earlier, leaders.restoring())) {
+      case MOVED -> {
+        if (!ofFirst.isEmpty()) {
+          note("", " has moved groups back to their offsets of %s.".formatted(timeOf(first)));
+        }
+      }
+      case HAS_MEMBERS -> note(group, " could not move it back: it has members here." + ADVICE);
+      case UNCHANGED -> {}
+    }
+  }
+
+  private static Map<TopicPartition, Position> positions(
+      List<Offset> offsets, Map<Uuid, MirrorTopic> topics, LeaderReports leaders) {
+    Map<TopicPartition, Position> positions = new LinkedHashMap<>();
+    for (Offset each : offsets) {
+      Optional<MirrorPartition> log =
+          Optional.ofNullable(topics.get(each.topicId()))
+              .flatMap(topic -> leaders.of(new TopicPartition(topic.name(), each.partition())));
+      log.ifPresent(here ->
+          positions.put(
+              new TopicPartition(here.topic(), here.partition()),
+              new Position(each.offset(), each.leaderEpoch(), each.metadata()).within(here)));
+    }
+    return positions;
+  }
+
+  private static Instant timeOf(Checkpoint checkpoint) {
+    return Instant.ofEpochMilli(checkpoint.timeMs());
+  }
+
+  private void note(String group, String rest) {
+    Note note = new Note(Kind.GROUP, group, DONE + rest);
+    if (outcomes.size() < MAX_NOTES) {
+      outcomes.add(note);
+    } else if (!outcomes.contains(note)) {
+      outcomes.add(new Note(Kind.GROUP, "", DONE + " has more groups to name." + ADVICE));
+    }
+  }
+
+  /** What forced promotions have done, and what one of all topics would do now. */
+  List<Note> notes() {
+    List<Note> notes = new ArrayList<>(outcomes);
+    Map<Uuid, MirrorTopic> topics = target.topics();
+    topics.values().removeIf(topic -> !topic.isReadOnly() && !topic.isForced());
+    long nowMs = target.node().world().clock().wallTimeMillis();
+    history.since(topics.keySet()).stream()
+        .findFirst()
+        .filter(it -> !it.groups().isEmpty() && nowMs - it.timeMs() > NOTABLE_AGE_MS)
+        .filter(_ -> topics.values().stream().anyMatch(topic -> !topic.isForced()))
+        .map(it ->
+            " would move groups back to their offsets of %s.%s"
+                .formatted(
+                    timeOf(it),
+                    it.isCompleteFor(topics.keySet())
+                        ? ""
+                        : " Some topics lack even older records."))
+        .ifPresent(rest -> notes.add(new Note(Kind.GROUP, "", PREVIEW + rest)));
+    return notes;
+  }
+}

@@ -1,0 +1,73 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.world.heap.HeapShare;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Collects the offsets that one round reads at the source, up to a limit. For one thread. */
+final class OffsetReading {
+  private static final long MAX_BYTES = 4 << 20;
+
+  /** Keeps the metadata record of a group within one entry of the quorum's log. */
+  private static final long MAX_GROUP_BYTES = 1 << 20;
+
+  private static final long OFFSET_BYTES = 56;
+  private static final long GROUP_BYTES = 64;
+
+  private final long beganMs;
+  private final long beganNanos;
+  private final SortedMap<String, List<Offset>> groups = new TreeMap<>();
+  private long bytes;
+  private boolean hasFailed;
+
+  OffsetReading(long beganMs, long beganNanos) {
+    this.beganNanos = beganNanos;
+    this.beganMs = beganMs;
+  }
+
+  /** An estimate of the heap that a group's offsets take. */
+  static long bytesOf(String group, List<Offset> offsets) {
+    return GROUP_BYTES
+        + HeapShare.bytesOf(group)
+        + offsets.stream()
+            .map(Offset::metadata)
+            .mapToLong(text -> OFFSET_BYTES + (text.isEmpty() ? 0 : HeapShare.bytesOf(text)))
+            .sum();
+  }
+
+  /** A group beyond the limits is left out. A forced promotion then names it. */
+  void add(String group, List<Offset> offsets) {
+    long groupBytes = bytesOf(group, offsets);
+    if (!offsets.isEmpty() && groupBytes <= MAX_GROUP_BYTES && bytes + groupBytes <= MAX_BYTES) {
+      groups.put(group, offsets.stream().sorted(Offset.ORDER).toList());
+      bytes += groupBytes;
+    }
+  }
+
+  /** Notes that the source has withheld an offset, which must not be taken for a missing one. */
+  void fail() {
+    hasFailed = true;
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  long beganMs() {
+    return beganMs;
+  }
+
+  long beganNanos() {
+    return beganNanos;
+  }
+
+  SortedMap<String, List<Offset>> groups() {
+    return groups;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+}
