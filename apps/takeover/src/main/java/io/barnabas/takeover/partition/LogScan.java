@@ -143,9 +143,7 @@ public final class LogScan {
 
   private Part read(Path path, long base, long next) throws IOException {
     try (BatchFile file = new BatchFile(disk, path)) {
-      if (base < flushedBelow
-          && Math.max(base, known.startOffset()) >= firstEpochOffset
-          && !file.beginsWithOldFormat()) {
+      if (base < flushedBelow && !needsEpochsOfBatches(base) && !file.beginsWithOldFormat()) {
         file.seek(Long.MAX_VALUE);
         boolean isWhole = file.position() == 0;
         Part end = walk(file, base, next);
@@ -156,6 +154,16 @@ public final class LogScan {
       }
       return walk(file, base, next);
     }
+  }
+
+  /**
+   * Whether a segment may have batches before the first noted epoch, which the node would compare
+   * with a wrong epoch. Deleted batches need none, unless an earlier segment has given one: it would
+   * seem to last up to the first noted epoch.
+   */
+  private boolean needsEpochsOfBatches(long base) {
+    return base < firstEpochOffset
+        && (known.startOffset() < firstEpochOffset || epochs.latest() >= 0);
   }
 
   private Part walk(BatchFile file, long base, long next) throws IOException {
@@ -171,7 +179,7 @@ public final class LogScan {
       if (batch.baseOffset() < end || batch.lastOffset() >= next) {
         break;
       }
-      if (!isBroken && (base >= flushedBelow || batch.lastOffset() < firstEpochOffset)) {
+      if (!isBroken && (base >= flushedBelow || batch.baseOffset() < firstEpochOffset)) {
         takeEpochOf(batch, goodBytes == 0 ? lastBatchEnd() : end);
       }
       hasOldFormat |= isOld;

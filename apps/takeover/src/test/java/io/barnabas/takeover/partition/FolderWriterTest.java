@@ -20,6 +20,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,27 @@ class FolderWriterTest {
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n5\n1 0\n2 1\n3 2\n5 4\n6 7\n");
     assertThat(scan(0, true).epochs().byStart())
         .isEqualTo(Map.of(0L, 1, 1L, 2, 2L, 3, 4L, 5, 7L, 6));
+  }
+
+  /** Kafka moves its first epoch to the log start offset, even into the middle of a batch. */
+  @Test
+  void aBatchInWhichTheLogStartsKeepsItsEpoch() throws IOException {
+    SimpleRecord record = new SimpleRecord(new byte[1]);
+    write(0, batch(2, 0, 0), MemoryRecords.withRecords(1, Compression.NONE, 1, record, record).buffer());
+    AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n1\n1 2\n");
+    ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(2, 3, false, true));
+    assertThat(log.epochs().byStart()).isEqualTo(Map.of(0L, 0, 1L, 1));
+  }
+
+  @Test
+  void theEpochOfADeletedSegmentEndsWhereItsBatchesDo() throws IOException {
+    int bytes = batch(2, 0, 0).remaining();
+    write(0, batch(2, 0, 0));
+    write(1, batch(2, 1, 1), batch(2, 2, 1), batch(2, 3, 1));
+    write(1, ".index", ByteBuffer.allocate(8).putInt(0, 2).putInt(4, 2 * bytes));
+    AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n1\n1 2\n");
+    ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(2, 4, false, true));
+    assertThat(log.epochs().byStart()).isEqualTo(Map.of(0L, 0, 1L, 1));
   }
 
   /** The cleaner was replacing the segments 0 and 2 by one that has only offset 3. */
