@@ -158,8 +158,8 @@ public final class LogScan {
 
   /**
    * Whether a segment may have batches before the first noted epoch, which the node would compare
-   * with a wrong epoch. Deleted batches need none, unless an earlier segment has given one: it would
-   * seem to last up to the first noted epoch.
+   * with a wrong epoch. Deleted batches need none, unless an earlier segment has given one: it
+   * would seem to last up to the first noted epoch.
    */
   private boolean needsEpochsOfBatches(long base) {
     return base < firstEpochOffset

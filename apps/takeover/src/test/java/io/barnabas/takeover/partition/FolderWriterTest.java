@@ -100,7 +100,10 @@ class FolderWriterTest {
   @Test
   void aBatchInWhichTheLogStartsKeepsItsEpoch() throws IOException {
     SimpleRecord record = new SimpleRecord(new byte[1]);
-    write(0, batch(2, 0, 0), MemoryRecords.withRecords(1, Compression.NONE, 1, record, record).buffer());
+    write(
+        0,
+        batch(2, 0, 0),
+        MemoryRecords.withRecords(1, Compression.NONE, 1, record, record).buffer());
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n1\n1 2\n");
     ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(2, 3, false, true));
     assertThat(log.epochs().byStart()).isEqualTo(Map.of(0L, 0, 1L, 1));
