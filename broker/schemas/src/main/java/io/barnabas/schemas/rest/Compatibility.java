@@ -5,6 +5,7 @@ import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.schemas.state.DataContract;
 import io.barnabas.schemas.state.Reference;
+import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaVersion;
 import io.barnabas.schemas.state.VersionKey;
 import java.util.ArrayList;
@@ -42,16 +43,30 @@ final class Compatibility {
   }
 
   private void requireUsable(Reference reference) {
+    Registry registry = submission.call().registry();
+    VersionKey key = reference.target(submission.context());
+    // Clients fetch a reference by its subject, and would get the target's version instead.
+    if (!registry.followingAlias(key.subject()).equals(key.subject())) {
+      throw ErrorCode.INVALID_SCHEMA.because(
+          "The reference '%s' names the alias '%s'. Name the subject that it stands for.",
+          reference.name(), reference.subject());
+    }
     SchemaType type =
-        submission
-            .call()
+        registry
             .index()
-            .version(reference.target(submission.context()))
+            .version(key)
             .filter(target -> !target.isDeleted())
             .orElseThrow(() -> SchemaParser.missing(reference))
             .content()
             .type();
-    if (type != submission.content().type()) {
+    boolean isInLatest =
+        submission
+            .versions()
+            .limit(1)
+            .anyMatch(it -> it.content().references().contains(reference));
+    if (type != submission.content().type()
+        && !isInLatest
+        && submission.config().validatesNewSchemas()) {
       throw ErrorCode.INVALID_SCHEMA.because(
           "The reference '%s' names a schema of the type %s. Refer to one of the type %s.",
           reference.name(), type, submission.content().type());

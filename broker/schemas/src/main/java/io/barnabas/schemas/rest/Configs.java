@@ -115,7 +115,10 @@ final class Configs {
       call.requireContexts("This config");
     }
     for (String name : List.of(Config.DEFAULT_RULES, Config.OVERRIDE_RULES)) {
-      fields.object(name).map(RuleSet::new).ifPresent(Registration::requireValid);
+      fields
+          .object(name)
+          .map(RuleSet::new)
+          .ifPresent(rules -> Registration.requireValid(rules, RuleSet.EMPTY));
     }
     config.alias().ifPresent(alias -> requireValidAlias(call, scope, alias));
     return fields;
@@ -127,7 +130,8 @@ final class Configs {
       throw ErrorCode.INVALID_SUBJECT.because("Only a subject can be an alias, or have one.");
     }
     RestCall.requireValid(target.qualified());
-    call.acls().require(AclOperation.DESCRIBE, target.qualified());
+    // Other users' registrations and deletions for this subject will change the target.
+    call.acls().require(AclOperation.ALTER_CONFIGS, target.qualified());
     // Clients fetch a reference by its subject, and would get the target's version instead.
     if (call.index()
         .newestOf(subject.qualified(), true)

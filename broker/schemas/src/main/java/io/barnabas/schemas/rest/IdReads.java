@@ -62,14 +62,30 @@ final class IdReads {
           fields.put("subject", version.subject());
           fields.put("version", version.version());
         });
-    fields.putAll(call.fields(schema.id().context(), schema.content(), schema.guid()));
+    fields.putAll(call.fields(schema.id(), schema.content(), schema.guid()));
     return fields;
   }
 
-  /** The whole default context, unless the parameter names a subject or another context. */
+  /**
+   * The whole default context, unless the parameter names a subject or another context. Records
+   * from before a subject became an alias still have that subject's own IDs.
+   */
   private static Subject askedSubject(RestCall call) {
     Subject named = call.target().subjectParameter("subject");
-    return Subject.of(call.registry().followingAlias(named.qualified()));
+    Subject target = Subject.of(call.registry().followingAlias(named.qualified()));
+    return hasId(call, named) && !hasId(call, target) ? named : target;
+  }
+
+  private static boolean hasId(RestCall call, Subject subject) {
+    return call.index()
+        .byId(new SchemaId(number(call), subject.context()))
+        .filter(schema -> schema.isOfName(subject.name()))
+        .isPresent();
+  }
+
+  private static int number(RestCall call) {
+    return Target.natural(call.target().variables().getOrDefault("id", ""))
+        .orElseThrow(Routes::noSuchPath);
   }
 
   private static boolean searchesContexts(Subject asked) {
@@ -77,9 +93,7 @@ final class IdReads {
   }
 
   private static Identified identified(RestCall call) {
-    int number =
-        Target.natural(call.target().variables().getOrDefault("id", ""))
-            .orElseThrow(Routes::noSuchPath);
+    int number = number(call);
     Subject asked = askedSubject(call);
     List<Identified> ofName =
         searchesContexts(asked)

@@ -5,6 +5,7 @@ import io.barnabas.schemas.state.JsonObject;
 import io.barnabas.schemas.state.Mode;
 import io.barnabas.schemas.state.SchemaRecord;
 import io.barnabas.schemas.state.Subject;
+import io.barnabas.schemas.state.TextMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,24 @@ final class Modes {
             ErrorCode.NOT_PERMITTED.because(
                 "The %s is in the mode %s. Set READWRITE with PUT /mode.",
                 Configs.described(subject), name));
+  }
+
+  /**
+   * In a registry without contexts, PUT /mode stops all registrations. A client must not evade that
+   * by naming a new context.
+   */
+  static void requireMayCreateContext(RestCall call, String subject) {
+    Subject context = new Subject(Subject.of(subject).context(), "");
+    TextMap modes = call.registry().modes();
+    String ofDefault = modes.get("").orElse(Mode.READWRITE.name());
+    if (!ofDefault.equalsIgnoreCase(Mode.READWRITE.name())
+        && modes.get(subject).or(() -> modes.get(context.qualified())).isEmpty()
+        && call.index().withPrefix(context, true).findAny().isEmpty()) {
+      throw ErrorCode.NOT_PERMITTED.because(
+          "The schema registry is in the mode %s. To create a context, first give it a mode with"
+              + " PUT /mode/%s.",
+          ofDefault, context.qualified());
+    }
   }
 
   static Outcome get(RestCall call) {

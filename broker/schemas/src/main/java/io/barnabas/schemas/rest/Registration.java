@@ -95,6 +95,7 @@ final class Registration {
     List<SchemaRecord> records = new ArrayList<>();
     if (!context.equals(Subject.DEFAULT_CONTEXT)
         && call.registry().contexts().get(context).isEmpty()) {
+      Modes.requireMayCreateContext(call, subject);
       records.add(SchemaRecord.context(context, true));
     }
     records.add(SchemaRecord.of(added));
@@ -134,7 +135,15 @@ final class Registration {
           "The next version of the subject '%s' is %s. Leave the field version out.",
           subject, version);
     }
-    given.contract().ruleSet().ifPresent(Registration::requireValid);
+    if (submission.config().validatesNewSchemas()) {
+      RuleSet ofLatest =
+          submission
+              .versions()
+              .findFirst()
+              .flatMap(latest -> latest.content().contract().ruleSet())
+              .orElse(RuleSet.EMPTY);
+      given.contract().ruleSet().ifPresent(rules -> requireValid(rules, ofLatest));
+    }
     Compatibility check = new Compatibility(submission);
     List<String> problems = check.problems(submission.versions().toList());
     if (!problems.isEmpty()) {
@@ -153,9 +162,9 @@ final class Registration {
     return versionOf(version, id, content);
   }
 
-  static void requireValid(RuleSet rules) {
+  static void requireValid(RuleSet rules, RuleSet accepted) {
     try {
-      rules.validate();
+      rules.validate(accepted);
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INVALID_RULES.because("%s", String.valueOf(e.getMessage()));
     }
@@ -205,7 +214,9 @@ final class Registration {
     return new SchemaVersion(
         new VersionKey(subject, version),
         id,
-        known.map(Identified::guid).orElseGet(() -> newGuid(id, content)),
+        known
+            .map(each -> call.guidForAllNodes(each.id(), each.guid()))
+            .orElseGet(() -> newGuid(id, content)),
         true,
         known.map(Identified::content).orElse(content),
         false,
@@ -263,7 +274,7 @@ final class Registration {
     fields.put("id", version.id());
     if (version.content().hasContract()) {
       fields.put("version", version.version());
-      fields.putAll(call.fields(version.context(), version.content(), version.guid()));
+      fields.putAll(call.fields(version.schemaId(), version.content(), version.guid()));
     } else if (call.target().request().takesNewFields()) {
       fields.put("version", version.version());
       fields.put("guid", version.guid().toString());

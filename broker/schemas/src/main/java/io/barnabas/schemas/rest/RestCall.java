@@ -6,6 +6,7 @@ import io.barnabas.reports.json.Json;
 import io.barnabas.schemas.state.JsonObject;
 import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaContent;
+import io.barnabas.schemas.state.SchemaId;
 import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.state.SchemaVersion;
 import io.barnabas.schemas.state.Subject;
@@ -157,11 +158,11 @@ public record RestCall(
     return target.parameter(name).filter("true"::equalsIgnoreCase).isPresent();
   }
 
-  /** The part of a list that offset and limit ask for. A limit below 1 means all. */
+  /** The part of a list that offset and limit ask for. A negative limit means all. */
   <T> Stream<T> page(Stream<T> all) {
     int limit = number("limit", -1);
     Stream<T> rest = all.skip(Math.max(0, number("offset", 0)));
-    return limit <= 0 ? rest : rest.limit(limit);
+    return limit < 0 ? rest : rest.limit(limit);
   }
 
   /** A list that is too long is refused, because no client would notice a truncated one. */
@@ -201,15 +202,20 @@ public record RestCall(
   }
 
   /** A schema's fields in a response. Only newer clients take a GUID, and Avro's type. */
-  Map<String, Object> fields(String context, SchemaContent content, UUID guid) {
+  Map<String, Object> fields(SchemaId id, SchemaContent content, UUID guid) {
     Map<String, Object> fields = new LinkedHashMap<>();
     if (target.request().takesNewFields()) {
-      fields.put("guid", guid.toString());
+      fields.put("guid", guidForAllNodes(id, guid).toString());
       fields.put("schemaType", content.type());
     }
     fields.putAll(content.fields());
-    fields.put("schema", text(context, content));
+    fields.put("schema", text(id.context(), content));
     return fields;
+  }
+
+  /** Clients write a GUID into records, which must stay readable if the upgrade is rolled back. */
+  UUID guidForAllNodes(SchemaId id, UUID guid) {
+    return service.hasContexts() ? guid : index().earlierGuid(id).orElse(guid);
   }
 
   Map<String, Object> fields(SchemaVersion version) {
@@ -217,7 +223,7 @@ public record RestCall(
     fields.put("subject", version.subject());
     fields.put("version", version.version());
     fields.put("id", version.id());
-    fields.putAll(fields(version.context(), version.content(), version.guid()));
+    fields.putAll(fields(version.schemaId(), version.content(), version.guid()));
     if (version.isDeleted() && target.request().takesNewFields()) {
       fields.put("deleted", true);
     }

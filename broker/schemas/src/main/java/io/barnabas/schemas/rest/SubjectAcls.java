@@ -27,11 +27,12 @@ public record SubjectAcls(Access access) {
     return name;
   }
 
+  /** The refusal leaves out the context, which the registry may have found for a plain name. */
   void require(AclOperation operation, String subject) {
     if (!access.allows(operation, ResourceType.TOPIC, topicOf(subject))) {
       throw ErrorCode.DENIED.because(
           "This request for the subject '%s' needs an ACL that allows %s on the topic '%s'.",
-          subject, operation, topicOf(subject));
+          Subject.of(subject).name(), operation, topicOf(subject));
     }
   }
 

@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 /**
  * The state after some records of {@code _schemas}. Subjects are {@link Subject#qualified}.
  *
- * @param configs a JSON object for each subject or context that has one
- * @param modes likewise, the mode's name
+ * @param modes the mode's name for each subject or context that has one
  * @param contexts an empty text for each context that has a record. It may have no subjects
  * @param otherKeys for a key as it is written here, how another registry has spelled it. A
  *     tombstone must have the same bytes, or compaction would bring the old record back
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
  */
 public record Registry(
     SchemaIndex index,
-    TextMap configs,
+    StoredConfigs configs,
     TextMap modes,
     TextMap contexts,
     TextMap otherKeys,
@@ -30,7 +29,7 @@ public record Registry(
   public static final Registry EMPTY =
       new Registry(
           SchemaIndex.EMPTY,
-          TextMap.EMPTY,
+          StoredConfigs.NONE,
           TextMap.EMPTY,
           TextMap.EMPTY,
           TextMap.EMPTY,
@@ -136,7 +135,7 @@ public record Registry(
     List<String> inherited =
         scopesOf(subject).stream().flatMap(each -> modes.get(each).stream()).toList();
     String override = Mode.READONLY_OVERRIDE.name();
-    // PUT /mode names the default context, and an operator who stops all changes there means all.
+    // PUT /mode names the default context, but its override must stop changes in all contexts.
     if (inherited.contains(override) || modes.get("").equals(Optional.of(override))) {
       return override;
     }
@@ -157,8 +156,9 @@ public record Registry(
     Subject named = Subject.of(subject);
     return named.isWholeContext()
         ? subject
-        : ownConfig(subject)
-            .flatMap(Config::alias)
+        : configs
+            .aliases()
+            .get(subject)
             .map(alias -> Subject.in(named.context(), alias).qualified())
             .orElse(subject);
   }
@@ -177,7 +177,7 @@ public record Registry(
     return new Registry(index, configs, modes, contexts, otherKeys, changed, highestId, signedBy);
   }
 
-  Registry withConfigs(TextMap changed) {
+  Registry withConfigs(StoredConfigs changed) {
     return new Registry(
         index, changed, modes, contexts, otherKeys, unsupported, highestId, signedBy);
   }

@@ -1,8 +1,10 @@
 package io.barnabas.schemas.state;
 
 import io.barnabas.world.Printable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -116,19 +118,30 @@ final class Replay {
         .orElse(after);
   }
 
+  /** Names all reasons, because discarding the notice accepts them all. */
   private static Optional<String> unservedPartOf(SchemaVersion version) {
+    List<String> reasons = new ArrayList<>();
     Subject subject = Subject.of(version.subject());
     if (subject.isWholeContext() || subject.context().equals(Subject.GLOBAL_CONTEXT)) {
-      return Optional.of("No path can name the version's subject, so it is served only by its ID.");
+      reasons.add("No path can name the version's subject, so it is served only by its ID.");
     }
-    if (version.content().contract().property(ENCRYPTED).isPresent()) {
-      return Optional.of(
+    DataContract contract = version.content().contract();
+    // Each version that was registered here has its GUID stored, and its keys have not moved.
+    if (!version.isGuidStored() && contract.ruleSet().filter(RuleSet::encrypts).isPresent()) {
+      reasons.add(
+          "The version's rules encrypt, and this registry has no keys. Keep the DEK registry, and"
+              + " let a proxy send /dek-registry there.");
+    }
+    if (contract.property(ENCRYPTED).isPresent()) {
+      reasons.add(
           "The version's sensitive properties are served as the other registry has encrypted"
               + " them.");
     }
-    return Optional.of(SchemaRecord.unknownFieldsOf(version))
-        .filter(names -> !names.isEmpty())
-        .map("The version is served without its fields %s."::formatted);
+    Set<String> unknown = SchemaRecord.unknownFieldsOf(version);
+    if (!unknown.isEmpty()) {
+      reasons.add("The version is served without its fields %s.".formatted(unknown));
+    }
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", reasons));
   }
 
   private Registry withRecordOfSubject(
@@ -145,8 +158,7 @@ final class Replay {
   }
 
   private Registry withConfig(Registry state, RecordKey.OfSubject key, Optional<JsonObject> value) {
-    Registry after =
-        state.withConfigs(state.configs().with(key.subject(), value.map(JsonObject::text)));
+    Registry after = state.withConfigs(state.configs().with(key.subject(), value.map(Config::new)));
     List<String> fields = value.map(Config::new).map(Config::unsupportedFields).orElse(List.of());
     return fields.isEmpty()
         ? after

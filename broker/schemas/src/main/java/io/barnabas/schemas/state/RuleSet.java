@@ -35,13 +35,14 @@ public record RuleSet(JsonObject json) {
   private static final JsonObject RULE_DEFAULTS =
       JsonObject.EMPTY.with("kind", "TRANSFORM").with("mode", "WRITEREAD").with("disabled", false);
 
+  private static final List<String> ENCRYPTING_TYPES = List.of("ENCRYPT", "ENCRYPT_PAYLOAD");
   private static final List<String> KINDS = List.of("TRANSFORM", "CONDITION");
   private static final List<String> MIGRATION_MODES = List.of("UPGRADE", "DOWNGRADE", "UPDOWN");
   private static final List<String> OTHER_MODES = List.of("WRITE", "READ", "WRITEREAD");
   private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\p{Nd}_-]{0,255}");
 
   /** Follows the constants that the constructor uses. */
-  static final RuleSet EMPTY = new RuleSet(JsonObject.EMPTY);
+  public static final RuleSet EMPTY = new RuleSet(JsonObject.EMPTY);
 
   public RuleSet {
     for (String list : LISTS) {
@@ -98,11 +99,30 @@ public record RuleSet(JsonObject json) {
     CanonicalJson.digest(json.fields().get("enableAt"), md5);
   }
 
-  /** Throws an {@link IllegalArgumentException} if clients could not execute a rule. */
-  public void validate() {
-    Set<String> names = new HashSet<>();
+  /** Whether a rule encrypts, for which clients fetch keys from a DEK registry. */
+  boolean encrypts() {
+    return LISTS.stream()
+        .flatMap(json::elements)
+        .anyMatch(each ->
+            each instanceof Map<?, ?> rule
+                && rule.get("type") instanceof String type
+                && ENCRYPTING_TYPES.contains(type));
+  }
+
+  /**
+   * Throws an {@link IllegalArgumentException} if clients could not execute a rule.
+   *
+   * @param accepted rules that pass as they are
+   */
+  public void validate(RuleSet accepted) {
+    Set<Object> names = new HashSet<>();
     for (String list : LISTS) {
-      for (JsonObject rule : json.objects(list)) {
+      Set<Object> known = accepted.json.elements(list).collect(Collectors.toSet());
+      List<JsonObject> rules = json.objects(list);
+      rules.stream()
+          .filter(rule -> known.contains(rule.fields()))
+          .forEach(rule -> names.add(nameOf(rule.fields())));
+      for (JsonObject rule : rules.stream().filter(it -> !known.contains(it.fields())).toList()) {
         String name = rule.string("name").orElseThrow(() -> JsonObject.missing("name of a rule"));
         require(
             NAME.matcher(name).matches(),

@@ -204,6 +204,14 @@ public record SchemaIndex(
         : found;
   }
 
+  /** The GUID that releases up to {@code barnabas.version} 3 give this ID, if it is another one. */
+  public Optional<UUID> earlierGuid(SchemaId id) {
+    return byId(id)
+        .filter(schema -> !schema.otherGuids().isEmpty())
+        .filter(schema -> all(schema.usedBy(), true).anyMatch(each -> !each.isGuidStored()))
+        .map(schema -> schema.content().earlierHash());
+  }
+
   public Optional<Identified> byContent(String context, SchemaContent content) {
     return withHash(content.hash())
         .filter(each -> each.id().context().equals(context) && each.content().isSameAs(content))

@@ -140,6 +140,33 @@ class ContextsTest {
   }
 
   @Test
+  void aNewContextIsNoWayAroundTheRegistrysMode() {
+    Rest.run(rest -> {
+      rest.register(":.eu:a", "'int'");
+      for (String mode : List.of("READONLY", "IMPORT")) {
+        rest.ok("PUT /mode", "{'mode':'%s'}".formatted(mode));
+        assertThat(rest.refused(42205, "POST /subjects/:.us:a/versions", schema("'int'")))
+            .contains(mode, "PUT /mode/:.us:");
+      }
+      rest.register(":.eu:b", "'int'");
+      rest.ok("PUT /mode/:.us:", "{'mode':'READWRITE'}");
+      rest.register(":.us:a", "'int'");
+    });
+  }
+
+  @Test
+  void anAliasDoesNotHideTheIdsOfItsSubjectsOldRecords() {
+    Rest.run(rest -> {
+      rest.produceVersion("orders", 1, 1, "'int'", false);
+      rest.produceVersion(":.eu:other", 1, 1, "'bytes'", false);
+      rest.produceVersion(":.eu:orders", 1, 2, "'long'", false);
+      rest.produceConfig("orders", "{'alias':':.eu:orders'}");
+      assertThat(rest.ok("GET /schemas/ids/1/schema?subject=orders")).isEqualTo("'int'");
+      assertThat(rest.ok("GET /schemas/ids/2/schema?subject=orders")).isEqualTo("'long'");
+    });
+  }
+
+  @Test
   void whatOlderNodesWouldIgnoreIsReadButNotWrittenBeforeTheUpgradeIsFinalized() {
     Rest.run(rest -> {
       rest.produceVersion(":.eu:r", 1, 1, record("x"), false);

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.Requests;
+import io.barnabas.clusters.fixtures.ClusterVersion;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.schemas.topic.SchemasTopic;
 import java.math.BigInteger;
@@ -49,6 +50,26 @@ class DataContractsTest {
         rest.refused(42210, REGISTER, schema("'int'", "'ruleSet':" + rules));
         rest.refused(42210, "PUT /config", "{'defaultRuleSet':" + rules + "}");
       }
+    });
+  }
+
+  @Test
+  void rulesAndReferencesThatAnEarlierReleaseHasTakenPassInTheirSubject() {
+    String rules = "'ruleSet':{'domainRules':[{'name':'check age','type':'CEL'}]}";
+    String json = "'schemaType':'JSON','references':[{'name':'s','subject':'s','version':1}]";
+    Rest.run(rest -> {
+      rest.produceVersion("a", 1, 1, "'int'", false, rules);
+      rest.produceVersion("s", 1, 2, "{'type':'string'}", false);
+      rest.produceVersion("j", 1, 3, "{'$ref':'s'}", false, json);
+      rest.takeOver();
+      rest.register("a", "'long'", rules);
+      rest.register("j", "{'$ref':'s','title':'J'}", json);
+
+      rest.refused(42210, "POST /subjects/b/versions", schema("'int'", rules));
+      rest.refused(42201, "POST /subjects/k/versions", schema("{'$ref':'s'}", json));
+      rest.ok("PUT /config", "{'validateNewSchemas':false}");
+      rest.register("b", "'int'", rules);
+      rest.register("k", "{'$ref':'s'}", json);
     });
   }
 
@@ -175,6 +196,12 @@ class DataContractsTest {
           rest.register("a", "['R']", "'references':[{'name':'R','subject':'r','version':1}]");
           rest.refused(42206, "PUT /config/r", "{'alias':'a'}");
           rest.refused(42208, "PUT /config", "{'alias':'a'}");
+
+          rest.register("hidden", record("y"));
+          rest.ok("PUT /config/hidden", "{'alias':'r'}");
+          String toAlias = "'references':[{'name':'R','subject':'hidden','version':1}]";
+          assertThat(rest.refused(42201, "POST /subjects/b/versions", schema("['R']", toAlias)))
+              .contains("alias");
         });
   }
 
@@ -202,6 +229,23 @@ class DataContractsTest {
       }
       rest.ok("DELETE /subjects/a/versions/1");
       assertThat(rest.records().reversed().get(1)).contains(contract).doesNotContain("guid");
+    });
+  }
+
+  @Test
+  void untilTheUpgradeIsFinalizedClientsGetTheGuidThatOlderNodesResolve() {
+    Rest.run(rest -> {
+      rest.produceVersion("a", 1, 1, "'int'", false, major(1));
+      ClusterVersion.LEVEL_3.applyTo(rest.cluster());
+      rest.takeOver();
+      String earlier = md5("'int'{'properties':{'major':'1'}}");
+      Rest client = rest.asNewClient();
+      assertThat(client.ok("GET /schemas/ids/1")).contains(earlier);
+      assertThat(client.ok("GET /subjects/a/versions/1")).contains(earlier);
+      assertThat(client.ok("POST /subjects/b/versions", schema("'int'", major(1))))
+          .contains(earlier);
+      assertThat(rest.records().reversed().get(1)).contains(earlier);
+      rest.ok("GET /schemas/guids/" + md5("'int'\1major1"));
     });
   }
 

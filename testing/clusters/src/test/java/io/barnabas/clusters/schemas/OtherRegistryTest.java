@@ -223,16 +223,59 @@ class OtherRegistryTest {
           copy.refused(42205, TAKE_OVER, READWRITE);
 
           assertThat(deletion(target)).isEqualTo(Errors.NONE);
-          pair.direct(new MirrorRequest.Promote(MirroredPair.MIRROR, List.of(Rest.TOPIC), false));
-          pair.await(
-              "it is promoted",
-              () ->
-                  target.newest().mirrors().topics().values().stream()
-                      .noneMatch(MirrorTopic::isReadOnly));
+          promote(pair);
           assertThat(copy.register("c", "'bytes'")).isEqualTo(10_003);
           assertThat(copy.register("d", "'float'")).isEqualTo(10_004);
           assertThat(deletion(target)).isEqualTo(Errors.POLICY_VIOLATION);
         });
+  }
+
+  @Test
+  void aMirrorBringsContextsAlongAndItsPromotionProtectsTheirIds() {
+    SimulatedCluster.run(
+        1,
+        1,
+        Rest.ON,
+        target -> {
+          MirroredPair pair = new MirroredPair(target.startOther(1, Rest.ON), target);
+          Rest source = new Rest(pair.source(), 11);
+          Rest copy = new Rest(target, 1);
+          source.produceVersion("a", 1, 1, "'int'", false);
+          source.produceVersion(":.eu:a", 1, 1, "'long'", false);
+          source.takeOver();
+          source.level(":.eu:", "FULL");
+          source.ok("PUT /config/b", "{'alias':':.eu:a'}");
+          assertThat(source.register(":.us:a", "'bytes'")).isEqualTo(2);
+          pair.direct(
+              MirroredPair.creation(pair.source().bootstrapServers(), Map.of(), Mirror.ALL_TOPICS));
+          pair.await("the schemas arrive", () -> schemas(target) == 3);
+
+          assertThat(copy.ok("GET /contexts")).isEqualTo("['.','.eu','.us']");
+          assertThat(copy.ok("GET /schemas/ids/1/schema?subject=a")).isEqualTo("'int'");
+          assertThat(copy.ok("GET /schemas/ids/1/schema?subject=b")).isEqualTo("'long'");
+          assertThat(copy.refused(42205, "POST /subjects/:.eu:c/versions", schema("'float'")))
+              .contains("mirror");
+
+          promote(pair);
+          assertThat(source.register(":.asia:a", "'double'")).isEqualTo(3);
+          assertThat(copy.register(":.asia:a", "'float'")).isEqualTo(10_003);
+          assertThat(copy.register(":.eu:c", "'long'")).isEqualTo(1);
+          assertThat(copy.refused(409, "POST /subjects/b/versions", schema("'double'")))
+              .contains(":.eu:a", "FULL");
+          target.kill(1);
+          target.startAll();
+          assertThat(copy.register(":.us:c", "'string'")).isEqualTo(10_004);
+          assertThat(copy.ok("GET /unsupported")).startsWith("{'count':0,");
+        });
+  }
+
+  private static void promote(MirroredPair pair) throws Exception {
+    pair.direct(new MirrorRequest.Promote(MirroredPair.MIRROR, List.of(Rest.TOPIC), false));
+    pair.await(
+        "it is promoted",
+        () ->
+            pair.target().newest().mirrors().topics().values().stream()
+                .noneMatch(MirrorTopic::isReadOnly));
   }
 
   private static int schemas(SimulatedCluster cluster) {

@@ -74,12 +74,17 @@ class RegistrySecurityTest {
   }
 
   private static void allowBob(SimulatedCluster cluster, AclOperation operation) throws Exception {
+    allowBob(cluster, operation, "orders");
+  }
+
+  private static void allowBob(SimulatedCluster cluster, AclOperation operation, String topic)
+      throws Exception {
     CreateAclsRequestData request = Requests.allowing("User:bob", operation);
     request
         .creations()
         .getFirst()
         .setResourceType(ResourceType.TOPIC.code())
-        .setResourceName("orders");
+        .setResourceName(topic);
     try (TestClient admin = cluster.peer(1)) {
       assertThat(
               admin
@@ -181,7 +186,8 @@ class RegistrySecurityTest {
           assertThat(bob.ok("GET /subjects")).isEqualTo("[':.eu:orders-value']");
           assertThat(bob.ok("GET /contexts")).isEqualTo("['.','.eu']");
           bob.refused(40301, "GET /contexts/hr/schemas/ids/" + secret);
-          bob.refused(40301, "GET /subjects/salaries-value/versions/1");
+          assertThat(bob.refused(40301, "GET /subjects/salaries-value/versions/1"))
+              .doesNotContain(".hr");
           bob.refused(40301, "PUT /contexts/eu/config", "{'compatibility':'NONE'}");
           bob.refused(40301, "DELETE /contexts/eu");
           bob.refused(40301, "DELETE /unsupported/0");
@@ -191,6 +197,12 @@ class RegistrySecurityTest {
           ann.ok("PUT /config/orders-key", alias);
           bob.refused(40301, "GET /subjects/orders-key/versions/1");
           bob.refused(40301, "POST /subjects/orders-key/versions", schema("'long'"));
+
+          // Ann's deletion of Bob's subject would delete one that Bob may only read.
+          allowBob(cluster, AclOperation.READ, "salaries");
+          bob.refused(40301, "PUT /config/orders-value", alias);
+          allowBob(cluster, AclOperation.ALTER_CONFIGS, "salaries");
+          bob.ok("PUT /config/orders-value", alias);
         });
   }
 

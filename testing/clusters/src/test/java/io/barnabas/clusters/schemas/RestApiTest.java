@@ -74,6 +74,7 @@ class RestApiTest {
                   42201, "POST /subjects/j/versions", schema("{}", "'schemaType':'JSON'", ofAvro)))
           .contains("AVRO");
       rest.refused(40409, "GET /mode/unknown");
+      assertThat(rest.ok("GET /subjects?limit=0")).isEqualTo("[]");
       rest.refused(42203, "PUT /config", "{'compatibilityLevel':'FULL'}");
       rest.refused(42203, "PUT /config", "{'compatibility':'SIDEWAYS'}");
       rest.refused(42208, "PUT /config//", "{'compatibility':'NONE'}");

@@ -54,6 +54,29 @@ class UnsupportedRecordsTest {
   }
 
   @Test
+  void encryptionIsNamedBecauseItsKeysAreInTheOtherRegistry() {
+    String rules = "'ruleSet':{'%s':[{'name':'hide','type':'%s'}]}";
+    String ofFields = rules.formatted("domainRules", "ENCRYPT");
+    Rest.run(rest -> {
+      rest.produceVersion("a", 1, 1, "'int'", false, ofFields);
+      rest.produceVersion(
+          "b", 1, 2, "'int'", false, rules.formatted("encodingRules", "ENCRYPT_PAYLOAD"));
+      rest.produceVersion("c", 1, 3, "'int'", false, rules.formatted("domainRules", "CEL"));
+      rest.produce("{'type':'KEK','tenant':'default','name':'k'}", "{'kmsType':'local'}");
+      assertThat(rest.takeOver())
+          .contains("'count':3,")
+          .containsSubsequence("/dek-registry", "/dek-registry", "KEK");
+
+      for (int offset : List.of(0, 1, 3)) {
+        rest.ok("DELETE /unsupported/" + offset);
+      }
+      assertThat(rest.ok("POST /subjects/a/versions", schema("'long'"))).contains("ENCRYPT");
+      rest.ok("DELETE /subjects/a/versions/1");
+      assertThat(rest.ok("GET /unsupported")).isEqualTo(NONE);
+    });
+  }
+
+  @Test
   void eachKindIsNamedBeforeTheTakeOverAndHasARemedy() {
     Rest.run(rest -> {
       rest.produce("{'keytype':'ASSOC','magic':0}", "{}");
