@@ -13,6 +13,7 @@ import io.barnabas.net.Call;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.schemas.SchemaResponse;
 import io.barnabas.reports.schemas.SchemaStats;
+import io.barnabas.reports.schemas.UnsupportedCountQuery;
 import io.barnabas.schemas.outside.OutsideRegistry;
 import io.barnabas.schemas.topic.SchemasTopic;
 import io.barnabas.schemas.validation.KnownSchemas;
@@ -73,6 +74,13 @@ public final class SchemasFeature implements Feature, ProduceChecks {
     all.add(
         Operation.async(SchemaRequest.class, OperationAcl.BY_RESOURCE, this::serve)
             .audited(Auditor.BY_HANDLER));
+    all.add(
+        Operation.of(
+            UnsupportedCountQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (_, _) ->
+                new UnsupportedCountQuery.Report(
+                    stats().map(it -> it.get().unsupportedRecords()).orElse(0L))));
     if (registry.isPresent()) {
       all.add(registry.get().forwardedWrites());
     }

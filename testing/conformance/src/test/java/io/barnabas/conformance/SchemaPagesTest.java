@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.SchemaText;
+import io.barnabas.reports.json.Json;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,7 @@ class SchemaPagesTest {
       register(address, "a/" + MARKUP, "\"string\"");
       subjects(browser, url);
       records(browser, url);
+      ofAnotherRegistry(browser, url);
       assertThat(browser.texts("main img")).isEmpty();
       assertThat(browser.errors()).singleElement().asString().contains("status of 400");
     }
@@ -119,6 +121,31 @@ class SchemaPagesTest {
     browser.fill("JSON field", "id=9007199254740993");
     browser.click("Search");
     browser.awaitText(".progress", "1 match.");
+  }
+
+  private static void ofAnotherRegistry(Browser browser, String url) throws Exception {
+    ConsoleClient client = ConsoleClient.of(url);
+    Map<String, String> records =
+        Map.of(
+            "{'keytype':'ASSOC','magic':0}",
+            "{}",
+            "{'keytype':'SCHEMA','subject':':.eu:cards','version':1,'magic':1}",
+            "{'id':1,'schema':'[]','ruleSet':{'domainRules':[{'name':'hide'}]}}");
+    for (var each : records.entrySet()) {
+      String body =
+          "{'record':{'key':%s,'value':%s}}"
+              .formatted(
+                  Json.of(each.getKey().replace('\'', '"')),
+                  Json.of(each.getValue().replace('\'', '"')));
+      client.post("/topics/_schemas/records", body).ok();
+    }
+    browser.open(url + "#/schemas");
+    browser.awaitText(".notice", "does not fully serve 1 record");
+    shoot(browser, "unsupported");
+    browser.click(":.eu:cards");
+    browser.awaitText("Metadata and rules");
+    browser.awaitText(".schema", "\"name\": \"hide\"");
+    shoot(browser, "contract");
   }
 
   /** As {@link ConsoleScreenshots} does, if it is asked for. */

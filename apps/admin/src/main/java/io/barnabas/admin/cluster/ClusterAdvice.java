@@ -9,6 +9,7 @@ import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.UncleanElectionAdvice;
+import io.barnabas.admin.schemas.UnsupportedRecords;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
@@ -87,6 +88,9 @@ public final class ClusterAdvice {
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()),
             view.losses().toDo().stream(),
+            UnsupportedRecords.finding(view.unsupportedSchemaRecords()).stream()
+                .flatMap(finding -> finding.steps().stream())
+                .map(Step::sentences),
             view.members(Member.State.OK).stream()
                 .map(Member::id)
                 .filter(view.late()::contains)

@@ -36,6 +36,7 @@ public record ClusterHealth(
     @Json.OmitEmpty Optional<TieringView> tiering,
     List<ClusterTasks.OnNode> failingTasks,
     List<RecordLosses.OnNode> unacceptedLosses,
+    long unsupportedSchemaRecords,
     OptionalLong backupAgeMs,
     @Json.OmitEmpty Optional<List<Integer>> nodesWithKafkaFiles) {
   /** A broker or a voter; see {@link ClusterView.Member}. */
@@ -97,6 +98,7 @@ public record ClusterHealth(
         view.flatMap(ClusterView::tiering),
         tasks.failing(),
         view.map(ClusterView::losses).orElse(RecordLosses.NONE).listed(),
+        view.map(ClusterView::unsupportedSchemaRecords).orElse(0L),
         tasks.backupAgeMs(),
         Optional.of(tasks.withKafkaFiles()).filter(nodes -> !nodes.isEmpty()));
   }

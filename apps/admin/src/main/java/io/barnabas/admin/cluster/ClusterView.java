@@ -29,6 +29,8 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  *     controller has said so
  * @param copying how many partitions have only new replicas outside their ISR
  * @param losses those that no operator has accepted
+ * @param unsupportedSchemaRecords how many records of {@code _schemas} are not served in full. They
+ *     do not make the cluster unhealthy, because a mirror's copy cannot be changed
  * @param late the brokers that did not report all of their state in time
  */
 public record ClusterView(
@@ -43,6 +45,7 @@ public record ClusterView(
     Optional<TieringView> tiering,
     ClusterTasks tasks,
     RecordLosses losses,
+    long unsupportedSchemaRecords,
     List<Integer> late) {
   public ClusterView {
     topics = List.copyOf(topics);
@@ -163,6 +166,7 @@ public record ClusterView(
         active.isPresent() ? node.tiering(responding) : Optional.empty(),
         node.tasks(responding, quorum),
         node.losses(responding),
+        node.unsupportedSchemaRecords(responding),
         node.late(brokers.values()));
   }
 

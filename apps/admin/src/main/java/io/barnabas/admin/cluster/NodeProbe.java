@@ -15,6 +15,7 @@ import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.TasksQuery;
 import io.barnabas.reports.replicas.SetAsideQuery;
 import io.barnabas.reports.replicas.WaitingLeadersQuery;
+import io.barnabas.reports.schemas.UnsupportedCountQuery;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
@@ -247,6 +248,14 @@ public final class NodeProbe implements Closeable {
 
   RecordLosses losses(Collection<Node> brokers) {
     return RecordLosses.in(reports(brokers, SetAsideQuery.ALL));
+  }
+
+  /** How many records of {@code _schemas} the registry does not serve in full. */
+  long unsupportedSchemaRecords(Collection<Node> brokers) {
+    return reports(brokers, new UnsupportedCountQuery()).values().stream()
+        .mapToLong(UnsupportedCountQuery.Report::count)
+        .max()
+        .orElse(0);
   }
 
   /** The partitions that these brokers lead, but do not serve. */

@@ -26,6 +26,8 @@ public enum ClusterCause implements Cause {
   /** A note while the next attempt may well succeed. */
   TASK_FAILS(WARNING),
   STRAY_FOLDERS(WARNING),
+  /** The schema registry's topic has records of another registry that are not served in full. */
+  SCHEMAS_UNSUPPORTED(WARNING),
 
   /** A note if the share holds up no client. */
   HEAP_SHARE_FULL(WARNING),

@@ -4,6 +4,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.FieldDecoder;
 import io.barnabas.admin.schemas.FieldFormat;
 import io.barnabas.admin.schemas.RecordPart;
+import io.barnabas.admin.schemas.SchemaContext;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.world.heap.HeapLease;
 import java.util.Optional;
@@ -16,19 +17,21 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
   /**
    * Asks the registry only for the schemas that records name.
    *
+   * @param context of the records' IDs; empty to let the registry choose it by the topic's subjects
    * @param memoryBytes decides how long a record's JSON may be
    * @param heap counts the parsed schemas
    */
   public static RecordDecoder of(
       FieldFormat keyFormat,
       FieldFormat valueFormat,
+      Optional<SchemaContext> context,
       Reports reports,
       long memoryBytes,
       HeapLease heap) {
     Subjects registry = new Subjects(reports);
     return new RecordDecoder(
-        FieldDecoder.of(RecordPart.KEY, keyFormat, registry, memoryBytes, heap),
-        FieldDecoder.of(RecordPart.VALUE, valueFormat, registry, memoryBytes, heap));
+        FieldDecoder.of(RecordPart.KEY, keyFormat, registry, context, memoryBytes, heap),
+        FieldDecoder.of(RecordPart.VALUE, valueFormat, registry, context, memoryBytes, heap));
   }
 
   public ReadableRecord read(ConsumerRecord<byte[], byte[]> record) {

@@ -30,11 +30,17 @@ public final class FieldDecoder {
   /**
    * Empty for bytes. A decoder asks the registry only for the schemas that records name.
    *
+   * @param context of the records' IDs; empty to let the registry choose it by the topic's subject
    * @param memoryBytes decides how long a record's JSON may be
    * @param heap counts the parsed schemas, which keep at most a third of it
    */
   public static Optional<FieldDecoder> of(
-      RecordPart part, FieldFormat format, Subjects registry, long memoryBytes, HeapLease heap) {
+      RecordPart part,
+      FieldFormat format,
+      Subjects registry,
+      Optional<SchemaContext> context,
+      long memoryBytes,
+      HeapLease heap) {
     return format == FieldFormat.BYTES
         ? Optional.empty()
         : Optional.of(
@@ -42,7 +48,10 @@ public final class FieldDecoder {
                 part,
                 format,
                 new SchemaCache(
-                    registry, heap, heap.isLimited() ? heap.maxBytes() / 3 : memoryBytes / 2),
+                    registry,
+                    context,
+                    heap,
+                    heap.isLimited() ? heap.maxBytes() / 3 : memoryBytes / 2),
                 memoryBytes));
   }
 
@@ -74,7 +83,8 @@ public final class FieldDecoder {
     int size = part == RecordPart.KEY ? record.serializedKeySize() : record.serializedValueSize();
     return format == FieldFormat.SCHEMA
         ? frame(part, field, record.headers())
-            .map(it -> bySchema(it, field.length, field.length >= size))
+            .map(it ->
+                bySchema(it, part.subjectOf(record.topic()), field.length, field.length >= size))
         : Optional.of(number(field));
   }
 
@@ -102,12 +112,12 @@ public final class FieldDecoder {
     }
   }
 
-  private Decoded bySchema(Frame frame, int bytes, boolean isWhole) {
+  private Decoded bySchema(Frame frame, String subject, int bytes, boolean isWhole) {
     if (!isWhole) {
       return failed(
           frame, ", but is too large for a node's heap: 'barnabas consume --decode' reads it.");
     }
-    return switch (schemas.get(frame.id())) {
+    return switch (schemas.get(frame.id(), subject)) {
       case SchemaCache.Failed(String sentence) ->
           failed(
               frame,

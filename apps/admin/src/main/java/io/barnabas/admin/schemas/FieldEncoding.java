@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.MismatchException;
@@ -24,9 +25,15 @@ import org.apache.kafka.common.header.Headers;
  * @param subject for a schema; by default the topic's name with -key or -value
  * @param version by default the latest
  * @param message a Protobuf message type; by default the first
+ * @param ignoresRules whether to use a schema whose rules would change the record. No rule is ever
+ *     executed
  */
 public record FieldEncoding(
-    FieldFormat format, Optional<String> subject, OptionalInt version, Optional<String> message) {
+    FieldFormat format,
+    Optional<String> subject,
+    OptionalInt version,
+    Optional<String> message,
+    boolean ignoresRules) {
 
   /** Encodes texts. */
   @FunctionalInterface
@@ -58,7 +65,10 @@ public record FieldEncoding(
       case BYTES -> text -> text;
       case SCHEMA ->
           bySchema(
-              registry.version(subject.orElse(topic + "-" + part), version), part, registry, heap);
+              registry.version(subject.orElse(part.subjectOf(topic)), version),
+              part,
+              registry,
+              heap);
       default -> checked(format::encode, "The %s cannot be encoded".formatted(part));
     };
   }
@@ -73,6 +83,14 @@ public record FieldEncoding(
   private Encoder bySchema(
       SubjectVersion chosen, RecordPart part, Subjects registry, HeapLease heap) {
     String name = "version %s of %s".formatted(chosen.version(), chosen.subject());
+    List<String> rules = ignoresRules ? List.of() : chosen.contract().transformations();
+    if (!rules.isEmpty()) {
+      throw new AdminException(
+          ("A serializer would change the %s by the rules of %s, for example to encrypt it: %s."
+                  + " Barnabas executes no rules. Use a serializer, or write the record as it is"
+                  + " with 'barnabas produce --ignore-rules'.")
+              .formatted(part, name, Amounts.some(rules)));
+    }
     try {
       List<Referenced> references = registry.referencesOf(chosen.text());
       take(Schemas.heapBytes(chosen.type(), chosen.schema(), references), heap);

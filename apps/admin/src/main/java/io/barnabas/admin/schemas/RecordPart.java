@@ -16,4 +16,9 @@ public enum RecordPart {
   String header() {
     return "__" + this + "_schema_id";
   }
+
+  /** The subject that serializers use by default. */
+  String subjectOf(String topic) {
+    return topic + "-" + this;
+  }
 }

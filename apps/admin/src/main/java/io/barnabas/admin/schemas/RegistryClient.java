@@ -29,6 +29,8 @@ final class RegistryClient {
   private static final int REFUSED = 400;
   private static final int DENIED = 403;
   private static final int NOT_FOUND = 404;
+  private static final int NOT_ALLOWED = 405;
+  private static final int INVALID = 422;
   private static final int NO_REGISTRY = 501;
   private static final int UNAVAILABLE = 503;
 
@@ -47,6 +49,16 @@ final class RegistryClient {
 
   /** No broker has a registry. */
   static final class NoRegistryException extends RuntimeException {}
+
+  /** The registry has refused one request, and may well serve others. */
+  private static final class RefusedException extends RuntimeException {
+    private final int status;
+
+    RefusedException(int status, String message) {
+      super(message);
+      this.status = status;
+    }
+  }
 
   private final Reports reports;
 
@@ -164,6 +176,8 @@ final class RegistryClient {
     return switch (response.status()) {
       case NOT_FOUND -> new AdminException(message, new ResourceNotFoundException(message));
       case DENIED -> new AdminException(message, new AuthorizationException(message));
+      case NOT_ALLOWED, INVALID ->
+          new AdminException(message, new RefusedException(response.status(), message));
       default -> new AdminException(message);
     };
   }
@@ -171,6 +185,18 @@ final class RegistryClient {
   /** Whether the subject, the version or the schema does not exist. */
   static boolean isMissing(AdminException failure) {
     return failure.getCause() instanceof ResourceNotFoundException;
+  }
+
+  /** Whether the request is one that the node does not pass on to an outside registry. */
+  static boolean isNotPassedOn(AdminException failure) {
+    return failure.getCause() instanceof RefusedException it && it.status == NOT_ALLOWED;
+  }
+
+  /** Whether the failure says nothing about requests for other schemas. */
+  static boolean concernsOneSchema(RuntimeException failure) {
+    return failure.getCause() instanceof ResourceNotFoundException
+        || failure.getCause() instanceof AuthorizationException
+        || failure.getCause() instanceof RefusedException;
   }
 
   static boolean isOff(AdminException failure) {

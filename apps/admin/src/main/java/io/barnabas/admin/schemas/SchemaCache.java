@@ -16,8 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +33,15 @@ final class SchemaCache {
 
   record Failed(String sentence) implements Lookup {}
 
+  /** The same ID may stand for another schema in another subject. */
+  private record Key(SchemaId id, String subject) {}
+
   private final Subjects registry;
+  private final Optional<SchemaContext> context;
   private final HeapLease heap;
   private final long maxKeptBytes;
-  private final LinkedHashMap<SchemaId, Found> found = new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<SchemaId, Failed> failures = new HashMap<>();
+  private final LinkedHashMap<Key, Found> found = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, Failed> failures = new HashMap<>();
   private long keptBytes;
   private long failedNanos;
   private long lookups;
@@ -49,8 +51,10 @@ final class SchemaCache {
   private Optional<AdminException> general = Optional.empty();
 
   /** Keeps schemas up to so many bytes, and the last one if the heap has space for it. */
-  SchemaCache(Subjects registry, HeapLease heap, long maxKeptBytes) {
+  SchemaCache(
+      Subjects registry, Optional<SchemaContext> context, HeapLease heap, long maxKeptBytes) {
     this.registry = registry;
+    this.context = context;
     this.heap = heap;
     this.maxKeptBytes = maxKeptBytes;
   }
@@ -65,8 +69,9 @@ final class SchemaCache {
     return lookups;
   }
 
-  Lookup get(SchemaId id) {
-    Found known = found.get(id);
+  Lookup get(SchemaId id, String subject) {
+    Key key = new Key(id, subject);
+    Found known = found.get(key);
     if (known != null) {
       return known;
     }
@@ -76,8 +81,8 @@ final class SchemaCache {
     }
     if (general.isPresent()) {
       return new Failed(ErrorMessages.of(general.get()));
-    } else if (failures.containsKey(id)) {
-      return failures.get(id);
+    } else if (failures.containsKey(key)) {
+      return failures.get(key);
     } else if (failures.size() >= MAX_FAILURES) {
       outage =
           Optional.of(
@@ -85,27 +90,26 @@ final class SchemaCache {
                   + " IDs, choose another format.");
       return new Failed(outage.get());
     }
-    return load(id);
+    return load(key);
   }
 
-  private Lookup load(SchemaId id) {
+  private Lookup load(Key key) {
     lookups++;
     try {
-      SchemaText text = registry.byId(id);
+      SchemaText text = registry.ofRecord(key.id(), key.subject(), context);
       List<Referenced> references = registry.referencesOf(text);
       long bytes = Schemas.heapBytes(text.type(), text.schema(), references);
       evictFor(bytes);
       if (!heap.tryTake(bytes)) {
         outage = Optional.of(tooLarge(bytes, "'barnabas consume --decode' reads such records"));
-        return fail(id, outage.get());
+        return fail(key, outage.get());
       }
-      return keep(id, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
+      return keep(key, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
     } catch (InvalidSchemaException e) {
       outage = Optional.of(String.valueOf(e.getMessage()));
-      return fail(id, e.getMessage());
+      return fail(key, e.getMessage());
     } catch (AdminException | KafkaException e) {
-      if (!(e.getCause() instanceof ResourceNotFoundException
-          || e.getCause() instanceof AuthorizationException)) {
+      if (!RegistryClient.concernsOneSchema(e)) {
         general =
             Optional.of(
                 e instanceof AdminException own ? own : new AdminException(ErrorMessages.of(e), e));
@@ -114,7 +118,7 @@ final class SchemaCache {
           && (RegistryClient.isOff(own) || RegistryClient.isMissing(own)))) {
         outage = Optional.of(ErrorMessages.of(e));
       }
-      return fail(id, ErrorMessages.of(e));
+      return fail(key, ErrorMessages.of(e));
     }
   }
 
@@ -132,10 +136,10 @@ final class SchemaCache {
     }
   }
 
-  private Found keep(SchemaId id, long bytes, Supplier<Schema> parse) {
+  private Found keep(Key key, long bytes, Supplier<Schema> parse) {
     try {
       Found schema = new Found(parse.get(), bytes);
-      found.put(id, schema);
+      found.put(key, schema);
       keptBytes += bytes;
       return schema;
     } catch (InvalidSchemaException e) {
@@ -144,9 +148,9 @@ final class SchemaCache {
     }
   }
 
-  private Failed fail(SchemaId id, @Nullable String sentence) {
+  private Failed fail(Key key, @Nullable String sentence) {
     Failed failed = new Failed(String.valueOf(sentence));
-    failures.put(id, failed);
+    failures.put(key, failed);
     failedNanos = Times.nanos();
     return failed;
   }

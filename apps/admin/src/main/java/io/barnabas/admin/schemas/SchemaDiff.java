@@ -32,6 +32,16 @@ public final class SchemaDiff {
     return withContext(lines(linesOf(before), linesOf(after)));
   }
 
+  /** Also compares the metadata and the rules, in which alone two versions may differ. */
+  static List<Line> of(SubjectVersion before, SubjectVersion after) {
+    return withContext(lines(linesOf(before), linesOf(after)));
+  }
+
+  private static List<String> linesOf(SubjectVersion version) {
+    return Stream.concat(linesOf(version.text()).stream(), version.contract().indented().lines())
+        .toList();
+  }
+
   private static List<String> linesOf(SchemaText schema) {
     Stream<String> references =
         schema.references().stream()

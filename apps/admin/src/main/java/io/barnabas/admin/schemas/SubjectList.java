@@ -47,8 +47,11 @@ public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
     });
     List<Row> rows =
         names.stream()
-            .flatMap(name -> registry.latest(name).stream())
-            .map(it -> new Row(it.subject(), it.type(), it.version(), it.id()))
+            .flatMap(name ->
+                registry
+                    .latest(name)
+                    .map(it -> new Row(name, it.type(), it.version(), it.id()))
+                    .stream())
             .toList();
     return new SubjectList(rows, total.get(), true);
   }

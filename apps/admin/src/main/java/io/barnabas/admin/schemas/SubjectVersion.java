@@ -1,12 +1,15 @@
 package io.barnabas.admin.schemas;
 
 import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * One version of a subject.
  *
+ * @param subject the one that has the version, which differs from an alias
+ * @param references with their context, unless that is the default one
  * @param schema as it is stored
  */
 public record SubjectVersion(
@@ -15,7 +18,8 @@ public record SubjectVersion(
     int id,
     SchemaType type,
     List<SchemaText.Reference> references,
-    String schema) {
+    String schema,
+    @Json.Inline DataContract contract) {
 
   public SchemaText text() {
     return new SchemaText(schema, Optional.of(type), references);

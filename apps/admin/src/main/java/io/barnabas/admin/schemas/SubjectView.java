@@ -9,6 +9,7 @@ import java.util.OptionalInt;
  *
  * @param level of compatibility, the subject's own or the default
  * @param indented the shown version's schema, for people
+ * @param indentedContract its metadata and rules in the same way; empty if it has none
  * @param against the version that it is compared with; empty for the first
  * @param changes from that version to the shown one
  */
@@ -18,6 +19,7 @@ public record SubjectView(
     List<Integer> versions,
     SubjectVersion shown,
     String indented,
+    String indentedContract,
     OptionalInt against,
     List<SchemaDiff.Line> changes) {
 
@@ -30,20 +32,21 @@ public record SubjectView(
   public static SubjectView read(
       Subjects registry, String subject, OptionalInt version, OptionalInt against) {
     SubjectVersion shown = registry.version(subject, version);
-    List<Integer> versions = registry.versions(subject);
+    List<Integer> versions = registry.versions(shown.subject());
     OptionalInt other =
         against.isPresent()
             ? against
             : versions.stream().mapToInt(it -> it).filter(it -> it < shown.version()).max();
     return new SubjectView(
         subject,
-        registry.level(Optional.of(subject)),
+        registry.level(Optional.of(shown.subject())),
         versions,
         shown,
         shown.text().indented(),
+        shown.contract().indented(),
         other,
         other.isEmpty()
             ? List.of()
-            : SchemaDiff.of(registry.version(subject, other).text(), shown.text()));
+            : SchemaDiff.of(registry.version(shown.subject(), other), shown));
   }
 }

@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reads and changes subjects. Not thread-safe. Each method throws an {@link AdminException} with
@@ -24,6 +25,17 @@ import java.util.function.Consumer;
 public final class Subjects {
   /** So many of the longest names fit into a response. */
   private static final int NAMES_PER_REQUEST = 2_000;
+
+  /** So many with the longest keys fit into a response. */
+  private static final int MAX_UNSUPPORTED_RECORDS = 100;
+
+  /** A stored schema that is served as text, but cannot be compared, and decodes no record. */
+  public record Unparsable(int id, String subject, int version, String reason) {
+    public String sentences() {
+      return "Version %s of %s, with the ID %s, cannot be parsed. %s"
+          .formatted(version, subject, id, reason);
+    }
+  }
 
   /**
    * The outcome of a trial.
@@ -38,16 +50,25 @@ public final class Subjects {
 
   private record Numbers(List<Integer> body) {}
 
-  private record Text(SchemaText body) {}
+  private record Text(TextFields body) {}
+
+  private record TextFields(
+      Optional<String> subject,
+      String schema,
+      Optional<SchemaType> schemaType,
+      List<SchemaText.Reference> references) {}
 
   private record Version(VersionFields body) {}
 
   private record VersionFields(
+      Optional<String> subject,
       int version,
       int id,
       String schema,
       Optional<SchemaType> schemaType,
-      List<SchemaText.Reference> references) {}
+      List<SchemaText.Reference> references,
+      Optional<Json.Raw> metadata,
+      Optional<Json.Raw> ruleSet) {}
 
   private record Config(ConfigFields body) {}
 
@@ -56,6 +77,14 @@ public final class Subjects {
   private record Check(CheckFields body) {}
 
   private record CheckFields(boolean is_compatible, List<String> messages) {}
+
+  private record Unsupported(UnsupportedRecords body) {}
+
+  private record Scan(ScanFields body) {}
+
+  private record ScanFields(List<Unparsable> schemas, OptionalInt next) {}
+
+  private record Discarded(UnsupportedRecords.Entry body) {}
 
   private record Ignored() {}
 
@@ -97,8 +126,12 @@ public final class Subjects {
 
   /** Empty if the subject has no version. */
   public Optional<SubjectVersion> latest(String subject) {
+    return unlessMissing(() -> version(subject, OptionalInt.empty()));
+  }
+
+  private static <T> Optional<T> unlessMissing(Supplier<T> read) {
     try {
-      return Optional.of(version(subject, OptionalInt.empty()));
+      return Optional.of(read.get());
     } catch (AdminException e) {
       if (RegistryClient.isMissing(e)) {
         return Optional.empty();
@@ -111,24 +144,59 @@ public final class Subjects {
     return versionOf(subject, client.get(path(subject) + "/versions/" + which, Version.class));
   }
 
-  private static SubjectVersion versionOf(String subject, Version response) {
+  private static SubjectVersion versionOf(String asked, Version response) {
     VersionFields fields = response.body();
+    String subject = fields.subject().orElse(asked);
     return new SubjectVersion(
         subject,
         fields.version(),
         fields.id(),
         fields.schemaType().orElse(SchemaType.AVRO),
-        fields.references(),
-        fields.schema());
+        SchemaContext.ofSubject(subject).qualified(fields.references()),
+        fields.schema(),
+        new DataContract(fields.metadata(), fields.ruleSet()));
   }
 
-  public SchemaText byId(SchemaId id) {
+  /** The schema that has an ID in a context; in the default one if none is given. */
+  public SchemaText byId(int id, Optional<SchemaContext> context) {
+    return readSchema(new SchemaId.Numeric(id), context.map(SchemaContext::prefix));
+  }
+
+  /**
+   * The schema that a record names. Contexts may use the same ID for different schemas. Unless one
+   * is given, the registry chooses the context in which the record's subject has the ID.
+   */
+  SchemaText ofRecord(SchemaId id, String subject, Optional<SchemaContext> context) {
+    try {
+      return readSchema(id, Optional.of(context.map(SchemaContext::prefix).orElse(subject)));
+    } catch (AdminException e) {
+      // Some outside registries require that the subject has the ID, though producers may name
+      // their subjects in other ways. Nodes of earlier releases do not pass a subject on.
+      if (context.isEmpty()
+          && id instanceof SchemaId.Numeric
+          && (RegistryClient.isMissing(e) || RegistryClient.isNotPassedOn(e))) {
+        return readSchema(id, Optional.empty());
+      }
+      throw e;
+    }
+  }
+
+  private SchemaText readSchema(SchemaId id, Optional<String> subject) {
     String path =
         switch (id) {
-          case SchemaId.Numeric(int number) -> "/schemas/ids/" + number;
+          case SchemaId.Numeric(int number) ->
+              "/schemas/ids/"
+                  + number
+                  + subject.map(it -> "?subject=" + RegistryClient.escaped(it)).orElse("");
           case SchemaId.Guid(UUID guid) -> "/schemas/guids/" + guid;
         };
-    return client.get(path, Text.class).body();
+    TextFields found = client.get(path, Text.class).body();
+    Optional<String> owner =
+        found.subject().or(() -> subject.filter(_ -> id instanceof SchemaId.Numeric));
+    return new SchemaText(
+        found.schema(),
+        found.schemaType(),
+        SchemaContext.ofSubject(owner.orElse("")).qualified(found.references()));
   }
 
   /**
@@ -193,11 +261,22 @@ public final class Subjects {
       // Older registries need a version.
       check = client.send("POST", path + "/latest?verbose=true", Json.of(schema), Check.class);
     }
+    Optional<String> compared = comparedSubject(subject);
     return new Verdict(
         check.body().is_compatible(),
-        latest(subject).isPresent(),
-        level(Optional.of(subject)),
+        compared.isPresent(),
+        level(compared.or(() -> Optional.of(subject))),
         check.body().messages());
+  }
+
+  /**
+   * The subject itself, or the target of its alias; empty if that has no versions. The latest
+   * version alone does not tell, because the registry also looks for it in other contexts.
+   */
+  private Optional<String> comparedSubject(String subject) {
+    return unlessMissing(() -> versions(subject))
+        .flatMap(_ -> latest(subject))
+        .map(SubjectVersion::subject);
   }
 
   /** Returns the new version, or the one that has this schema already. */
@@ -226,5 +305,39 @@ public final class Subjects {
     String path = path(subject) + "/versions/" + version.getAsInt() + query;
     var _ = client.send("DELETE", path, "", Ignored.class);
     return List.of(version.getAsInt());
+  }
+
+  /**
+   * What the built-in registry does not serve.
+   *
+   * @return empty if the cluster has no built-in registry, or one of an earlier release
+   */
+  public Optional<UnsupportedRecords> unsupported() {
+    try {
+      return unlessMissing(() ->
+          client.get("/unsupported?limit=" + MAX_UNSUPPORTED_RECORDS, Unsupported.class).body());
+    } catch (AdminException e) {
+      if (RegistryClient.isOff(e) || RegistryClient.isNotPassedOn(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Lets the built-in registry parse all schemas that the user may see, which takes a while. */
+  public List<Unparsable> unparsable() {
+    List<Unparsable> all = new ArrayList<>();
+    for (OptionalInt from = OptionalInt.of(0); from.isPresent(); ) {
+      ScanFields part =
+          client.get("/unsupported/schemas?from=" + from.getAsInt(), Scan.class).body();
+      all.addAll(part.schemas());
+      from = part.next();
+    }
+    return all;
+  }
+
+  /** Deletes an unsupported record that is skipped, or accepts one that is served in part. */
+  public UnsupportedRecords.Entry discard(long offset) {
+    return client.send("DELETE", "/unsupported/" + offset, "", Discarded.class).body();
   }
 }

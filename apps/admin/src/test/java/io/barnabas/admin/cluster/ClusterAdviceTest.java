@@ -81,6 +81,7 @@ class ClusterAdviceTest {
         Optional.empty(),
         ClusterTasks.NONE,
         RecordLosses.NONE,
+        0,
         List.of());
   }
 
@@ -206,6 +207,7 @@ class ClusterAdviceTest {
         Optional.empty(),
         ClusterTasks.NONE,
         RecordLosses.NONE,
+        0,
         late);
   }
 
@@ -227,6 +229,7 @@ class ClusterAdviceTest {
         Optional.empty(),
         ClusterTasks.NONE,
         RecordLosses.NONE,
+        0,
         List.of());
   }
 

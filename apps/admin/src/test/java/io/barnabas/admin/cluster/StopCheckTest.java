@@ -77,6 +77,7 @@ class StopCheckTest {
         Optional.empty(),
         ClusterTasks.NONE,
         RecordLosses.NONE,
+        0,
         List.of());
   }
 

@@ -8,6 +8,7 @@ import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.cluster.QuorumView;
 import io.barnabas.admin.cluster.UpgradeStatus;
+import io.barnabas.admin.schemas.UnsupportedRecords;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
@@ -79,6 +80,8 @@ final class ClusterStatus extends ClientCommand {
                 isLed ? "" : ", as %s knew them last".formatted(node.address())));
     out.line(partitions(view));
     view.losses().sentences().forEach(out::line);
+    UnsupportedRecords.finding(view.unsupportedSchemaRecords())
+        .ifPresent(it -> out.line(it.what()));
     int reassigning = view.reassigning().orElse(0);
     if (reassigning > 0) {
       out.line(Amounts.countIs(reassigning, "partition") + " being reassigned.");

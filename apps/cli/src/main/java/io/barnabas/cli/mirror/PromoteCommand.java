@@ -7,6 +7,7 @@ import io.barnabas.admin.mirror.MirrorControl;
 import io.barnabas.admin.mirror.MirrorView;
 import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.mirror.Promotion;
+import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.client.ClientFactory;
@@ -14,6 +15,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorTopic.OffsetChoice;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -99,7 +101,31 @@ final class PromoteCommand extends MirrorCommand.Named {
                 unresolved(plan)));
   }
 
+  /**
+   * The promotion may follow a disaster. So it goes on if the registry does not respond, and only
+   * the preview waits until all schemas are parsed.
+   */
+  private void warnOfUnsupportedSchemas(Reports reports, Output out) {
+    Subjects registry = new Subjects(reports);
+    try {
+      registry
+          .unsupported()
+          .ifPresent(found -> {
+            found.records().forEach(each -> out.warn(each.sentences()));
+            found.aboutUnlisted().ifPresent(out::warn);
+            if (!executes) {
+              registry.unparsable().forEach(each -> out.warn(each.sentences()));
+            }
+          });
+    } catch (AdminException e) {
+      out.warn("It is not known whether the registry serves all of _schemas. " + e.getMessage());
+    }
+  }
+
   private void carryOut(Promotion plan, Duration limit, Reports reports, Output out) {
+    if (plan.topics().contains(SchemasProtection.TOPIC)) {
+      warnOfUnsupportedSchemas(reports, out);
+    }
     if (!out.isJson() && !plan.topics().isEmpty()) {
       print(plan, out);
       MirrorText.printLeftOut(plan.leftOut(), out);

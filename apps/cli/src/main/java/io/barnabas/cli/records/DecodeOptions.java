@@ -1,10 +1,13 @@
 package io.barnabas.cli.records;
 
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.schemas.FieldFormat;
+import io.barnabas.admin.schemas.SchemaContext;
 import io.barnabas.world.heap.HeapLease;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,15 +33,29 @@ final class DecodeOptions {
   @Option(names = "--value-format", paramLabel = "FORMAT", description = "The same for values.")
   private @Nullable FieldFormat valueFormat;
 
+  @Option(
+      names = "--context",
+      paramLabel = "CONTEXT",
+      description =
+          "The registry's context that has the records' schema IDs, such as .eu. Default: the one"
+              + " in which TOPIC-key or TOPIC-value has the ID.")
+  private @Nullable String context;
+
   boolean choosesValueFormat() {
     return decodes || valueFormat != null;
   }
 
   RecordDecoder decoder(Reports reports) {
     FieldFormat byDefault = decodes ? FieldFormat.SCHEMA : FieldFormat.BYTES;
+    FieldFormat keys = Objects.requireNonNullElse(keyFormat, byDefault);
+    FieldFormat values = Objects.requireNonNullElse(valueFormat, byDefault);
+    if (context != null && keys != FieldFormat.SCHEMA && values != FieldFormat.SCHEMA) {
+      throw new InvalidArgumentException("The option --context needs --decode.");
+    }
     return RecordDecoder.of(
-        Objects.requireNonNullElse(keyFormat, byDefault),
-        Objects.requireNonNullElse(valueFormat, byDefault),
+        keys,
+        values,
+        Optional.ofNullable(context).map(SchemaContext::named),
         reports,
         MEMORY_BYTES,
         HeapLease.unlimited());

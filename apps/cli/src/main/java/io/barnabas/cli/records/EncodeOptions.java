@@ -64,6 +64,11 @@ final class EncodeOptions {
   @Option(names = "--key-message", paramLabel = "TYPE", description = "As for values.")
   private @Nullable String keyMessage;
 
+  @Option(
+      names = "--ignore-rules",
+      description = "Encode by a schema whose rules would change the records, as by encryption.")
+  private boolean ignoresRules;
+
   /** Encodes the keys and values of lines. Null stays null. */
   record Encoders(
       FieldEncoding ofKeys,
@@ -120,7 +125,7 @@ final class EncodeOptions {
     }
   }
 
-  private static FieldEncoding encoding(
+  private FieldEncoding encoding(
       @Nullable FieldFormat format,
       @Nullable String subject,
       @Nullable Integer version,
@@ -130,6 +135,7 @@ final class EncodeOptions {
         Objects.requireNonNullElse(format, namesSchema ? FieldFormat.SCHEMA : FieldFormat.BYTES),
         Optional.ofNullable(subject),
         version == null ? OptionalInt.empty() : OptionalInt.of(version),
-        Optional.ofNullable(message));
+        Optional.ofNullable(message),
+        ignoresRules);
   }
 }

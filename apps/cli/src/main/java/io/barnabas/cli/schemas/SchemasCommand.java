@@ -6,8 +6,8 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.schemas.SchemaContext;
 import io.barnabas.admin.schemas.SchemaDiff;
-import io.barnabas.admin.schemas.SchemaId;
 import io.barnabas.admin.schemas.SchemaText;
 import io.barnabas.admin.schemas.SubjectList;
 import io.barnabas.admin.schemas.SubjectVersion;
@@ -42,7 +42,8 @@ import picocli.CommandLine.Parameters;
       SchemasCommand.Check.class,
       SchemasCommand.Register.class,
       SchemasCommand.Compatibility.class,
-      SchemasCommand.Delete.class
+      SchemasCommand.Delete.class,
+      UnsupportedCommand.class
     })
 public final class SchemasCommand extends CommandGroup {
   private static OptionalInt number(@Nullable Integer given) {
@@ -92,23 +93,27 @@ public final class SchemasCommand extends CommandGroup {
 
     @Override
     void run(Subjects registry, Output out) {
+      String found = registry.version(subject, OptionalInt.empty()).subject();
       List<SubjectVersion> versions =
-          registry.versions(subject).stream()
-              .map(each -> registry.version(subject, OptionalInt.of(each)))
+          registry.versions(found).stream()
+              .map(each -> registry.version(found, OptionalInt.of(each)))
               .toList();
-      Description view = new Description(subject, registry.level(Optional.of(subject)), versions);
-      Table table = new Table(">VERSION", ">ID", "TYPE", "REFERENCES");
+      Description view = new Description(found, registry.level(Optional.of(found)), versions);
+      Table table = new Table(">VERSION", ">ID", "TYPE", "REFERENCES", "CONTRACT");
       for (SubjectVersion each : versions) {
         List<String> references =
             each.references().stream()
                 .map(it -> it.name() + "=" + it.subject() + ":" + it.version())
                 .toList();
-        table.add(each.version(), each.id(), each.type(), references);
+        table.add(each.version(), each.id(), each.type(), references, each.contract().parts());
       }
       out.show(
           view,
           () -> {
-            out.line("%s has the compatibility level %s.".formatted(subject, view.level()));
+            if (!found.equals(subject)) {
+              out.line("%s stands for %s.".formatted(subject, found));
+            }
+            out.line("%s has the compatibility level %s.".formatted(found, view.level()));
             out.line(table);
           });
     }
@@ -128,13 +133,25 @@ public final class SchemasCommand extends CommandGroup {
     @Option(names = "--id", paramLabel = "N", description = "A schema's ID, instead of a subject.")
     private @Nullable Integer id;
 
+    @Option(
+        names = "--context",
+        paramLabel = "CONTEXT",
+        description = "With --id: the context that has the ID, such as .eu.")
+    private @Nullable String context;
+
     @Override
     void run(Subjects registry, Output out) {
+      if (context != null && id == null) {
+        throw new InvalidArgumentException(
+            "The option --context needs --id. A subject names its context, as in"
+                + " :.eu:orders-value.");
+      }
       if (subject != null && id == null) {
         SubjectVersion found = registry.version(subject, number(version));
         out.show(found, () -> print(found.text(), out));
       } else if (subject == null && id != null && version == null) {
-        SchemaText found = registry.byId(new SchemaId.Numeric(id));
+        SchemaText found =
+            registry.byId(id, Optional.ofNullable(context).map(SchemaContext::named));
         out.show(
             new OfId(id, found.type(), found.references(), found.schema()),
             () -> print(found, out));
@@ -212,7 +229,7 @@ public final class SchemasCommand extends CommandGroup {
                         isCompatible ? "compatible" : "not compatible",
                         file.subject(),
                         verdict.level()));
-            if (!verdict.hasVersions()) {
+            if (isCompatible && !verdict.hasVersions()) {
               out.line("That subject has no versions, so nothing was compared. Is its name right?");
             }
             verdict.problems().forEach(problem -> out.line("- " + problem));

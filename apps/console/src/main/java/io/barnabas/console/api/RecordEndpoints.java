@@ -10,6 +10,7 @@ import io.barnabas.admin.records.ScanPage;
 import io.barnabas.admin.records.ScanRequest;
 import io.barnabas.admin.records.ScanRequest.Order;
 import io.barnabas.admin.schemas.FieldFormat;
+import io.barnabas.admin.schemas.SchemaContext;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.console.endpoint.Caller;
@@ -41,6 +42,7 @@ final class RecordEndpoints {
       List<String> field,
       Optional<FieldFormat> keyFormat,
       Optional<FieldFormat> valueFormat,
+      Optional<String> context,
       Optional<Order> order,
       @Endpoint.LongText Optional<String> cursor,
       OptionalInt max,
@@ -58,7 +60,8 @@ final class RecordEndpoints {
       List<String> contains,
       List<String> field,
       Optional<FieldFormat> keyFormat,
-      Optional<FieldFormat> valueFormat) {
+      Optional<FieldFormat> valueFormat,
+      Optional<String> context) {
     private ScanRequest request(Order order) {
       return new ScanRequest(
           topic,
@@ -118,7 +121,8 @@ final class RecordEndpoints {
             in.contains(),
             in.field(),
             in.keyFormat(),
-            in.valueFormat());
+            in.valueFormat(),
+            in.context());
     ScanRequest request = chosen.request(in.order().orElse(Order.OLDEST_FIRST));
     PageLimits limits =
         new PageLimits(
@@ -152,6 +156,7 @@ final class RecordEndpoints {
         RecordDecoder.of(
             chosen.keyFormat().orElse(FieldFormat.BYTES),
             chosen.valueFormat().orElse(FieldFormat.BYTES),
+            chosen.context().map(SchemaContext::named),
             caller.reports(),
             caller.memoryBytes(),
             caller.schemaHeap());

@@ -6,6 +6,7 @@ import io.barnabas.admin.schemas.SchemaText;
 import io.barnabas.admin.schemas.SubjectList;
 import io.barnabas.admin.schemas.SubjectView;
 import io.barnabas.admin.schemas.Subjects;
+import io.barnabas.admin.schemas.UnsupportedRecords;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.formats.schema.SchemaType;
@@ -48,6 +49,15 @@ final class SchemaEndpoints {
             Listing.class,
             SubjectList.class,
             SchemaEndpoints::list),
+        Endpoint.state(
+            "/subjects/unsupported",
+            "The records of _schemas that the built-in registry does not fully serve.",
+            Endpoint.NoInput.class,
+            UnsupportedRecords.class,
+            (caller, _) ->
+                new Subjects(caller.reports())
+                    .unsupported()
+                    .orElse(new UnsupportedRecords(0, List.of()))),
         Endpoint.state(
             "/subject",
             "A subject's versions, and one of them with its differences from another.",

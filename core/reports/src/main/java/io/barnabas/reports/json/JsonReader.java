@@ -2,6 +2,7 @@ package io.barnabas.reports.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -12,6 +13,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.io.StringWriter;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -123,6 +125,8 @@ final class JsonReader {
     Class<?> raw = rawType(type);
     if (in.currentToken() == JsonToken.VALUE_NULL && EMPTY.containsKey(raw)) {
       return EMPTY.get(raw);
+    } else if (raw == Json.Raw.class) {
+      return rawValue();
     } else if (raw.isRecord()) {
       return record(SHAPES.get(raw));
     } else if (raw == List.class) {
@@ -149,6 +153,14 @@ final class JsonReader {
         token == JsonToken.VALUE_STRING || (isNumber && token != null && token.isNumeric()),
         isNumber ? "a number" : "a string");
     return scalar(raw);
+  }
+
+  private Json.Raw rawValue() throws IOException {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(text)) {
+      out.copyCurrentStructure(in);
+    }
+    return new Json.Raw(text.toString());
   }
 
   /** The value of the current token's text, which may be a map's key. */

@@ -30,6 +30,7 @@ import io.barnabas.admin.explain.topic.ClientFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings;
 import io.barnabas.admin.explain.topic.SetAsideFindings;
 import io.barnabas.admin.explain.topic.TieringFindings;
+import io.barnabas.admin.schemas.UnsupportedRecords;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
@@ -132,6 +133,7 @@ public final class ClusterExplainer {
         .flatMap(it -> TieringFindings.failure(it, Times.nowMs()))
         .ifPresent(out::finding);
     out.findings(view.losses().findings());
+    UnsupportedRecords.finding(view.unsupportedSchemaRecords()).ifPresent(out::finding);
     out.findings(ofRunningNodes(view));
     // The failing tasks have the steps of mirrors too.
     MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()).stream()

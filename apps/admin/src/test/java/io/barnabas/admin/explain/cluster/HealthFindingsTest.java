@@ -78,6 +78,7 @@ class HealthFindingsTest {
             Optional.empty(),
             ClusterTasks.NONE,
             RecordLosses.NONE,
+            0,
             List.of());
     return new HealthFindings(view, new BrokerStates(List.of(), List.of()), reports, replicas)
         .all();

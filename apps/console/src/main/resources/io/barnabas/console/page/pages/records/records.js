@@ -1,4 +1,4 @@
-// The tab "Records" of a topic. Its address holds the order, the range and the filters.
+// The tab "Records" of a topic. Its address holds the order, the range, the filters and the registry's context.
 import {
   Button, CheckField, Empty, FormRow, Meter, Notice, Segments, SelectField, Table, TextField, Toolbar,
   big, download, format, html, useAction, useEffect, useOffers, useQuery, useSession, useState,
@@ -54,7 +54,7 @@ function Records({ topic }) {
   const [isProducing, setProducing] = useState(false);
   const mayProduce = useOffers('WRITE');
   const order = Object.hasOwn(ORDERS, query.order) ? query.order : 'newest';
-  const formats = { keyFormat: formatOf(query.keyFormat), valueFormat: formatOf(query.valueFormat) };
+  const formats = { keyFormat: formatOf(query.keyFormat), valueFormat: formatOf(query.valueFormat), context: query.context || undefined };
   const formatField = (name) => ({ value: formats[name], options: FORMATS, onChange: (next) => setQuery({ [name]: next === 'schema' ? '' : next }) });
   const chosen = { ...selection(query, order), ...formats };
   const scan = useScan(topic, { ...chosen, order: ORDERS[order] }, restarts);

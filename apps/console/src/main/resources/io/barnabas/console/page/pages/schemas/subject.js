@@ -21,7 +21,7 @@ export function SubjectPage({ subject, tab }) {
   <//>`;
 }
 
-function Versions({ versions, shown, indented, against, changes }) {
+function Versions({ subject, versions, shown, indented, indentedContract, against, changes }) {
   const [, setQuery] = useQuery();
   const options = versions.toReversed().map((each) => [String(each), each === versions.at(-1) ? `${each} (latest)` : String(each)]);
   const references = shown.references.map(
@@ -39,18 +39,19 @@ function Versions({ versions, shown, indented, against, changes }) {
         onChange=${(next) => setQuery({ against: next })}
       />`}
     <//>
-    <${Facts} items=${[['Schema ID', shown.id], references.length > 0 && ['References', references]]} />
+    <${Facts} items=${[shown.subject !== subject && ['Stands for', html`<${SubjectLink} subject=${shown.subject} />`], ['Schema ID', shown.id], references.length > 0 && ['References', references]]} />
     <${Columns}>
       <${Section} title="Version ${shown.version}"><${SchemaText} text=${indented} /><//>
       <${Section} title=${against === null ? 'Changes' : `Changes from version ${against}`}>
         ${against === null ? html`<div class="card"><${Empty}>There is no earlier version.<//></div>` : html`<${Changes} lines=${changes} />`}
       <//>
-    <//>`;
+    <//>
+    ${indentedContract && html`<${Section} title="Metadata and rules"><${SchemaText} text=${indentedContract} /><//>`}`;
 }
 
 /** Begins with the shown version. The outcome goes away with the next edit, because it is no longer true. */
-function Trial({ subject, shown, indented }) {
-  const [draft, setDraft] = useState({ subject, type: shown.type, schema: indented, references: shown.references });
+function Trial({ shown, indented }) {
+  const [draft, setDraft] = useState({ subject: shown.subject, type: shown.type, schema: indented, references: shown.references });
   const [tried, setTried] = useState({});
   const trying = useAction(async () => setTried({ draft, result: await send('POST', 'subject/trial', { body: draft }) }));
   const setReferences = (references) => setDraft({ ...draft, references });

@@ -1,7 +1,9 @@
-import { Empty, Filter, Loaded, Page, Pager, Table, Toolbar, html, pageOf, useApi, useQuery } from '../../kit.js';
+import { Empty, Filter, Loaded, Notice, Page, Pager, Table, Toolbar, format, html, pageOf, useApi, useQuery } from '../../kit.js';
+import { visible } from '../records/bytes.js';
 import { SCHEMA_TYPES, SubjectLink } from './parts.js';
 
 const PAGE_SIZE = 50;
+const MAX_UNSUPPORTED_SHOWN = 5;
 /** Each row is a request to the registry, which may be an outside one. */
 const POLLING = { everyMs: 15_000, slowestMs: 60_000, keep: true };
 
@@ -11,6 +13,18 @@ const COLUMNS = [
   { key: 'version', title: 'Latest version', numeric: true },
   { key: 'id', title: 'Schema ID', numeric: true },
 ];
+
+function Unsupported() {
+  const { data } = useApi('subjects/unsupported', {}, POLLING);
+  if (!data || Number(data.count) === 0) return null;
+  return html`<${Notice} tone="warn">
+    The registry does not fully serve ${format.count(Number(data.count), 'record')} of <code>_schemas</code>.${' '}
+    <code>barnabas schemas unsupported</code> has the details.
+    <ul>
+      ${data.records.slice(0, MAX_UNSUPPORTED_SHOWN).map(({ offset, reason }) => html`<li key=${offset}>Offset ${offset}: ${visible(reason)}</li>`)}
+    </ul>
+  <//>`;
+}
 
 export function SubjectsPage() {
   const [query] = useQuery();
@@ -28,6 +42,7 @@ export function SubjectsPage() {
     <//>`;
   }
   return html`<${Page} title="Schemas">
+    <${Unsupported} />
     <${Toolbar}><${Filter} label="Filter subjects" /><//>
     <${Loaded} from=${list}>
       ${({ subjects, total }) => html`<${Table}
