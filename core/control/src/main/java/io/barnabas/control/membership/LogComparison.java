@@ -68,7 +68,7 @@ public final class LogComparison {
     if (candidates.isEmpty() || !(candidates.size() > 1 || areAllIn || isTimeUp)) {
       return List.of();
     }
-    List<Integer> best = withNewestRecord(candidates, logs);
+    List<Integer> best = withNewestRecord(partition, candidates, logs);
     ReplicaLog bestLog = log(logs, best.getFirst());
     // Another replica may have records of a later epoch in place of committed ones. It is known to
     // have all that the best candidate has only if it continues the same epoch. With an earlier
@@ -81,7 +81,7 @@ public final class LogComparison {
             .filter(broker -> log(logs, broker).endOffset() > bestLog.endOffset())
             .filter(broker -> log(logs, broker).startOffset() >= bestLog.startOffset())
             .toList();
-    return longer.isEmpty() ? best : withNewestRecord(longer, logs).subList(0, 1);
+    return longer.isEmpty() ? best : withNewestRecord(partition, longer, logs).subList(0, 1);
   }
 
   /**
@@ -108,7 +108,9 @@ public final class LogComparison {
         longEnough.stream()
             .filter(broker -> log(logs, broker).highWatermark() >= proved.orElseThrow())
             .toList();
-    return withNewestRecord(committed.isEmpty() && areAllIn ? longEnough : committed, logs).stream()
+    return withNewestRecord(
+            partition, committed.isEmpty() && areAllIn ? longEnough : committed, logs)
+        .stream()
         .limit(1)
         .toList();
   }
@@ -137,7 +139,7 @@ public final class LogComparison {
       return Optional.empty();
     }
     List<Integer> reported = partition.replicas().stream().filter(logs::containsKey).toList();
-    return withNewestRecord(reported, logs).stream()
+    return withNewestRecord(partition, reported, logs).stream()
         .min(
             Comparator.comparing((Integer broker) ->
                     log(logs, broker).isDamaged() || partition.needsRepair(broker))
@@ -157,14 +159,37 @@ public final class LogComparison {
   }
 
   /** Those of some brokers whose logs end with the newest record, in their order. */
-  static List<Integer> withNewestRecord(List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
+  static List<Integer> withNewestRecord(
+      PartitionImage partition, List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
+    List<Integer> current = withoutOnlyDeletedRecords(partition, brokers, logs);
     Optional<EpochEnd> newest =
-        brokers.stream()
+        current.stream()
             .map(broker -> log(logs, broker))
             .max(ReplicaLog.BY_NEWEST_RECORD)
             .map(ReplicaLog::readableEnd);
-    return brokers.stream()
+    return current.stream()
         .filter(broker -> newest.equals(Optional.of(log(logs, broker).readableEnd())))
+        .toList();
+  }
+
+  /**
+   * Leaves out the logs that end at or before an emptied log of the ISR or the ELR, and have missed
+   * its deletion. An emptied log has no leader epoch, so it would seem older than all of those.
+   */
+  private static List<Integer> withoutOnlyDeletedRecords(
+      PartitionImage partition, List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
+    long deletedBelow =
+        brokers.stream()
+            .filter(partition::isReliedOn)
+            .map(broker -> log(logs, broker))
+            .filter(log -> log.startOffset() == log.endOffset())
+            .mapToLong(ReplicaLog::endOffset)
+            .max()
+            .orElse(0);
+    return brokers.stream()
+        .filter(broker ->
+            log(logs, broker).endOffset() > deletedBelow
+                || log(logs, broker).startOffset() == deletedBelow)
         .toList();
   }
 
