@@ -134,7 +134,9 @@ final class WatchedPartition {
     if (replica.role() instanceof Role.Leader && progress.loss != Loss.NONE) {
       checkLeaderAfterLoss(progress);
     }
-    checkAgreement(progress);
+    if (!isLeadersLossUnknown()) {
+      checkAgreement(progress);
+    }
     checkInSync();
   }
 
@@ -192,20 +194,22 @@ final class WatchedPartition {
     }
   }
 
+  /** A log is not read during its maintenance, so what a new leader has lost may show late. */
+  private boolean isLeadersLossUnknown() {
+    Progress leader = metadata.map(partition -> replicas.get(partition.leader())).orElse(null);
+    return leader != null
+        && leader.loss != Loss.NONE
+        && leader.replica.role().leaderEpoch() < metadata.orElseThrow().leaderEpoch();
+  }
+
   /** Any replica in the ISR or the ELR may be elected, so each needs all committed batches. */
   private void checkInSync() {
-    if (metadata.isEmpty() || metadata.get().partitionEpoch() < newestPartitionEpoch) {
+    if (metadata.isEmpty()
+        || metadata.get().partitionEpoch() < newestPartitionEpoch
+        || isLeadersLossUnknown()) {
       return;
     }
     PartitionImage partition = metadata.get();
-    Progress leader = replicas.get(partition.leader());
-    // A log is not read during its maintenance, so it may not be known yet what the leader has
-    // lost.
-    if (leader != null
-        && leader.loss != Loss.NONE
-        && leader.replica.role().leaderEpoch() < partition.leaderEpoch()) {
-      return;
-    }
     CommittedLog log = committedIn(partition.leaderEpoch());
     for (Progress each : replicas.values()) {
       WatchedReplica replica = each.replica;
