@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.MirrorsImage.MirroredGroup;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;

@@ -1,6 +1,8 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.MirrorTopic.MirrorGap;
 import io.barnabas.metadata.MirrorTopic.OffsetChoice;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

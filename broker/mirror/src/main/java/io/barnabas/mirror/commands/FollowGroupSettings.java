@@ -7,7 +7,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
-import io.barnabas.metadata.MirroredGroup;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.metadata.settings.GroupSettings;

@@ -5,7 +5,7 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.MirroredGroup;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup;
 import io.barnabas.metadata.ReleaseLevels;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorTopic.OffsetChoice;
-import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
 import io.barnabas.mirror.control.LocalGroups.Position;
 import io.barnabas.mirror.control.OffsetHistory.Checkpoint;
 import io.barnabas.reports.mirror.MirrorPartition;

@@ -1,8 +1,8 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.MirrorTopic;
-import io.barnabas.metadata.MirroredGroup;
-import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
 import io.barnabas.mirror.commands.StoreGroupOffsets;
 import io.barnabas.mirror.control.OffsetHistory.Checkpoint;
 import io.barnabas.mirror.control.OffsetHistory.Progress;

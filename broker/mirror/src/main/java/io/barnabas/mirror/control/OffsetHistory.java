@@ -2,8 +2,8 @@ package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorTopic;
-import io.barnabas.metadata.MirroredGroup;
-import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
 import io.barnabas.world.Clock;
 import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.barnabas.mirror.control;
 
-import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
 import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.SortedMap;

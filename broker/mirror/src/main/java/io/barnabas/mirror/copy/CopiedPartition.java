@@ -1,8 +1,8 @@
 package io.barnabas.mirror.copy;
 
 import io.barnabas.log.LogView;
-import io.barnabas.metadata.MirrorGap;
 import io.barnabas.metadata.MirrorStop;
+import io.barnabas.metadata.MirrorTopic.MirrorGap;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.mirror.MirrorPartition;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorTopic;
-import io.barnabas.metadata.MirroredGroup.Offset;
+import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
 import io.barnabas.mirror.control.OffsetHistory.Progress;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
