@@ -51,21 +51,24 @@ record MissingSegments(
     return sentences;
   }
 
-  /** Retention accounts for a segment that has expired, unless its records are still there. */
+  /**
+   * Retention accounts for a segment that may have expired. If its records are still there, as
+   * after an interrupted deletion, it must have expired for certain.
+   */
   private boolean lacksOlder(TotalRetention retention, long nowMs) {
     long largestBytes =
         Stream.concat(listed(), chain.segments().stream())
             .mapToLong(RemoteSegment::sizeBytes)
             .max()
             .orElse(0);
-    long newerBytes =
-        chain.segments().stream().mapToLong(RemoteSegment::sizeBytes).sum()
-            + UNKNOWN_SEGMENTS * largestBytes;
+    long newerBytes = chain.segments().stream().mapToLong(RemoteSegment::sizeBytes).sum();
+    long unknownBytes = UNKNOWN_SEGMENTS * largestBytes;
     return listed()
             .filter(it -> it.endOffset() <= chain.startOffset())
-            .anyMatch(it ->
-                found.getOrDefault(it.id(), FoundUpload.NOTHING).hasLog()
-                    || !retention.hasExpired(it, newerBytes, nowMs))
+            .anyMatch(it -> {
+              boolean hasLog = found.getOrDefault(it.id(), FoundUpload.NOTHING).hasLog();
+              return !retention.hasExpired(it, newerBytes + (hasLog ? 0 : unknownBytes), nowMs);
+            })
         || broken()
             .map(SegmentId::baseOffset)
             .anyMatch(base -> base >= copied.range().endOffset() && base < chain.startOffset());

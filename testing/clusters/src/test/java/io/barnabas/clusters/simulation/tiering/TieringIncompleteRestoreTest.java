@@ -163,6 +163,20 @@ class TieringIncompleteRestoreTest {
         });
   }
 
+  @Test
+  void anExpiredSegmentWhoseDeletionWasInterruptedIsNotMissing() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old, Map.of("retention.ms", "6000"));
+          TieringCluster cluster = replace(old);
+          remove(old, 2, 3);
+          cluster.sleep(6_000);
+          assertThat(cluster.client().restore(source, true).notes()).isEmpty();
+        });
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSourceThatLivedOnIsAdoptedLaterAndKeepsWhatWasNotRestored(boolean adoptsAtFirst) {
