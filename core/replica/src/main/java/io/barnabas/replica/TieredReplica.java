@@ -27,6 +27,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Joins a replica's log with its partition's records in tiered storage. The log's own start is the
@@ -145,12 +146,14 @@ public final class TieredReplica implements RemotePrefix {
     if (take(leaderEpoch, range)) {
       return;
     }
-    LOG.warn(
-        "{} ends at offset {} and lacks records that are in tiered storage, as after an unclean"
-            + " election or a restore. It is truncated fully and continues at offset {}",
-        log.id(),
-        log.view().logEndOffset(),
-        range.endOffset());
+    // After a restore every log is empty, and nothing is lost.
+    LOG.atLevel(log.view().logEndOffset() == 0 ? Level.INFO : Level.WARN)
+        .log(
+            "{} ends at offset {} and lacks records that are in tiered storage, as after an unclean"
+                + " election or a restore. It is truncated fully and continues at offset {}",
+            log.id(),
+            log.view().logEndOffset(),
+            range.endOffset());
     try {
       log.truncateFullyAndStartAt(
           range.endOffset(),

@@ -67,7 +67,7 @@ final class CheckCommand extends ClientCommand.WithAdmin {
     }
     MirrorText.printLeftOut(check.leftOut(), out);
     out.line(
-        "Never copied: replication factors, brokers' and groups' settings, transactional ids,"
+        "Never copied: replication factors, brokers' settings, transactional ids,"
             + " delegation tokens, and topics and groups that the source hides from this user.");
     check.warnings().forEach(warning -> out.line("Warning: " + warning));
     check.problems().forEach(problem -> out.line("Problem: " + problem));

@@ -121,7 +121,8 @@ final class BucketRestore {
         sources.stream().filter(each -> name.map(each.name()::equals).orElse(true)).toList();
     if (named.size() != 1) {
       throw new AdminException(
-          "Choose one of the bucket's clusters with --source: %s."
+          ("Choose one of the bucket's clusters with --source: %s. If one was restored from"
+                  + " another, choose the newer one.")
               .formatted(Amounts.list(sources.stream().map(Source::name).toList())));
     }
     return named.getFirst();
@@ -215,7 +216,7 @@ final class BucketRestore {
         "No topic was restored.");
     outcome.notes().forEach(out::line);
     if (outcome.hasSchemas()) {
-      out.line("Restored the schemas with their IDs.");
+      out.line("Restored the schemas of the last backup with their IDs. Import later ones.");
     }
     out.line(
         "Restored %s, %s and the offsets of %s from %s."
