@@ -9,11 +9,14 @@ import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaType;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.avro.Schema.Parser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -222,5 +225,25 @@ class AvroVersionsTest {
     assertThat(reading(record("R", field("u", union), field("n", "'int'", "0")), before)).isEmpty();
     assertThat(reading(record("R", field("u", changed)), before))
         .isEqualTo("INVALID_DEFAULT_VALUE A.x");
+  }
+
+  @Test
+  void aWrongDefaultInAnEarlierBranchDoesNotMatterAfterAFieldThatIsMissing() throws IOException {
+    String address =
+        field("to", "[" + record("Address", field("city", "'string'")) + ",'null']", "null");
+    String events =
+        record("Shipped", field("order", "'long'"), address)
+            + ","
+            + record("SignedIn", field("user", "'long'"));
+    String before = "[" + events + "]";
+    String after = "[" + events + "," + record("SignedOut") + "]";
+    new AvroRoundTrip(new SplittableRandom(0)).check(theirs(after), theirs(before));
+    assertThat(reading(after, before)).isEmpty();
+    assertThat(reading(after.replace("order", "user"), before.replace("order", "user")))
+        .isEqualTo("INVALID_DEFAULT_VALUE Shipped.to");
+  }
+
+  private static org.apache.avro.Schema theirs(String text) {
+    return new Parser().parse(text.replace('\'', '"'));
   }
 }

@@ -263,7 +263,10 @@ final class JavaResolution {
     return Optional.empty();
   }
 
-  /** Schedules the parts that two types of one kind share, or returns an unreadable default. */
+  /**
+   * Schedules the parts that two types of one kind share, or returns an unreadable default. The
+   * reader builds no defaults after the first missing field that has none.
+   */
   private Optional<Field> tryParts(Schema reader, Schema writer, Deque<Pair> due) {
     if (reader.getType() != Schema.Type.RECORD) {
       AvroTypes.parts(reader).forEach(it -> schedule(due, it, AvroTypes.parts(writer).getFirst()));
@@ -271,11 +274,14 @@ final class JavaResolution {
     }
     Map<String, Field> sources = sources(writer);
     steps.take(reader.getFields().size());
+    boolean buildsDefaults = true;
     for (Field field : reader.getFields()) {
       Field source = sources.get(field.name());
       if (source != null) {
         schedule(due, field.schema(), source.schema());
-      } else if (defaults.isWrong(field)) {
+      } else if (!field.hasDefaultValue()) {
+        buildsDefaults = false;
+      } else if (buildsDefaults && defaults.isWrong(field)) {
         return Optional.of(field);
       }
     }
