@@ -286,6 +286,19 @@ class JsonCompatibilityTest {
     assertThat(problems(numbers, integers)).isEqualTo("TOO_COMPLEX the top");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {"'required':['%s'] | 500000", "'properties':{'%s':{}} | 49000"})
+  void comparingALongNameCountsAsManySteps(String keyword, int length) {
+    String cases = repeat(1_000_000_000 / length, i -> "{'minItems':%s}".formatted(i + 1));
+    String shared = keyword.formatted("x".repeat(length));
+    Schema writer = json("{%s,'anyOf':[%s]}".formatted(shared, cases));
+    assertThat(problems(json("{%s,'minItems':1}".formatted(shared)), writer))
+        .isEqualTo("TOO_COMPLEX the top");
+  }
+
   private static String repeat(int count, IntFunction<String> element) {
     return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
   }

@@ -45,6 +45,9 @@ final class Conjunction {
   /** The limit for the sizes of all conjunctions that are in use at once. It is about 1 MiB. */
   static final int MAX_SIZE = 30_000;
 
+  /** Finding a name in a set or among properties compares all of its characters. */
+  private static final int NAME_CHARACTERS_PER_STEP = 256;
+
   private static final Set<JsonType> ALL_TYPES = Set.of(JsonType.values());
 
   private final SchemaGraph graph;
@@ -310,7 +313,10 @@ final class Conjunction {
     Set<String> names = new LinkedHashSet<>();
     for (JsonNode list : all("required")) {
       steps.take(list.size() / 4);
-      list.forEach(name -> names.add(name.asText()));
+      for (JsonNode name : list) {
+        steps.take(name.asText().length() / NAME_CHARACTERS_PER_STEP);
+        names.add(name.asText());
+      }
     }
     return names;
   }
@@ -328,6 +334,7 @@ final class Conjunction {
   List<JsonNode> property(String name) {
     List<JsonNode> schemas = new ArrayList<>();
     for (JsonNode part : parts()) {
+      steps.take(name.length() / NAME_CHARACTERS_PER_STEP);
       boolean isAdditional = !part.path("properties").has(name);
       schemas.add(part.path("properties").path(name));
       for (Map.Entry<String, JsonNode> pattern : part.path("patternProperties").properties()) {
