@@ -5,6 +5,7 @@ import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.mirror.control.LocalGroups.Position;
 import io.barnabas.mirror.control.OffsetHistory.Checkpoint;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -89,18 +90,42 @@ final class ForcedOffsets {
     if (checkpoints.isEmpty()) {
       return Optional.empty();
     }
+    noteTopicsLeftOut(checkpoints.getFirst(), leaders);
     try {
       // A group's first offsets may have been copied in a round that has made no checkpoint.
       Set<String> groups = new TreeSet<>(local.list(/* hasHadMembers= */ false));
       checkpoints.forEach(each -> groups.addAll(each.groups().keySet()));
       for (String group : groups) {
-        moveBack(group, checkpoints, isComplete, topics, leaders);
+        try {
+          moveBack(group, checkpoints, isComplete, topics, leaders);
+        } catch (LocalGroups.RefusedException e) {
+          note(group, " could not move it back. " + e.getMessage() + ADVICE);
+        }
       }
       return Optional.empty();
     } catch (IOException e) {
+      if (!ReleaseLevels.hasMirrorMemory(leaders.image())) {
+        // At this level, the operator could not end a wait with --keep-offsets.
+        note("", " could not move all groups back. " + e.getMessage() + ADVICE);
+        return Optional.empty();
+      }
       return Optional.of(
           "A group cannot be moved back yet. %s To promote without that, add --keep-offsets."
               .formatted(e.getMessage()));
+    }
+  }
+
+  /** A later promotion of these topics moves no group back in the topics that are writable. */
+  private void noteTopicsLeftOut(Checkpoint chosen, LeaderReports leaders) {
+    List<String> behind =
+        chosen.awaited().keySet().stream()
+            .flatMap(id -> leaders.image().mirrors().topic(id).stream())
+            .filter(topic -> !topic.isForced())
+            .map(MirrorTopic::name)
+            .sorted()
+            .toList();
+    if (!behind.isEmpty() && !chosen.groups().isEmpty()) {
+      note("", " has left out lagging topics, such as %s.".formatted(behind.getFirst()) + ADVICE);
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
@@ -78,6 +79,15 @@ final class LocalGroups {
     UNCHANGED,
     MOVED,
     HAS_MEMBERS
+  }
+
+  /** A coordinator's error that a retry would not end. */
+  static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    RefusedException(String message) {
+      super(message);
+    }
   }
 
   private final TargetCluster target;
@@ -384,10 +394,12 @@ final class LocalGroups {
   }
 
   private static void check(short errorCode) throws IOException {
-    if (errorCode != 0) {
-      throw new IOException(
-          "Its coordinator in this cluster responded with %s."
-              .formatted(Errors.forCode(errorCode)));
+    Errors error = Errors.forCode(errorCode);
+    if (error != Errors.NONE) {
+      String reason = "Its coordinator in this cluster responded with %s.".formatted(error);
+      throw error.exception() instanceof RetriableException
+          ? new IOException(reason)
+          : new RefusedException(reason);
     }
   }
 }

@@ -57,7 +57,8 @@ final class OffsetCheckpoints {
     topics.forEach((id, topic) -> {
       SourceMetadata.Topic there = metadata.topics().get(topic.name());
       // A topic that is deleted at the source gets no more output, so no group waits for it.
-      if (there != null && topic.isCopyOf(there.id())) {
+      // If it is created again, it has no end offsets here, and its new output is never reached.
+      if (there != null) {
         List<TopicPartition> ids = LeaderReports.ids(topic.name(), there.partitions().size());
         ends.put(
             id,

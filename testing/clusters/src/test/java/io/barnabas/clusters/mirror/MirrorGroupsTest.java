@@ -11,6 +11,7 @@ import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.MirroredPair;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.fixtures.TransactionalClient;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.MirrorStatus.Kind;
@@ -19,6 +20,7 @@ import io.barnabas.metadata.MirrorStop;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorTopic.OffsetChoice;
 import io.barnabas.metadata.MirrorTopic.Phase;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.mirror.commands.MirrorRequest;
 import java.io.IOException;
@@ -27,6 +29,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -283,6 +289,95 @@ class MirrorGroupsTest {
               .filteredOn(note -> note.sentence().contains("could not move it back"))
               .extracting(Note::subject)
               .containsExactly(GROUP);
+        });
+  }
+
+  @Test
+  void belowLevelFourAForcedPromotionDoesNotWaitForTheCoordinatorAndSaysSo() {
+    MirroredPair.run(
+        10,
+        3,
+        Map.of("offsets.topic.replication.factor", "1", "barnabas.version.raise.delay.ms", "-1"),
+        pair -> {
+          short level = ReleaseLevels.MIRROR_MEMORY - 1;
+          apply(pair.target(), new MetadataRecord.FeatureLevelSet(Features.RELEASE, level));
+          copyApplication(pair);
+          loseSource(pair);
+          int controller = pair.target().controller();
+          int coordinator = pair.coordinator(pair.target());
+          assertThat(coordinator).as("only this controller has offsets").isNotEqualTo(controller);
+          pair.target().kill(coordinator);
+          pair.passSeconds(20);
+          force(pair, TOPIC, OUTPUT);
+
+          assertThat(pair.notes(Kind.GROUP))
+              .anyMatch(note -> note.sentence().contains("could not move all groups back"));
+        });
+  }
+
+  @Test
+  void aGroupWhoseOffsetsAreRefusedHereIsNamedAndHoldsUpNoForcedPromotion() {
+    MirroredPair.run(
+        13,
+        1,
+        Map.of("offset.metadata.max.bytes", "4"),
+        pair -> {
+          var offset = new OffsetCommitRequestPartition().setCommittedMetadata("too long here");
+          var topic = new OffsetCommitRequestTopic().setName(TOPIC).setPartitions(List.of(offset));
+          MirroredPair.call(
+              pair.source(),
+              pair.coordinator(pair.source()),
+              9,
+              new OffsetCommitRequestData().setGroupId("audit").setTopics(List.of(topic)),
+              OffsetCommitResponseData.class);
+          outrunTheOutput(pair);
+          loseSource(pair);
+          force(pair, TOPIC, OUTPUT);
+
+          assertThat(pair.committed(GROUP)).isEqualTo("2@0");
+          assertThat(pair.notes(Kind.GROUP))
+              .filteredOn(note -> note.sentence().contains("could not move it back"))
+              .extracting(Note::subject)
+              .containsExactly("audit");
+        });
+  }
+
+  @Test
+  void aPromotionThatLeavesALaggingTopicOutSaysThatItsWritersMaySkipInput() {
+    MirroredPair.run(
+        15,
+        1,
+        pair -> {
+          outrunTheOutput(pair);
+          loseSource(pair);
+          force(pair, TOPIC);
+
+          assertThat(pair.notes(Kind.GROUP))
+              .filteredOn(note -> note.sentence().contains("may skip input"))
+              .singleElement()
+              .matches(note -> note.sentence().contains(OUTPUT));
+        });
+  }
+
+  @Test
+  void outputInATopicThatTheSourceHasCreatedAgainIsMissing() {
+    MirroredPair.run(
+        14,
+        1,
+        pair -> {
+          copyApplication(pair);
+          try (TestClient client = pair.source().client(pair.source().controller())) {
+            Requests.deleteTopic(client, OUTPUT);
+            Uuid output = pair.source().createTopic(OUTPUT, 1, 1);
+            pair.passSeconds(12);
+            assertThat(Requests.produce(client, output, 0, -1, 10)).isEqualTo(Errors.NONE);
+          }
+          pair.commit(pair.source(), GROUP, 4, 0);
+          pair.awaitCommitted(GROUP, "4@0");
+          loseSource(pair);
+          force(pair, TOPIC, OUTPUT);
+
+          assertThat(pair.committed(GROUP)).isEqualTo("2@0");
         });
   }
 

@@ -207,6 +207,7 @@ final class MovedGroup {
     return target.nodes().newest().mirrors().status(MirrorTarget.NAME).notes().stream()
         .filter(note -> note.subject().isEmpty() || note.subject().equals(NAME))
         .map(MirrorStatus.Note::sentence)
+        .filter(it -> !it.contains("has left out lagging topics"))
         .anyMatch(
             it -> it.contains("may skip input") || it.startsWith(MirrorStatus.COMMITTED_HERE));
   }
