@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
     description = {
       "Take the bucket over after a restore of older disks.",
       "A cluster neither writes nor deletes in the bucket if another one with copies of the same"
-          + " disks has used it since. Claim it only if that cluster is gone for good."
+          + " disks has used it since. Claim it only if that cluster is gone for good, or if this"
+          + " one has its own copy of the bucket."
     })
 final class ClaimCommand extends ClientCommand.WithReports {
   private static final int POLL_MS = 500;
@@ -60,7 +61,9 @@ final class ClaimCommand extends ClientCommand.WithReports {
     out.line(
         "To get that cluster's newer records, first run 'barnabas restore --from-bucket' on an"
             + " empty cluster.");
-    out.line("Nothing was changed. If that cluster is gone for good, add --execute.");
+    out.line(
+        "Nothing was changed. If that cluster is gone for good, or uses another bucket, add"
+            + " --execute.");
   }
 
   /** A new active controller does not know the claim, so each round repeats it. */

@@ -57,7 +57,7 @@ public final class OwnerCheck {
   /** A cluster that has written none for so many intervals may be gone. */
   private static final int MISSED_INTERVALS = 3;
 
-  /** The metadata's tokens at this process's first check. */
+  /** The metadata's tokens at the end of this process's first check, which may have been slow. */
   private record FirstCheck(List<OwnerToken> known, long atNanos) {}
 
   private final TieringNode node;
@@ -117,7 +117,7 @@ public final class OwnerCheck {
             Futures.within(node.world(), QUORUM_TIMEOUT_MS, node.controller().readBarrier()));
       }
       List<OwnerToken> known = OwnerToken.knownIn(node.image());
-      first = first.or(() -> Optional.of(new FirstCheck(known, nowNanos)));
+      first = first.or(() -> Optional.of(new FirstCheck(known, clock.nanoTime())));
       ownership.set(verdict(stored, known, nowNanos));
       return stored;
     } catch (IOException e) {

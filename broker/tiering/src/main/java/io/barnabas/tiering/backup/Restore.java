@@ -206,6 +206,11 @@ final class Restore {
     }
     hasSchemas = refusal.isEmpty();
     refusal.ifPresent(reason -> missing.add("The schemas are NOT restored: " + reason));
+    if (metadata.hasSchemas().isEmpty()) {
+      notes.add(
+          "The source last ran an earlier release, which did not back up schemas, so the newer"
+              + " ones may be missing. Import them with their IDs.");
+    }
   }
 
   private void noteLackOfSchemas() {

@@ -39,8 +39,8 @@ public final class BucketOwnership {
   public record Foreign(OwnerToken token, long sinceNanos) implements Verdict {
     public String reason() {
       return ("Another cluster with copies of the same disks has used the bucket until %s, so this"
-              + " one neither writes nor deletes there. If that cluster is gone for good, run"
-              + " 'barnabas tiering claim'. Otherwise give this one its own copy of the bucket")
+              + " one neither writes nor deletes there. If that cluster is gone for good, or once"
+              + " this one has its own copy of the bucket, run 'barnabas tiering claim'")
           .formatted(Instant.ofEpochMilli(token.timeMs()).truncatedTo(ChronoUnit.SECONDS));
     }
   }

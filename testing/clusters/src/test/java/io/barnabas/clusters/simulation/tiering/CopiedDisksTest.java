@@ -240,6 +240,25 @@ class CopiedDisksTest {
   }
 
   @Test
+  void aSlowFirstListingDoesNotShortenTheWaitForAnOriginalsToken() {
+    RunEnd end =
+        world.run(() -> {
+          DirectoryCopy files = fillAndCopy();
+          List<String> tokens = keys("/owner-");
+          world.bucket().hold((_, key) -> key.contains("/owner-"));
+          try (Standalone _ = new Standalone("copy", Optional.of(files))) {
+            sleep(3 * BACKUP_MS);
+            world.bucket().hold(SimulatedBucket.Requests.NONE);
+            sleep(BACKUP_MS);
+            assertThat(keys("/owner-")).isEqualTo(tokens);
+            sleep(3 * BACKUP_MS);
+            assertThat(keys("/owner-")).isNotEqualTo(tokens);
+          }
+        });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
   void aBucketWithoutTokensAsOfAnEarlierReleaseNeedsNoClaim() {
     RunEnd end =
         world.run(() -> {

@@ -13,11 +13,14 @@ import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.schemas.SchemaResponse;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
+import io.barnabas.tiering.format.ChecksumFrame;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.world.simulated.SimulatedBucket;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -25,6 +28,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -220,6 +224,37 @@ class RestoredSchemasTest {
           assertThat(outcome.isIncomplete()).isTrue();
           assertThat(outcome.notes()).anyMatch(it -> it.startsWith("The schemas are NOT restored"));
           assertThat(register(cluster, "new")).isGreaterThan(2);
+        });
+  }
+
+  /** Takes the statement on schemas out of a backup of the metadata. Level 3 wrote none. */
+  private static byte[] asOfEarlierRelease(String key, byte[] stored) {
+    byte[] backup = Arrays.copyOfRange(stored, 1, stored.length - Integer.BYTES);
+    byte[] changed =
+        new String(backup, StandardCharsets.ISO_8859_1)
+            .replace("backup.has.schemas", "backup.unknown.key")
+            .getBytes(StandardCharsets.ISO_8859_1);
+    return Utils.toArray(ChecksumFrame.write(key, changed.length, out -> out.put(changed)));
+  }
+
+  @Test
+  void theSchemasOfASourceThatWentBackToAnEarlierReleaseAreReportedAsOutdated() {
+    script(
+        1,
+        REGISTRY,
+        old -> {
+          String source = fill(old);
+          destroy(old);
+          old.bucket()
+              .objects()
+              .replaceAll(
+                  (key, it) -> key.contains("/metadata/") ? asOfEarlierRelease(key, it) : it);
+          TieringCluster cluster = old.startOther(1, REGISTRY);
+
+          Outcome outcome = cluster.client().restore(source, true);
+
+          assertThat(decode(cluster)).hasSize(2);
+          assertThat(outcome.notes()).singleElement().asString().contains("may be missing");
         });
   }
 
