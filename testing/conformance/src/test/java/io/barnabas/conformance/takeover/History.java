@@ -239,7 +239,7 @@ final class History implements AutoCloseable {
     reassign(admin, name, replicas, running);
   }
 
-  /** Perhaps adds a replica. If Kafka stops next, none of its checkpoints covers the new copy. */
+  /** Perhaps adds a replica. If Kafka stops next, the new copy was never compacted by itself. */
   void addReplica(List<Integer> running) throws Exception {
     if (random.nextBoolean() && !Collections.disjoint(replicas, running)) {
       replicas = Stream.concat(replicas.stream(), someOf(running).stream()).distinct().toList();

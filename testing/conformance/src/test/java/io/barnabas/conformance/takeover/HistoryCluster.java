@@ -2,6 +2,7 @@ package io.barnabas.conformance.takeover;
 
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
+import io.barnabas.takeover.directory.KafkaDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,10 @@ final class HistoryCluster implements AutoCloseable {
   private final long seed;
   private final Random random;
   private final boolean hasControlledShutdown;
+
+  /** Otherwise a killed broker has none, as if all its replicas were newer than its checkpoint. */
+  private final boolean keepsRecoveryPoints;
+
   private final TakeoverCluster nodes;
   private final List<History> histories = new ArrayList<>();
   private final List<Integer> running = new ArrayList<>();
@@ -53,6 +58,7 @@ final class HistoryCluster implements AutoCloseable {
     this.seed = seed;
     random = History.random(~seed);
     hasControlledShutdown = random.nextBoolean();
+    keepsRecoveryPoints = random.nextBoolean();
     List<String> jvm =
         Stream.concat(
                 TakeoverCluster.SMALL_JVM.stream(),
@@ -67,9 +73,7 @@ final class HistoryCluster implements AutoCloseable {
   private Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>();
     settings.put("controlled.shutdown.enable", Boolean.toString(hasControlledShutdown));
-    boolean checkpointsOften = random.nextBoolean();
-    events.add(checkpointsOften ? "frequent recovery points" : "rare recovery points");
-    settings.put("log.flush.offset.checkpoint.interval.ms", checkpointsOften ? "2000" : "3600000");
+    settings.put("log.flush.offset.checkpoint.interval.ms", "2000");
     settings.put("log.flush.start.offset.checkpoint.interval.ms", "1000");
     settings.put("log.initial.task.delay.ms", "0");
     settings.put("log.retention.ms", "-1");
@@ -186,6 +190,10 @@ final class HistoryCluster implements AutoCloseable {
     if (kills) {
       nodes.node(id).kill();
       tearWrites(id);
+      if (!keepsRecoveryPoints) {
+        events.add("drop recovery points");
+        Files.deleteIfExists(nodes.data(id).resolve(KafkaDirectory.RECOVERY_POINTS));
+      }
     } else {
       nodes.node(id).stop();
     }
