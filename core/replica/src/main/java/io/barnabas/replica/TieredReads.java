@@ -56,6 +56,11 @@ final class TieredReads {
       }
     }
     ReplicaRead read = local.readLocal(role, spec);
+    if (epoch >= 0 && log.view().logStartOffset() != localStart) {
+      // Local retention has removed epochs meanwhile, so the comparison may have missed them.
+      read.close();
+      return read(role, spec);
+    }
     if (mayBeForgotten
         && role instanceof Role.Leader
         && read.divergingEpoch().filter(end -> end.endOffset() <= localStart).isPresent()) {
