@@ -42,6 +42,10 @@ public final class TwoPassCopy implements SimulatedFeature {
   private final Nodes nodes;
   private final List<Path> wrongFiles = new ArrayList<>();
   private Optional<SecondPass> awaited = Optional.empty();
+
+  /** The machine that has got the files of a first pass, until it has opened its directory. */
+  private Optional<String> mixedMachine = Optional.empty();
+
   private int done;
 
   public TwoPassCopy(Simulation run) {
@@ -58,15 +62,16 @@ public final class TwoPassCopy implements SimulatedFeature {
 
   /** A node renames its stamp when it has opened the directory, and before it opens any log. */
   private void see(WorldEvent event) {
-    if (awaited.isPresent()
+    if (mixedMachine.isPresent()
         && event instanceof WorldEvent.DiskChanged change
         && change.operation() == DiskOperation.RENAME
         && change.path().toString().startsWith(Nodes.DATA + "/stamp.")
-        && change.machine().equals(awaited.get().machine().name())) {
-      if (!awaited.get().machine().isCrashed()) {
+        && change.machine().equals(mixedMachine.get())) {
+      if (awaited.isPresent() && !awaited.get().machine().isCrashed()) {
         wrongFiles.addAll(awaited.get().wrongFiles());
       }
       awaited = Optional.empty();
+      mixedMachine = Optional.empty();
     }
   }
 
@@ -101,9 +106,12 @@ public final class TwoPassCopy implements SimulatedFeature {
         (_, machine) -> {
           // A mixed directory counts as after a crash. No replica may count as corrupt.
           nodes.injected(Fault.CRASH, node);
-          Optional<SecondPass> second = secondPass(node, machine, firstPass.keySet());
+          // Leftovers of an earlier copy would be taken for segments that must stay.
+          if (mixedMachine.isEmpty()) {
+            awaited = secondPass(node, machine, firstPass.keySet());
+          }
           addRemoved(machine.disk(), firstPass);
-          awaited = second;
+          mixedMachine = Optional.of(machine.name());
           done++;
         });
     if (endsInCrash) {
