@@ -22,7 +22,8 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
     String cause =
         switch (reason) {
           case TRUNCATED ->
-              "The source truncated its log to offset %s, and this copy ends at %s."
+              ("The source truncated its log to offset %s, and this copy ends at %s. Records that"
+                      + " the source has deleted may differ too.")
                   .formatted(sourceOffset, offset);
           case RECREATED -> "The topic was deleted and created again at the source.";
           case DELETED_BEFORE_COPIED ->
@@ -39,7 +40,7 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
                   .formatted(offset);
         };
     return cause
-        + " To copy the topic anew, delete it here. "
+        + " To copy the topic again, delete it here. "
         + (reason == Reason.MARKER_MISSED
             ? "To keep it and abort the transaction, promote it with --force --abort-unresolved."
             : "To keep it as it is, promote it with --force.");

@@ -180,10 +180,7 @@ final class MirroredPartition {
     }
     ReplicaContent copy = readCopy();
     note(copy);
-    long agreesTo =
-        stop == null
-            ? Long.MAX_VALUE
-            : stop.reason() == MirrorStop.Reason.TRUNCATED ? stop.sourceOffset() : 0;
+    long agreesTo = stop == null ? Long.MAX_VALUE : provenEnd(stop);
     copy.entries()
         .headMap(Math.max(agreesTo, copy.start()))
         .forEach((offset, entry) -> {
@@ -194,6 +191,13 @@ final class MirroredPartition {
               copy,
               offset);
         });
+  }
+
+  /** The offset up to which a stop promises equal records. A source cannot compare deleted ones. */
+  private long provenEnd(MirrorStop stop) {
+    return stop.reason() == MirrorStop.Reason.TRUNCATED && stop.sourceOffset() > deletedTo()
+        ? stop.sourceOffset()
+        : 0;
   }
 
   /** After a planned promotion. */
