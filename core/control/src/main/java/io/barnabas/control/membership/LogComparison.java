@@ -68,8 +68,7 @@ public final class LogComparison {
     if (candidates.isEmpty() || !(candidates.size() > 1 || areAllIn || isTimeUp)) {
       return List.of();
     }
-    List<Integer> best = withNewestRecord(partition, candidates, logs);
-    ReplicaLog bestLog = log(logs, best.getFirst());
+    ReplicaLog bestLog = log(logs, withNewestRecord(candidates, logs).getFirst());
     // Another replica may have records of a later epoch in place of committed ones. It is known to
     // have all that the best candidate has only if it continues the same epoch. With an earlier
     // start it has missed a deletion, and would serve the deleted records again.
@@ -81,7 +80,9 @@ public final class LogComparison {
             .filter(broker -> log(logs, broker).endOffset() > bestLog.endOffset())
             .filter(broker -> log(logs, broker).startOffset() >= bestLog.startOffset())
             .toList();
-    return longer.isEmpty() ? best : withNewestRecord(partition, longer, logs).subList(0, 1);
+    return longer.isEmpty()
+        ? best(partition, candidates, logs)
+        : withNewestRecord(longer, logs).subList(0, 1);
   }
 
   /**
@@ -108,9 +109,7 @@ public final class LogComparison {
         longEnough.stream()
             .filter(broker -> log(logs, broker).highWatermark() >= proved.orElseThrow())
             .toList();
-    return withNewestRecord(
-            partition, committed.isEmpty() && areAllIn ? longEnough : committed, logs)
-        .stream()
+    return withNewestRecord(committed.isEmpty() && areAllIn ? longEnough : committed, logs).stream()
         .limit(1)
         .toList();
   }
@@ -139,7 +138,7 @@ public final class LogComparison {
       return Optional.empty();
     }
     List<Integer> reported = partition.replicas().stream().filter(logs::containsKey).toList();
-    return withNewestRecord(partition, reported, logs).stream()
+    return best(partition, reported, logs).stream()
         .min(
             Comparator.comparing((Integer broker) ->
                     log(logs, broker).isDamaged() || partition.needsRepair(broker))
@@ -158,38 +157,49 @@ public final class LogComparison {
             && partition.healthOf(partition.leader()) == ReplicaHealth.INTACT);
   }
 
-  /** Those of some brokers whose logs end with the newest record, in their order. */
-  static List<Integer> withNewestRecord(
+  /**
+   * Those of some brokers whose logs end with the newest record, in their order. An emptied log of
+   * the ISR or the ELR has no leader epoch, but takes their place if they have only records that it
+   * has deleted.
+   */
+  static List<Integer> best(
       PartitionImage partition, List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
-    List<Integer> current = withoutOnlyDeletedRecords(partition, brokers, logs);
+    List<Integer> newest = withNewestRecord(brokers, logs);
+    List<Integer> emptied =
+        brokers.stream()
+            .filter(partition::isReliedOn)
+            .filter(broker ->
+                newest.stream()
+                    .allMatch(
+                        other -> hasDeletedAllOf(partition, log(logs, broker), log(logs, other))))
+            .toList();
+    return emptied.isEmpty() ? newest : withNewestRecord(emptied, logs);
+  }
+
+  private static boolean hasDeletedAllOf(
+      PartitionImage partition, ReplicaLog log, ReplicaLog other) {
+    int epoch = other.readableEnd().epoch();
+    int uncleanEpoch = partition.trust().uncleanEpoch();
+    // A restored log may be from before an unclean election, after which its offsets were reused.
+    boolean mayBeOlder =
+        partition.trust().mayHaveOlderFiles()
+            && ((uncleanEpoch > 0 && epoch >= uncleanEpoch) || epoch > partition.leaderEpoch());
+    return !mayBeOlder
+        && log.startOffset() == log.endOffset()
+        && other.startOffset() < log.startOffset()
+        && other.knownEndOffset() <= log.startOffset();
+  }
+
+  /** Those of some brokers whose logs end with the newest record, in their order. */
+  private static List<Integer> withNewestRecord(
+      List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
     Optional<EpochEnd> newest =
-        current.stream()
+        brokers.stream()
             .map(broker -> log(logs, broker))
             .max(ReplicaLog.BY_NEWEST_RECORD)
             .map(ReplicaLog::readableEnd);
-    return current.stream()
-        .filter(broker -> newest.equals(Optional.of(log(logs, broker).readableEnd())))
-        .toList();
-  }
-
-  /**
-   * Leaves out the logs that end at or before an emptied log of the ISR or the ELR, and have missed
-   * its deletion. An emptied log has no leader epoch, so it would seem older than all of those.
-   */
-  private static List<Integer> withoutOnlyDeletedRecords(
-      PartitionImage partition, List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
-    long deletedBelow =
-        brokers.stream()
-            .filter(partition::isReliedOn)
-            .map(broker -> log(logs, broker))
-            .filter(log -> log.startOffset() == log.endOffset())
-            .mapToLong(ReplicaLog::endOffset)
-            .max()
-            .orElse(0);
     return brokers.stream()
-        .filter(broker ->
-            log(logs, broker).endOffset() > deletedBelow
-                || log(logs, broker).startOffset() == deletedBelow)
+        .filter(broker -> newest.equals(Optional.of(log(logs, broker).readableEnd())))
         .toList();
   }
 

@@ -60,7 +60,7 @@ public final class ReplicaEndOffsets {
     Optional<Newest> newest(Map<Integer, ReplicaLog> logs) {
       List<Integer> usable =
           state.replicas().stream().filter(broker -> isUsable(logs, broker)).toList();
-      return LogComparison.withNewestRecord(state, usable, logs).stream()
+      return LogComparison.best(state, usable, logs).stream()
           .findFirst()
           .map(broker ->
               new Newest(

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** The comparisons of two replicas, if all records of the log on broker 2 were deleted. */
+/** The comparisons of replicas, if all records of the log on broker 2 were deleted. */
 class EmptiedLogsTest {
   private static final ReplicaLog EMPTIED = log(-1, 50).startingAt(50);
 
@@ -44,13 +44,39 @@ class EmptiedLogsTest {
     assertThat(LogComparison.forUncleanElection(crashed, logs).orElseThrow().broker()).isEqualTo(2);
   }
 
+  @Test
+  void itDoesNotRemoveTheLogThatOutranksADivergentOne() {
+    Map<Integer, ReplicaLog> logs = Map.of(1, log(5, 50), 2, EMPTIED, 3, log(2, 60));
+    var state = partition(List.of(1, 2), IsrTrust.FULL);
+
+    assertThat(LogComparison.forUncleanElection(state, logs).orElseThrow().broker()).isEqualTo(2);
+  }
+
+  @Test
+  void aReplicaThatContinuesTheOtherCandidatesEpochStillWins() {
+    Map<Integer, ReplicaLog> logs = Map.of(1, log(5, 50), 2, EMPTIED, 3, log(5, 70));
+    List<Integer> both = List.of(1, 2);
+    var crashed = partition(both, new IsrTrust(IsrTrust.Comparison.NONE, both, 0));
+
+    assertThat(LogComparison.newest(crashed, logs, true, false, false)).containsExactly(3);
+  }
+
+  @Test
+  void aBackupFromBeforeAnUncleanElectionDoesNotOutrankItsRecords() {
+    var state =
+        partition(List.of(1, 2), new IsrTrust(IsrTrust.Comparison.OLDER_FILES, List.of(), 7));
+
+    assertThat(LogComparison.best(state, List.of(1, 2), Map.of(1, log(7, 40), 2, EMPTIED)))
+        .containsExactly(1);
+  }
+
   private static ReplicaLog log(int epoch, long endOffset) {
     return ReplicaLog.intact(new EpochEnd(epoch, endOffset), 0);
   }
 
   private static PartitionImage partition(List<Integer> isr, IsrTrust trust) {
     return new PartitionImage(
-        List.of(1, 2),
+        List.of(1, 2, 3),
         List.of(),
         isr,
         List.of(),
