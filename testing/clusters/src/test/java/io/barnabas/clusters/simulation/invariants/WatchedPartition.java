@@ -106,14 +106,18 @@ final class WatchedPartition {
    */
   private boolean replacesShortened(PartitionImage older, PartitionImage newer) {
     List<Integer> candidates = Stream.concat(older.isr().stream(), older.elr().stream()).toList();
-    return newer.leader() != PartitionImage.NO_LEADER
+    Progress winner = replicas.get(newer.leader());
+    return winner != null
         && older.leader() == PartitionImage.NO_LEADER
         && !candidates.contains(newer.leader())
         && acceptsLosses.getAsBoolean()
         && candidates.stream()
             .map(replicas::get)
             .filter(Objects::nonNull)
-            .anyMatch(each -> each.loss != Loss.NONE);
+            .anyMatch(each ->
+                each.loss != Loss.NONE
+                    && each.replica.stored().state().endOffset()
+                        < winner.replica.stored().state().endOffset());
   }
 
   void changed(WatchedReplica replica, WatchedReplica.Change change) {
@@ -134,7 +138,7 @@ final class WatchedPartition {
     if (replica.role() instanceof Role.Leader && progress.loss != Loss.NONE) {
       checkLeaderAfterLoss(progress);
     }
-    if (!isLeadersLossUnknown()) {
+    if (!(isLeadersLossUnknown() && acceptsLosses.getAsBoolean())) {
       checkAgreement(progress);
     }
     checkInSync();

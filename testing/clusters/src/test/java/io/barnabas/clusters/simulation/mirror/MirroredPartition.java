@@ -154,13 +154,17 @@ final class MirroredPartition {
 
   /** Below it the source may have deleted records. */
   private long deletedTo() {
+    // A start that the mirror has seen may be lost with the records.
+    return source.shared(id.topic()).hasRetention() && source.mayLack(id.topic())
+        ? Long.MAX_VALUE
+        : sourceStart();
+  }
+
+  private long sourceStart() {
     long trimmed = source.history().trimmedTo(new Part(id.topicId(), id.partition()));
     long start = Math.max(trimmed, last.map(ReplicaContent::start).orElse(0L));
     if (!source.shared(id.topic()).hasRetention()) {
       return start;
-    } else if (source.mayLack(id.topic())) {
-      // A start that the mirror has seen may be lost with the records.
-      return Long.MAX_VALUE;
     }
     // Retention goes on after the source was read.
     return source.replicas(name()).values().stream()
@@ -195,7 +199,7 @@ final class MirroredPartition {
 
   /** The offset up to which a stop promises equal records. A source cannot compare deleted ones. */
   private long provenEnd(MirrorStop stop) {
-    return stop.reason() == MirrorStop.Reason.TRUNCATED && stop.sourceOffset() > deletedTo()
+    return stop.reason() == MirrorStop.Reason.TRUNCATED && stop.sourceOffset() > sourceStart()
         ? stop.sourceOffset()
         : 0;
   }
