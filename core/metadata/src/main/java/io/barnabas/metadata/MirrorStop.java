@@ -22,9 +22,9 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
     String cause =
         switch (reason) {
           case TRUNCATED ->
-              ("The source truncated its log to offset %s, and this copy ends at %s. Records that"
-                      + " the source has deleted may differ too.")
-                  .formatted(sourceOffset, offset);
+              ("The source truncated its log. This copy ends at %s, and differs from offset %s on,"
+                      + " or earlier if the source has deleted the records before that.")
+                  .formatted(offset, sourceOffset);
           case RECREATED -> "The topic was deleted and created again at the source.";
           case DELETED_BEFORE_COPIED ->
               ("The source deleted the offsets from %s up to %s before they were copied. If no"

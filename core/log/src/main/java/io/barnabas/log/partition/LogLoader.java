@@ -351,11 +351,11 @@ public final class LogLoader {
     EpochCache earlier = new EpochCache();
     for (Segment segment : segments.stream().takeWhile(it -> it.baseOffset < notedFrom).toList()) {
       BatchCursor cursor = segment.scan(0);
-      // Batches from before Kafka 0.11 have no epoch, and must not be scanned at every start.
+      // Only the headers are read. Batches without an epoch must not be read at every start.
       while (cursor.advance()
           && cursor.baseOffset() < notedFrom
           && cursor.leaderEpoch() >= 0
-          && cursor.crcHolds()) {
+          && cursor.isPlausible(segment.baseOffset)) {
         earlier.assign(cursor.leaderEpoch(), cursor.baseOffset());
       }
     }

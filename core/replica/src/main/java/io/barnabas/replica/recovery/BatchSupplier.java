@@ -72,6 +72,10 @@ public final class BatchSupplier {
             next -> next.isPresent() && next.get().fromOffset() < batches.endOffset(),
             last -> directory.unreadableFrom(id, last.orElseThrow().toOffset()))
         .map(Optional::orElseThrow)
+        .map(lost ->
+            new OffsetRange(
+                Math.max(lost.fromOffset(), batches.fromOffset()),
+                Math.min(lost.toOffset(), batches.endOffset())))
         .toList();
   }
 
