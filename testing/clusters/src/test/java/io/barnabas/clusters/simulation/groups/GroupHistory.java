@@ -2,9 +2,11 @@ package io.barnabas.clusters.simulation.groups;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +113,10 @@ final class GroupHistory {
   private final Map<Place, List<Commit>> byPlace = new HashMap<>();
   private final Map<Place, List<Look>> looks = new HashMap<>();
   private final Map<Place, List<Hold>> holds = new HashMap<>();
+
+  /** Of the groups whose epochs begin again when an empty one changes its protocol, as in Kafka. */
+  private final Set<Place> reusingEpochs = new HashSet<>();
+
   private final List<String> anomalies = new ArrayList<>();
   private int refused;
 
@@ -132,12 +138,17 @@ final class GroupHistory {
       }
     }
     before.add(hold);
+    if (!hasEpochsOnce) {
+      reusingEpochs.add(hold.place());
+    }
   }
 
   /** A coordinator took somebody for a member that has a partition, when he asked. */
   private void confirm(Hold hold, Asked asked, String how) {
     for (Hold other : holds.getOrDefault(hold.place(), List.of())) {
-      if (hold.isBefore(other) && other.told().isBefore(asked)) {
+      // In such a group a member may have joined again, and have its old ID and epoch.
+      boolean isOfNewGroup = reusingEpochs.contains(hold.place()) && other.epoch() < hold.epoch();
+      if (!isOfNewGroup && hold.isBefore(other) && other.told().isBefore(asked)) {
         anomalies.add("%s, %s: %s, but since then %s".formatted(how, asked, hold, other));
         return;
       }

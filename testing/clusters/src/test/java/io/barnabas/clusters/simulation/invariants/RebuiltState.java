@@ -238,13 +238,18 @@ final class RebuiltState {
             || (expected.coordinatorEpoch.isEmpty() && isBeforeRebuild(start)));
   }
 
-  /** Whether the log would respond to a repetition of each batch with that batch's offsets. */
-  private static boolean remembers(ProducerStates states, Producer expected, boolean mayExpire) {
+  /**
+   * Whether the log would respond to a repetition of each batch with that batch's offsets, or with
+   * those of an earlier copy that it has deleted.
+   */
+  private boolean remembers(ProducerStates states, Producer expected, boolean mayExpire) {
     for (StoredBatch batch : expected.lastBatches) {
       ProducerStates.Written found = states.duplicateOf(batch.bytes(), 0);
       if (found == null
           ? !mayExpire
-          : found.firstOffset() != batch.baseOffset() || found.lastOffset() != batch.lastOffset()) {
+          : found.lastOffset() >= firstOffset
+              && (found.firstOffset() != batch.baseOffset()
+                  || found.lastOffset() != batch.lastOffset())) {
         return false;
       }
     }

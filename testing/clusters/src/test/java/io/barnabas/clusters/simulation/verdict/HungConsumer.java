@@ -29,6 +29,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** A group's only member commits once, and then only sends heartbeats while records wait. */
 final class HungConsumer {
+
   private static final String GROUP = "hung";
   private static final String MEMBER = new Uuid(7, 7).toString();
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
@@ -57,17 +58,16 @@ final class HungConsumer {
     long offset = producer.acknowledged().getFirst().offset();
     simulation.await("the consumer commits", () -> isAssigned && commit(offset));
     verdicts.skip(3 * Patience.STUCK_MS);
+    int first = coordinator();
     if (simulation.plan().has("its coordinator moves", 70)) {
       moveCoordinator();
     }
-    Explanation explanation =
-        tools.insist(
-            "the group is explained",
-            reports -> {
-              try (NodeClient node = reports.nodeClient()) {
-                return GroupExplainer.explain(tools.admin(), node, reports, GROUP);
-              }
-            });
+    Explanation explanation = explain();
+    if (explanation.isHealthy() && coordinator() == first) {
+      // The coordinator took no sample in the skipped time, and its last one may show no lag.
+      simulation.sleep(3 * Patience.STUCK_MS);
+      explanation = explain();
+    }
     if (explanation.isHealthy()) {
       throw new AssertionError("healthy although a consumer hangs: " + explanation);
     }
@@ -91,6 +91,16 @@ final class HungConsumer {
 
   private int coordinator() {
     return simulation.coordinator(OFFSETS, GROUP);
+  }
+
+  private Explanation explain() {
+    return tools.insist(
+        "the group is explained",
+        reports -> {
+          try (NodeClient node = reports.nodeClient()) {
+            return GroupExplainer.explain(tools.admin(), node, reports, GROUP);
+          }
+        });
   }
 
   private void moveCoordinator() {
