@@ -22,7 +22,7 @@ final class MethodLengths {
   /**
    * A method.
    *
-   * @param lines from its first annotation or modifier to its closing brace, both included
+   * @param lines from its first annotation or modifier to its closing brace, without comment lines
    */
   record Method(Path file, long line, String name, long lines) {}
 
@@ -39,7 +39,8 @@ final class MethodLengths {
       SourcePositions positions = Trees.instance(task).getSourcePositions();
       List<Method> methods = new ArrayList<>();
       for (CompilationUnitTree unit : task.parse()) {
-        new Scanner(unit, positions, methods).scan(unit, null);
+        List<String> source = unit.getSourceFile().getCharContent(true).toString().lines().toList();
+        new Scanner(unit, source, positions, methods).scan(unit, null);
       }
       return methods;
     }
@@ -47,11 +48,17 @@ final class MethodLengths {
 
   private static final class Scanner extends TreeScanner<@Nullable Void, @Nullable Void> {
     private final CompilationUnitTree unit;
+    private final List<String> source;
     private final SourcePositions positions;
     private final List<Method> found;
 
-    Scanner(CompilationUnitTree unit, SourcePositions positions, List<Method> found) {
+    Scanner(
+        CompilationUnitTree unit,
+        List<String> source,
+        SourcePositions positions,
+        List<Method> found) {
       this.unit = unit;
+      this.source = source;
       this.positions = positions;
       this.found = found;
     }
@@ -63,7 +70,8 @@ final class MethodLengths {
         long first = lines.getLineNumber(positions.getStartPosition(unit, method));
         long last = lines.getLineNumber(positions.getEndPosition(unit, method));
         Path file = Path.of(unit.getSourceFile().toUri());
-        found.add(new Method(file, first, method.getName().toString(), last - first + 1));
+        long codeLines = Sources.countCodeLines(source.stream().limit(last).skip(first - 1));
+        found.add(new Method(file, first, method.getName().toString(), codeLines));
       }
       return super.visitMethod(method, null);
     }

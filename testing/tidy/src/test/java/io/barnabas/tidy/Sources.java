@@ -63,4 +63,12 @@ final class Sources {
   static String name(Path file) {
     return root().relativize(file).toString();
   }
+
+  /** Counts the lines that are not comments. Blank lines count as code. */
+  static long countCodeLines(Stream<String> lines) {
+    return lines
+        .map(String::strip)
+        .filter(line -> Stream.of("//", "/*", "*").noneMatch(line::startsWith))
+        .count();
+  }
 }

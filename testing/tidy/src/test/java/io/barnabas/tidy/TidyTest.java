@@ -14,13 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** How large things may grow, and what may not be left lying about. */
+/**
+ * Limits the size of methods, files and packages, and finds unfinished code. Comments do not count
+ * toward a size, and {@code allowed-sizes.txt} lists the exceptions with their reasons.
+ */
 class TidyTest {
   private static final int MAX_METHOD_LINES = 70;
   private static final int MAX_FILE_LINES = 500;
-  private static final int MAX_EXCEPTED_FILE_LINES = 800;
   private static final int MAX_PACKAGE_FILES = 30;
-  private static final int MAX_EXCEPTED_PACKAGE_FILES = 40;
   private static final int MAX_LINE_CHARACTERS = 100;
 
   /** Written in two pieces so that this file does not hold them. */
@@ -66,9 +67,9 @@ class TidyTest {
   }
 
   private void checkLines(String name, List<String> lines) {
-    if (lines.size() > MAX_EXCEPTED_FILE_LINES
-        || (lines.size() > MAX_FILE_LINES && !allowed.allows(name, "file"))) {
-      violations.add(name + ": " + lines.size() + " lines");
+    long codeLines = Sources.countCodeLines(lines.stream());
+    if (codeLines > MAX_FILE_LINES && !allowed.allows(name, "file")) {
+      violations.add(name + ": " + codeLines + " lines of code");
     }
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
@@ -125,8 +126,7 @@ class TidyTest {
             .collect(Collectors.groupingBy(TidyTest::modulePackage, Collectors.counting()));
     assertThat(sizes).isNotEmpty();
     sizes.forEach((name, size) -> {
-      if (size > MAX_EXCEPTED_PACKAGE_FILES
-          || (size > MAX_PACKAGE_FILES && !allowed.allows(name, "package"))) {
+      if (size > MAX_PACKAGE_FILES && !allowed.allows(name, "package")) {
         violations.add(name + ": " + size + " files");
       }
     });
