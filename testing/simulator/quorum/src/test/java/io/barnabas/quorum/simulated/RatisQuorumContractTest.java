@@ -9,10 +9,15 @@ import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -51,10 +56,29 @@ class RatisQuorumContractTest extends QuorumContract {
         .toList();
   }
 
+  /**
+   * Waits until a closed quorum's port is free. The JDK releases a closed channel's socket only at
+   * the next turn of its selector. Only tests open a quorum twice in one process.
+   */
+  private static void awaitFree(int port) throws IOException {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    while (true) {
+      try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return;
+      } catch (BindException e) {
+        if (System.nanoTime() - deadlineNanos > 0) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      }
+    }
+  }
+
   private record ThreeNodes(World world, Path directory, List<QuorumMember> members)
       implements Nodes {
     @Override
     public Quorum open(QuorumMember member) throws IOException {
+      awaitFree(member.port());
       return RatisQuorum.open(
           world,
           new RatisOptions(
