@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -25,6 +26,11 @@ record Terminal(String options) {
 
   /** Runs a command. Its arguments have no spaces. */
   Result run(String command) {
+    return execute(List.of((command + " " + options).split(" ", -1)));
+  }
+
+  /** Runs a command with exactly these arguments. */
+  static Result execute(List<String> arguments) {
     PrintStream usualOut = System.out;
     PrintStream usualErr = System.err;
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -32,7 +38,7 @@ record Terminal(String options) {
     System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
     try {
-      int exitCode = Commands.run((command + " " + options).split(" ", -1));
+      int exitCode = Commands.run(arguments.toArray(String[]::new));
       return new Result(
           exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     } finally {
