@@ -44,6 +44,7 @@ class LauncherTest {
       """
       #!/bin/sh
       here=${0%/jdk*}
+      echo "$*" >>"$here/jvms"
       case "$*" in
         *Main\\ start*) echo "$*" >"$here/options" ;;
       esac
@@ -279,6 +280,27 @@ class LauncherTest {
     }
     assertThat(run(Map.of(), command).output()).startsWith("cached");
     assertThat(rehearsed()).containsExactlyInAnyOrder("node", "commands");
+  }
+
+  /**
+   * An image or a volume takes a cache to other processors, on which the machine code of this one
+   * may be illegal.
+   */
+  @Test
+  void noJvmStoresMachineCodeInACacheOrLoadsItFromOne() throws Exception {
+    Files.writeString(directory.resolve("works"), "");
+    Map<String, String> waiting = Map.of("BARNABAS_CACHE_WAIT", "true");
+    assertThat(run(waiting, "start").output()).startsWith("cached");
+    assertThat(run(waiting, "dev", "--nodes", "3").output()).startsWith("cached");
+
+    assertThat(rehearsed()).containsExactly("node", "commands", "several");
+    assertThat(Files.readAllLines(directory.resolve("jvms")))
+        .filteredOn(options -> options.contains("-XX:AOTCache"))
+        .isNotEmpty()
+        .allSatisfy(options ->
+            assertThat(options)
+                .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching")
+                .contains("-XX:-AOTStubCaching"));
   }
 
   /** Ctrl-C and {@code timeout} signal the command's whole process group. */
