@@ -50,7 +50,8 @@ class TopicAdviceTest {
       advice.follow("topics config set");
       advice.follow("topics trim", "--execute");
 
-      advice.isResolved();
+      advice.isNoWorse();
+      assertThat(terminal.output("explain topic t")).contains("cannot read t-0 before offset 1");
       assertThat(terminal.output("consume t --from beginning --max 1")).isEqualTo("new\n");
     }
   }

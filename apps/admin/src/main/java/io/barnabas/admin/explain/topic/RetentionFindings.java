@@ -189,7 +189,17 @@ record RetentionFindings(
         smaller.isEmpty()
             ? finding
             : finding.step("Roll segments sooner from now on.", set(smaller.toArray()));
-    return withTrim(advised, log);
+    return withTrim(advised, log).details(trimmed(log));
+  }
+
+  /** A trim ends in the middle of a segment, so the finding outlasts it. */
+  private List<String> trimmed(PartitionRetention log) {
+    return log.logStartOffset() > log.oldest().baseOffset()
+        ? List.of(
+            ("Clients cannot read %s before offset %s any more. The trimmed records stay on the"
+                    + " disk until their segment is deleted.")
+                .formatted(id(log), log.logStartOffset()))
+        : List.of();
   }
 
   private Finding withTrim(Finding finding, PartitionRetention log) {
