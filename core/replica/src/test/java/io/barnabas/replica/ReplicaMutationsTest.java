@@ -2,15 +2,16 @@ package io.barnabas.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.log.partition.LogAppender;
+import io.barnabas.log.partition.LogEpochs;
+import io.barnabas.log.partition.LogProducers;
+import io.barnabas.log.segment.TransactionIndex;
 import io.barnabas.replica.fetcher.LeaderFetcherTest;
+import io.barnabas.replica.isr.LeaderState;
 import io.barnabas.replica.isr.LeaderStateTest;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,9 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * server's {@code SafetyRules} has the other rules.
  */
 class ReplicaMutationsTest {
-  private static final String REPLICA = "io.barnabas.replica.";
-  private static final String LEADER = REPLICA + "isr.LeaderState";
-  private static final ClassDesc MATH = ClassDesc.of("java.lang.Math");
 
   private static List<SafetyRule> inSync() {
     return List.of(
@@ -34,7 +32,7 @@ class ReplicaMutationsTest {
             LeaderStateTest.class,
             "aFollowerJoinsOnlyWithAllRecordsThatWereAcknowledged",
             "Expecting an empty Optional",
-            Mutation.call(LEADER, "expansion", MATH, "max", code -> code.pop2().pop2().lconst_0())),
+            Mutation.replace(LeaderState.class, "Math.max(own.end(), epochStart)", "0")),
         SafetyRule.ofTest(
             "A proposed replica counts as in sync while the outcome of the proposal is unknown",
             LeaderStateTest.class,
@@ -46,22 +44,12 @@ class ReplicaMutationsTest {
             IsrDoubtTest.class,
             "aLeaderThatIsOpenedAnewWaitsForThoseThatItPerhapsProposed",
             "expected: 0L\\s+but was: 1L",
-            Mutation.body(LEADER, "doubtOthers", CodeBuilder::return_)));
+            Mutation.replaceBody(LeaderState.class, "doubtOthers", "")));
   }
 
-  /** The leader forgets the proposed replicas where it computes the pause after a failure. */
   private static Mutation leaderThatForgetsItsProposal() {
-    ClassDesc set = ClassDesc.of("java.util.Set");
-    return Mutation.call(
-        LEADER,
-        "responded",
-        MATH,
-        "min",
-        code ->
-            code.aload(0)
-                .getfield(ClassDesc.of(LEADER), "perhapsAdded", set)
-                .invokeinterface(set, "clear", MethodTypeDesc.of(ConstantDescs.CD_void))
-                .invokestatic(MATH, "min", MethodTypeDesc.ofDescriptor("(II)I")));
+    return Mutation.replace(
+        LeaderState.class, "if (!doubtful) { perhapsAdded.clear(); }", "perhapsAdded.clear();");
   }
 
   private static List<SafetyRule> epochs() {
@@ -71,31 +59,30 @@ class ReplicaMutationsTest {
             ReplicasFaultTest.class,
             "whoWaitsForAnAcknowledgementIsRefusedWhenTheLeadershipEnds",
             "could not find the following elements:\\s+\\[NOT_LEADER_OR_FOLLOWER",
-            Mutation.call(
-                REPLICA + "ReplicationState",
-                "take",
-                ClassDesc.of(REPLICA + "ReplicationState"),
-                "refuse",
-                code -> code.pop2().pop())),
+            Mutation.replace(
+                    ReplicationState.class,
+                    "refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks); ledSince",
+                    "ledSince")
+                .and(
+                    Mutation.replace(
+                        ReplicationState.class,
+                        "leaderWatermark = -1; refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);",
+                        "leaderWatermark = -1;"))),
         SafetyRule.ofTest(
             "A follower keeps no record behind its own end of the last common epoch",
             LeaderFetcherTest.class,
             "aLogIsTruncatedWhereItsOwnRecordsOfTheCommonEpochEnd",
             "to contain exactly",
-            // The end of the leader's epoch is the first argument of two.
-            Mutation.call(
-                REPLICA + "fetcher.FollowedPartition",
-                "truncateDivergent",
-                MATH,
-                "min",
-                CodeBuilder::pop2)),
+            Mutation.replace(
+                "replica.fetcher.FollowedPartition",
+                "Math.min(leaders.endOffset(), end)",
+                "leaders.endOffset()")),
         SafetyRule.ofTest(
             "A restarted node does not lead on in its old leader epoch",
             EarlierEpochTest.class,
             "aRestartedNodeDoesNotLeadOnInItsOldEpoch",
             "to be false but was true",
-            Mutation.body(
-                REPLICA + "manager.NodeInImage", "isMember", code -> code.iconst_1().ireturn())),
+            Mutation.replaceBody("replica.manager.NodeInImage", "isMember", "return true;")),
         SafetyRule.ofTest(
             "A log refuses a write of an earlier leader epoch",
             EarlierEpochTest.class,
@@ -105,73 +92,55 @@ class ReplicaMutationsTest {
   }
 
   private static Mutation logThatTakesAnyEpoch() {
-    ClassDesc epochs = ClassDesc.of("io.barnabas.log.partition.LogEpochs");
-    return Mutation.call(
-        "io.barnabas.log.partition.LogAppender",
-        "append",
-        epochs,
-        "checkEpoch",
-        code ->
-            code.pop()
-                .loadConstant(Integer.MAX_VALUE)
-                .invokevirtual(epochs, "checkEpoch", MethodTypeDesc.ofDescriptor("(I)V")));
+    return Mutation.replace(
+        LogAppender.class, "checkEpoch(context.leaderEpoch())", "checkEpoch(Integer.MAX_VALUE)");
   }
 
   private static List<SafetyRule> offsets() {
-    ClassDesc found = ClassDesc.of("io.barnabas.log.partition.OffsetAndTimestamp");
     return List.of(
         SafetyRule.ofTest(
             "A new leader's search by time hides no offset that its predecessor returned (KIP-207)",
             LeadershipTest.class,
             "aNewLeaderFindsNoOffsetByTimeUntilItsHighWatermarkHasSettled",
             "Expecting code to raise a throwable",
-            Mutation.call(
-                REPLICA + "ReplicaReads",
-                "mayHaveBeenServed",
-                found,
-                "offset",
-                code -> code.pop().loadConstant(-1L))));
+            Mutation.replace(
+                ReplicaReads.class,
+                "offsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo",
+                "false")));
   }
 
   /** The signs are the reasons that a node reports for its task {@code CONSISTENCY_CHECKS}. */
   private static List<SafetyRule> consistencyChecks() {
     String truncation = "aTruncationRemovesABatchAnEpochAndAnAbortMarker";
-    ClassDesc aborted = ClassDesc.of("io.barnabas.log.segment.AbortedTransaction");
     return List.of(
         SafetyRule.ofTest(
             "A node reports a high watermark beyond its log end",
             ConsistencyChecksTest.class,
             "aFollowerIsBehindItsLeadersHighWatermarkAndThenTruncatesBelowItsOwn",
             "The high watermark rose to 5, but the log is durable only up to offset",
-            Mutation.call(
-                REPLICA + "ReplicationState", "replicatedEnd", MATH, "min", CodeBuilder::pop2)),
+            Mutation.replace(
+                ReplicationState.class,
+                "Math.min(leaderWatermark, acknowledgedEnd)",
+                "leaderWatermark")),
         SafetyRule.ofTest(
             "A node reports an aborted transaction whose marker was truncated",
             ConsistencyChecksTest.class,
             truncation,
             "its state has an abort marker at offset 2",
-            Mutation.call(
-                "io.barnabas.log.segment.TransactionIndex",
-                "truncatedTo",
-                aborted,
-                "lastOffset",
-                code ->
-                    code.invokevirtual(
-                        aborted, "firstOffset", MethodTypeDesc.ofDescriptor("()J")))),
+            Mutation.replace(
+                TransactionIndex.class, "one.lastOffset() < offset", "one.firstOffset() < offset")),
         SafetyRule.ofTest(
             "A node reports a leader epoch whose records were truncated",
             ConsistencyChecksTest.class,
             truncation,
             "its state has the start of leader epoch 1 at offset 2",
-            Mutation.body(
-                "io.barnabas.log.partition.LogEpochs", "truncateFromEnd", CodeBuilder::return_)),
+            Mutation.replaceBody(LogEpochs.class, "truncateFromEnd", "")),
         SafetyRule.ofTest(
             "A node reports a producer's batch that was truncated",
             ConsistencyChecksTest.class,
             truncation,
             "its state has a batch of producer 7 at offset 1",
-            Mutation.body(
-                "io.barnabas.log.partition.LogProducers", "reload", CodeBuilder::return_)));
+            Mutation.replaceBody(LogProducers.class, "reload", "")));
   }
 
   static Stream<Arguments> rules() {

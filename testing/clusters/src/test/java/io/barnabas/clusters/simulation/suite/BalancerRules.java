@@ -1,20 +1,12 @@
 package io.barnabas.clusters.simulation.suite;
 
+import io.barnabas.balancer.voters.VoterSpread;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /** The {@link SafetyRules} of the balancer: automation does no harm. */
 final class BalancerRules {
-  private static final String PLAN = "io.barnabas.balancer.plan.";
-
-  private static final MethodTypeDesc BOXING =
-      MethodTypeDesc.of(ConstantDescs.CD_Integer, ConstantDescs.CD_int);
-  private static final MethodTypeDesc OR_ELSE =
-      MethodTypeDesc.of(ConstantDescs.CD_Object, ConstantDescs.CD_Object);
 
   private BalancerRules() {}
 
@@ -23,30 +15,20 @@ final class BalancerRules {
         rule(
             "The balancer spreads no replica while only some brokers have a rack",
             "racks that are half introduced",
-            Mutation.body(PLAN + "PlannedCluster", "knowsRacks", code -> code.iconst_1().ireturn())
-                .and(
-                    Mutation.call(
-                        PLAN + "PlannedCluster",
-                        ConstantDescs.INIT_NAME,
-                        SimulatedBugs.OPTIONAL,
-                        "orElse",
-                        code ->
-                            code.pop()
-                                .loadConstant(-1)
-                                .invokestatic(ConstantDescs.CD_Integer, "valueOf", BOXING)
-                                .invokevirtual(SimulatedBugs.OPTIONAL, "orElse", OR_ELSE))),
+            Mutation.replaceBody("balancer.plan.PlannedCluster", "knowsRacks", "return true;")
+                .and(Mutation.replace("balancer.plan.PlannedCluster", "orElse(own)", "orElse(-1)")),
             "introduce racks"),
         rule(
             "A replaced voter that returns gets its vote back",
             "the quorum survives less",
-            Mutation.body("io.barnabas.balancer.voters.VoterSpread", "check", CodeBuilder::return_),
+            Mutation.replaceBody(VoterSpread.class, "check", ""),
             "a spare controller",
             "a long absence"),
         rule(
             "A new broker does not get a partition's only replica",
             "all copies on new brokers",
-            Mutation.body(
-                PLAN + "PlannedPartition", "keepsProvenCopy", code -> code.iconst_1().ireturn()),
+            Mutation.replaceBody(
+                "balancer.plan.PlannedPartition", "keepsProvenCopy", "return true;"),
             "single replicas",
             "a broker joins"));
   }

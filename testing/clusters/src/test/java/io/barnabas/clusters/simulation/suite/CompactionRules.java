@@ -1,17 +1,13 @@
 package io.barnabas.clusters.simulation.suite;
 
+import io.barnabas.log.producer.TransactionIndexLoader;
+import io.barnabas.replica.CompactedEnds;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /** The {@link SafetyRules} of compaction and of index files. */
 final class CompactionRules {
-  private static final String COMPACTION = "io.barnabas.log.compaction.";
-
   private CompactionRules() {}
 
   static List<SafetyRule> all() {
@@ -23,15 +19,11 @@ final class CompactionRules {
         ofAbsences(
             "A tombstone stays until all replicas have compacted past it",
             "deleted key",
-            Mutation.body(
-                "io.barnabas.replica.CompactedEnds",
-                "ofOthers",
-                code -> code.loadConstant(Long.MAX_VALUE).lreturn())),
+            Mutation.replaceBody(CompactedEnds.class, "ofOthers", "return Long.MAX_VALUE;")),
         SimulatedBugs.rule(
             "A lost transaction index is rebuilt from the batches",
             "aborted read|torn",
-            Mutation.body(
-                "io.barnabas.log.producer.TransactionIndexLoader", "scan", CodeBuilder::return_),
+            Mutation.replaceBody(TransactionIndexLoader.class, "scan", ""),
             "!features",
             "!verdict",
             "transactions",
@@ -44,20 +36,9 @@ final class CompactionRules {
   }
 
   private static Mutation entryOfEmptiedMarker() {
-    ClassDesc buffer = ClassDesc.of("java.nio.ByteBuffer");
-    return Mutation.call(
-        COMPACTION + "SegmentRewriter",
-        "take",
-        ClassDesc.of(COMPACTION + "CleanedBatches"),
-        "endedBatches",
-        code ->
-            code.pop()
-                .aload(0)
-                .getfield(ClassDesc.of(COMPACTION + "SegmentRewriter"), "collected", buffer)
-                .aload(2)
-                .invokestatic(
-                    ClassDesc.of(OldCleaner.class.getName()),
-                    "keepsIndexEntry",
-                    MethodTypeDesc.of(ConstantDescs.CD_boolean, buffer, buffer)));
+    return Mutation.replace(
+        "log.compaction.SegmentRewriter",
+        "batches.endedBatches()",
+        PlantedCode.NAME + ".keepsIndexEntry(collected, batch)");
   }
 }

@@ -2,17 +2,13 @@ package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.simulation.disks.TwoPassCopy;
 import io.barnabas.clusters.simulation.records.Compaction;
+import io.barnabas.log.journal.JournalReplay;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
 import java.util.List;
 
 /** The {@link SafetyRules} of a data directory that was copied over an earlier copy. */
 final class CopyRules {
-  private static final String JOURNAL = "io.barnabas.log.journal.";
-  private static final ClassDesc STATE = ClassDesc.of(JOURNAL + "JournalMarker$State");
-
   private CopyRules() {}
 
   static List<SafetyRule> all() {
@@ -20,7 +16,7 @@ final class CopyRules {
         ofCopy("The journal that a copy has left is not replayed", anyJournalIsReplayed()),
         ofCopy(
             "The segments that a copy has left are set aside",
-            Mutation.body("io.barnabas.log.LeftoverSegments", "setAside", CodeBuilder::return_)));
+            Mutation.replaceBody("log.LeftoverSegments", "setAside", "")));
   }
 
   private static SafetyRule ofCopy(String text, Mutation bug) {
@@ -33,16 +29,9 @@ final class CopyRules {
 
   /** Recovery reads neither the mark nor the checkpoint, and so takes the files that it finds. */
   private static Mutation anyJournalIsReplayed() {
-    return Mutation.call(
-            JOURNAL + "JournalReplay",
-            "run",
-            ClassDesc.of(JOURNAL + "JournalMarker"),
-            "state",
-            code -> code.pop().getstatic(STATE, "SET", STATE))
+    return Mutation.replace(JournalReplay.class, "mark.state()", "JournalMarker.State.SET")
         .and(
-            Mutation.body(
-                JOURNAL + "JournalCheckpoint",
-                "read",
-                code -> SimulatedBugs.empty(code).areturn()));
+            Mutation.replaceBody(
+                "log.journal.JournalCheckpoint", "read", "return Optional.empty();"));
   }
 }

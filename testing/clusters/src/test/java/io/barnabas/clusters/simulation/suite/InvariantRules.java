@@ -1,12 +1,14 @@
 package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.simulation.invariants.Invariants;
+import io.barnabas.log.producer.UnstableTransactions;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.log.segment.TransactionIndex;
+import io.barnabas.metadata.partition.AlterPartition;
+import io.barnabas.replica.ReplicationState;
+import io.barnabas.replica.isr.LeaderState;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,10 +17,6 @@ import java.util.stream.Stream;
  * after further faults. Those that name a KIP or a Kafka issue are bugs that Kafka has had.
  */
 final class InvariantRules {
-  private static final String REPLICA = "io.barnabas.replica.";
-  private static final String LOG = "io.barnabas.log.";
-  private static final ClassDesc MATH = ClassDesc.of("java.lang.Math");
-  private static final MethodTypeDesc TO_LONG = MethodTypeDesc.of(ConstantDescs.CD_long);
   private static final String LACKS = "replica lacks committed records";
 
   /** A diverged log may also have a batch twice, which the producer state cannot describe. */
@@ -31,7 +29,10 @@ final class InvariantRules {
         rule(
             "A log remembers the last five batches of a producer",
             "the producer state differs",
-            Mutation.constant(LOG + "producer.Producer", "add", 4, 3)),
+            Mutation.replace(
+                "log.producer.Producer",
+                "earlier.length < KEPT_BATCHES - 1",
+                "earlier.length < KEPT_BATCHES - 2")),
         rule(
             "The last stable offset passes a marker only once the marker is replicated",
             "the last stable offset differs",
@@ -49,7 +50,7 @@ final class InvariantRules {
         rule(
             "A follower joins the ISR only at the start of the leader's epoch (KAFKA-7128)",
             LACKS,
-            Mutation.call(REPLICA + "isr.LeaderState", "expansion", MATH, "max", CodeBuilder::pop2),
+            Mutation.replace(LeaderState.class, "Math.max(own.end(), epochStart)", "own.end()"),
             undisturbed("elect a follower whose high watermark is old")),
         rule(
             "A new follower keeps the records above its high watermark (KIP-101)",
@@ -64,20 +65,12 @@ final class InvariantRules {
         rule(
             "A replica joins the ISR only with the broker epoch in which it fetched (KIP-903)",
             LACKS,
-            Mutation.body(
-                "io.barnabas.metadata.partition.AlterPartition$Member",
-                "epoch",
-                code -> code.loadConstant(-1L).lreturn()),
+            Mutation.replace(AlterPartition.class, "member.epoch() == broker.epoch()", "true"),
             undisturbed("late proposals", "a proposal outlives a follower's restart")),
         rule(
             "A fetch from a diverging log does not advance the high watermark (KIP-595)",
             DIVERGES,
-            Mutation.call(
-                REPLICA + "FollowerReads",
-                "read",
-                SimulatedBugs.OPTIONAL,
-                "isEmpty",
-                code -> code.pop().iconst_1()),
+            Mutation.replace("replica.FollowerReads", "read.divergingEpoch().isEmpty()", "true"),
             undisturbed("change the leader twice before a fetch")));
   }
 
@@ -96,58 +89,30 @@ final class InvariantRules {
 
   /** The search for the first unreplicated marker begins one offset too late. */
   private static Mutation markerThatCountsTooEarly() {
-    ClassDesc arrays = ClassDesc.of("java.util.Arrays");
-    MethodTypeDesc search = MethodTypeDesc.ofDescriptor("([JIIJ)I");
-    return Mutation.call(
-        LOG + "producer.UnstableTransactions",
-        "firstOffset",
-        arrays,
-        "binarySearch",
-        code -> code.lconst_1().ladd().invokestatic(arrays, "binarySearch", search));
+    return Mutation.replace(
+        UnstableTransactions.class, "from, to, replicatedEnd", "from, to, replicatedEnd + 1");
   }
 
   private static Mutation abortThatSurvivesItsMarker() {
-    ClassDesc aborted = ClassDesc.of(LOG + "segment.AbortedTransaction");
-    return Mutation.call(
-        LOG + "segment.TransactionIndex",
-        "truncatedTo",
-        aborted,
-        "lastOffset",
-        code -> code.invokevirtual(aborted, "firstOffset", TO_LONG));
+    return Mutation.replace(
+        TransactionIndex.class, "one.lastOffset() < offset", "one.firstOffset() < offset");
   }
 
   private static Mutation followerThatTakesAnyWatermark() {
-    return Mutation.call(
-        REPLICA + "ReplicationState", "replicatedEnd", MATH, "min", CodeBuilder::pop2);
+    return Mutation.replace(
+        ReplicationState.class, "Math.min(leaderWatermark, acknowledgedEnd)", "leaderWatermark");
   }
 
-  /** It truncates where the constructor clears the error of the previous leader's fetches. */
   private static Mutation followerThatTruncatesToItsWatermark() {
-    ClassDesc replica = ClassDesc.of(REPLICA + "Replica");
-    ClassDesc replication = ClassDesc.of(REPLICA + "ReplicationState");
-    ClassDesc log = ClassDesc.of(LOG + "PartitionLog");
-    return Mutation.call(
-        REPLICA + "fetcher.FollowedPartition",
-        ConstantDescs.INIT_NAME,
-        replication,
-        "noteFetchError",
-        code ->
-            // The replica and the leader epoch are the constructor's first arguments.
-            code.pop2()
-                .aload(1)
-                .invokevirtual(replica, "log", MethodTypeDesc.of(log))
-                .aload(1)
-                .invokevirtual(replica, "highWatermark", TO_LONG)
-                .iload(2)
-                .invokevirtual(log, "truncateTo", MethodTypeDesc.ofDescriptor("(JI)V")));
+    return Mutation.replace(
+        "replica.fetcher.FollowedPartition",
+        "notBeforeNanos = nowNanos; replica.replication().noteFetchError(Optional.empty());",
+        "notBeforeNanos = nowNanos;"
+            + " try { log.truncateTo(replica.highWatermark(), leaderEpoch); }"
+            + " catch (IOException e) { throw new KafkaStorageException(e); }");
   }
 
   private static Mutation leaderThatEchoesTheEpoch() {
-    return Mutation.call(
-        LOG + "segment.EpochCache",
-        "endOf",
-        ClassDesc.of("java.util.TreeMap"),
-        "floorKey",
-        code -> code.swap().pop());
+    return Mutation.replace(EpochCache.class, "starts.floorKey(epoch)", "epoch");
   }
 }

@@ -1,31 +1,16 @@
 package io.barnabas.clusters.simulation.suite;
 
-import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.replica.ReplicationState;
-import io.barnabas.replica.remote.TieredEpochs;
+import io.barnabas.admin.mirror.MirrorView;
+import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.mirror.copy.Copiers;
+import io.barnabas.replica.MirrorReplica;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** The {@link SafetyRules} of mirrors. */
-public final class MirroringRules {
-  private static final String COPY = "io.barnabas.mirror.copy.";
-  private static final String PARTITION = COPY + "CopiedPartition";
-  private static final ClassDesc PROGRESS = ClassDesc.of(COPY + "CopyProgress");
-  private static final ClassDesc RECORDS = ClassDesc.of(MemoryRecords.class.getName());
-  private static final ClassDesc BUFFER = ClassDesc.of(ByteBuffer.class.getName());
-  private static final MethodTypeDesc OFFSET = MethodTypeDesc.of(ConstantDescs.CD_long);
-
-  private static final ClassDesc CHANGES = ClassDesc.of(Changes.class.getName());
+final class MirroringRules {
 
   private MirroringRules() {}
 
@@ -46,21 +31,22 @@ public final class MirroringRules {
         rule(
             "A mirror's log start does not pass the source's",
             "log start beyond|hides committed records",
-            Mutation.call(
-                PARTITION,
-                "followStart",
-                PROGRESS,
-                "sourceStart",
-                code -> code.invokevirtual(PROGRESS, "sourceEnd", OFFSET))),
+            Mutation.replace(
+                "mirror.copy.CopiedPartition",
+                "start = progress.sourceStart()",
+                "start = progress.sourceEnd()")),
         rule(
             "A mirror's idle followers stay in sync when it skips to the source's log start",
             "wrong cause",
-            Mutation.call(
-                "io.barnabas.replica.MirrorReplica",
-                "restartAt",
-                ClassDesc.of(ReplicationState.class.getName()),
-                "appended",
-                CodeBuilder::pop),
+            Mutation.replace(
+                    MirrorReplica.class,
+                    "replica.replication().appended(); log.truncateFullyAndStartAt",
+                    "log.truncateFullyAndStartAt")
+                .and(
+                    Mutation.replace(
+                        MirrorReplica.class,
+                        "truncated(); replica.replication().appended();",
+                        "truncated();")),
             "trim before the mirror's first fetch",
             "!plain producer",
             "!copies are deleted",
@@ -83,36 +69,19 @@ public final class MirroringRules {
         rule(
             "A selected topic without a copy is a problem",
             "a selected topic is not copied",
-            Mutation.body(
-                "io.barnabas.admin.mirror.MirrorView",
-                "isNotCopied",
-                code -> code.iconst_0().ireturn()),
+            Mutation.replaceBody(MirrorView.class, "isNotCopied", "return false;"),
             "a name is taken at the mirror"));
   }
 
   private static Mutation hiddenTruncation() {
-    String reads = "io.barnabas.replica.TieredReads";
-    ClassDesc epochs = ClassDesc.of(TieredEpochs.class.getName());
-    MethodTypeDesc search =
-        MethodTypeDesc.of(
-            SimulatedBugs.OPTIONAL,
-            epochs,
-            ConstantDescs.CD_int,
-            ConstantDescs.CD_long,
-            ConstantDescs.CD_long);
-    return Mutation.call(
-            reads,
-            "readFromLocalStart",
-            ClassDesc.of(reads),
-            "compareWithTiered",
-            code -> SimulatedBugs.empty(code.pop2().pop()))
+    return Mutation.replace(
+            "replica.TieredReads", "epoch != log.epochOf(localStart).value()", "false")
         .and(
-            Mutation.call(
-                reads,
-                "divergedBelow",
-                epochs,
-                "endOf",
-                code -> code.invokestatic(CHANGES, "unsearched", search)));
+            Mutation.replace(
+                "replica.TieredReads",
+                "tieredEpochs.endOf("
+                    + "spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset)",
+                "Optional.of(new EpochEnd(spec.lastFetchedEpoch().orElseThrow(), offset))"));
   }
 
   private static List<SafetyRule> cutOver() {
@@ -120,30 +89,23 @@ public final class MirroringRules {
         rule(
             "After a promotion, no new producer gets an id of the source",
             "a new producer has the id",
-            Mutation.body(
-                "io.barnabas.transactions.ProducerIds", "dropSkipped", CodeBuilder::return_)),
+            Mutation.replaceBody("transactions.ProducerIds", "dropSkipped", "")),
         rule(
             "A planned promotion waits for the source's retention",
             "promoted with another retention",
-            Mutation.body(
-                "io.barnabas.mirror.control.TopicFollower",
-                "obstacle",
-                code -> SimulatedBugs.empty(code).areturn()),
+            Mutation.replaceBody(
+                "mirror.control.TopicFollower", "obstacle", "return Optional.empty();"),
             "tiered copies",
             "the source changes its retention",
             "!the source is lost"),
         rule(
             "A promoted log forgets the source's producers",
             "producer writes|acknowledged write lost",
-            Mutation.body(
-                "io.barnabas.log.producer.ProducerStates", "enterEraOf", CodeBuilder::return_)),
+            Mutation.replaceBody(ProducerStates.class, "enterEraOf", "")),
         rule(
             "A forced promotion moves groups back to where their output is complete",
             "a group skips input",
-            Mutation.body(
-                "io.barnabas.mirror.control.OffsetHistory$Checkpoint",
-                "isCompleteFor",
-                code -> code.iconst_1().ireturn()),
+            Mutation.replaceBody("mirror.control.OffsetHistory", "isCompleteFor", "return true;"),
             "a group moves to the mirror",
             "plain producer",
             "!copies are deleted",
@@ -153,7 +115,7 @@ public final class MirroringRules {
         rule(
             "A forced promotion aborts open transactions",
             "the topics are promoted|each copy catches up",
-            Mutation.body(COPY + "Copiers", "abortOpenTransactions", CodeBuilder::return_),
+            Mutation.replaceBody(Copiers.class, "abortOpenTransactions", ""),
             "transactions",
             "!copies are deleted",
             "force a promotion"));
@@ -164,35 +126,9 @@ public final class MirroringRules {
   }
 
   private static Mutation appends(String change) {
-    return Mutation.call(
-        PARTITION,
-        "append",
-        RECORDS,
-        "buffer",
-        code -> code.invokestatic(CHANGES, change, MethodTypeDesc.of(BUFFER, RECORDS)));
-  }
-
-  /** What the planted bugs call. */
-  public static final class Changes {
-    private Changes() {}
-
-    @SuppressWarnings("unused") // It has the arguments of the call that it replaces.
-    public static Optional<EpochEnd> unsearched(
-        TieredEpochs epochs, int epoch, long start, long end) {
-      return Optional.of(new EpochEnd(epoch, end));
-    }
-
-    public static ByteBuffer lastBatch(MemoryRecords fetched) {
-      int bytes = fetched.lastBatch().orElseThrow().sizeInBytes();
-      return fetched.slice(fetched.sizeInBytes() - bytes, bytes).buffer();
-    }
-
-    public static ByteBuffer stamped(MemoryRecords fetched) {
-      fetched
-          .batches()
-          .forEach(batch ->
-              batch.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, batch.maxTimestamp() + 1));
-      return fetched.buffer();
-    }
+    return Mutation.replace(
+        "mirror.copy.CopiedPartition",
+        "batches.buffer()",
+        PlantedCode.NAME + "." + change + "(batches)");
   }
 }

@@ -22,32 +22,29 @@ import org.slf4j.LoggerFactory;
  * log says with which seed. That seed also runs without the bug, so the build fails if the bug is
  * real.
  */
-@Tag("slow")
-@Tag("seeded")
 class MutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(MutationsTest.class);
   private static final int SEEDS = 2_000;
 
   /** Below full scale the seeds choose a share of the rules. */
   static Stream<Arguments> rules() {
-    List<SafetyRule> rules = SafetyRules.all();
+    List<SafetyRule> all = SafetyRules.all();
+    List<SafetyRule> rules =
+        Seeds.scaled(all.size()).stream()
+            .limit(all.size())
+            .mapToObj(seed -> all.get(Math.floorMod(seed, all.size())))
+            .toList();
     MutatedClasses classes = new MutatedClasses(rules);
-    return Seeds.scaled(rules.size()).stream()
-        .limit(rules.size())
-        .mapToObj(seed -> rules.get(Math.floorMod(seed, rules.size())))
-        .map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
+    return rules.stream().map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
   }
 
   @Test
-  void theProgramHasTheCodeThatEachBugChanges() {
-    List<SafetyRule> rules = SafetyRules.all();
-    MutatedClasses classes = new MutatedClasses(rules);
-
-    assertThat(rules)
-        .isNotEmpty()
-        .allSatisfy(rule -> assertThatNoException().isThrownBy(() -> classes.load(rule.bug())));
+  void eachPlantedBugFitsTheSource() {
+    assertThatNoException().isThrownBy(() -> new MutatedClasses(SafetyRules.all()));
   }
 
+  @Tag("slow")
+  @Tag("seeded")
   @ParameterizedTest
   @MethodSource("rules")
   void theSimulationFindsTheBugThatBreaksARule(MutatedClasses classes, SafetyRule rule)

@@ -1,18 +1,19 @@
 package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.disks.RestoredClusterTest;
+import io.barnabas.control.membership.LogComparison;
+import io.barnabas.groups.consumer.GroupDowngrade;
+import io.barnabas.groups.state.ClassicGroup;
+import io.barnabas.groups.state.GroupsState;
+import io.barnabas.log.partition.LogProducers;
+import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.metadata.partition.AlterPartition;
+import io.barnabas.replica.ReplicationState;
+import io.barnabas.replica.isr.LeaderState;
+import io.barnabas.replica.isr.Role;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.classfile.Opcode;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.DirectMethodHandleDesc.Kind;
-import java.lang.constant.DynamicCallSiteDesc;
-import java.lang.constant.MethodHandleDesc;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -40,11 +41,6 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class SafetyRules {
-  private static final String REPLICA = "io.barnabas.replica.";
-  private static final String VERIFIED = "io.barnabas.records.produce.VerifiedBatches";
-  private static final String PRODUCERS = "io.barnabas.log.producer.ProducerStates";
-  private static final String LOG_PRODUCERS = "io.barnabas.log.partition.LogProducers";
-
   /** What was acknowledged is gone, or something else is in its place. */
   static final String LOSS =
       "lost-write|lost-read|unseen|inconsistent-offsets|a gap before|producers go on"
@@ -56,18 +52,6 @@ final class SafetyRules {
 
   /** Not that a cluster cannot even begin. */
   static final String ANY = "anomalies|is whole again|producers go on|replicas are the same";
-
-  private static final ClassDesc LOG = ClassDesc.of("io.barnabas.log.PartitionLog");
-  private static final ClassDesc VIEW = ClassDesc.of("io.barnabas.log.LogView");
-  private static final ClassDesc LIST = ClassDesc.of("java.util.List");
-  private static final ClassDesc CONSUMER = ClassDesc.of("java.util.function.Consumer");
-  private static final ClassDesc SET = ClassDesc.of("java.util.Set");
-  private static final ClassDesc OPTIONAL = ClassDesc.of("java.util.Optional");
-  private static final ClassDesc ERRORS = ClassDesc.of("org.apache.kafka.common.protocol.Errors");
-  private static final ClassDesc PARTITION = ClassDesc.of("io.barnabas.metadata.PartitionImage");
-  private static final MethodTypeDesc TO_VOID = MethodTypeDesc.of(ConstantDescs.CD_void);
-  private static final MethodTypeDesc TO_INT = MethodTypeDesc.of(ConstantDescs.CD_int);
-  private static final MethodTypeDesc TO_LONG = MethodTypeDesc.of(ConstantDescs.CD_long);
 
   private SafetyRules() {}
 
@@ -128,14 +112,10 @@ final class SafetyRules {
             "The high watermark counts only what is on the leader's disk",
             "append",
             LOSS,
-            Mutation.call(
-                REPLICA + "ReplicationState",
-                "advance",
-                LOG,
-                "acknowledgedEnd",
-                code ->
-                    code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
-                        .invokevirtual(VIEW, "logEndOffset", TO_LONG)),
+            Mutation.replace(
+                ReplicationState.class,
+                "acknowledgedEnd = log.acknowledgedEnd()",
+                "acknowledgedEnd = log.view().logEndOffset()"),
             "one replica",
             "producer with one ack",
             "slow fsyncs",
@@ -155,55 +135,36 @@ final class SafetyRules {
             "The high watermark counts every in-sync replica",
             "fetch",
             LOSS,
-            Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", LIST, "iterator", none())),
+            Mutation.replace(
+                LeaderState.class,
+                "least = ownEnd; for (int replica : role.isr())",
+                "least = ownEnd; for (int replica : List.<Integer>of())")),
         rule(
             "The high watermark counts replicas that were proposed and may be in sync",
             "proposal",
             LOSS,
-            Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none())),
+            Mutation.replace(
+                LeaderState.class,
+                "for (int replica : perhapsAdded)",
+                "for (int replica : List.<Integer>of())")),
         rule(
             "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
             "proposal",
             LOSS,
-            Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)),
+            Mutation.replaceBody(Role.class, "enough", "return 1;"),
             "crash a leader that is alone in sync"));
   }
 
   private static Mutation followerThatDoesNotFsync() {
-    ClassDesc runnable = ClassDesc.of("java.lang.Runnable");
-    return Mutation.call(
-            REPLICA + "fetcher.LeaderFetcher",
-            "take",
-            LOG,
-            "whenFlushed",
-            code -> code.invokeinterface(runnable, "run", TO_VOID).pop2().pop())
+    return Mutation.replace(
+            "replica.fetcher.LeaderFetcher",
+            "partition.log().whenFlushed(view.logEndOffset(), this::flushed)",
+            "flushed()")
         .and(
-            Mutation.call(
-                REPLICA + "fetcher.LeaderFetcher",
-                "round",
-                LOG,
-                "makeSafe",
-                code ->
-                    code.invokedynamic(flushSoon())
-                        .invokeinterface(
-                            LIST, "forEach", MethodTypeDesc.of(ConstantDescs.CD_void, CONSUMER))));
-  }
-
-  /** The code of {@code PartitionLog::flushSoon}. */
-  private static DynamicCallSiteDesc flushSoon() {
-    return DynamicCallSiteDesc.of(
-        ConstantDescs.ofCallsiteBootstrap(
-            ClassDesc.of("java.lang.invoke.LambdaMetafactory"),
-            "metafactory",
-            ConstantDescs.CD_CallSite,
-            ConstantDescs.CD_MethodType,
-            ConstantDescs.CD_MethodHandle,
-            ConstantDescs.CD_MethodType),
-        "accept",
-        MethodTypeDesc.of(CONSUMER),
-        MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Object),
-        MethodHandleDesc.ofMethod(Kind.VIRTUAL, LOG, "flushSoon", TO_VOID),
-        MethodTypeDesc.of(ConstantDescs.CD_void, LOG));
+            Mutation.replace(
+                "replica.fetcher.LeaderFetcher",
+                "PartitionLog.makeSafe(changed)",
+                "changed.forEach(PartitionLog::flushSoon)"));
   }
 
   // --- what clients are told
@@ -214,15 +175,12 @@ final class SafetyRules {
             "Consumers read no further than the high watermark",
             "fetch",
             "above-watermark",
-            Mutation.body(
-                REPLICA + "ReplicaReads",
-                "end",
-                code -> code.aload(0).invokevirtual(VIEW, "logEndOffset", TO_LONG).lreturn())),
+            Mutation.replaceBody("replica.ReplicaReads", "end", "return view.logEndOffset();")),
         rule(
             "A new leader tells no lower end of a partition than an earlier leader has told",
             "epoch",
             "stale-end|end-back",
-            Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)),
+            Mutation.replaceBody(ReplicationState.class, "isSettled", "return true;"),
             "crash a leader whose high watermark is ahead"),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
@@ -231,27 +189,26 @@ final class SafetyRules {
                 "theNextLeaderDoesNotHaveThem"),
             seed -> true,
             "expected: OFFSET_OUT_OF_RANGE",
-            Mutation.body(
-                REPLICA + "isr.LeaderState", "deletedTo", code -> code.lload(1).lreturn())));
+            Mutation.replaceBody(LeaderState.class, "deletedTo", "return ownStart;")));
   }
 
   // --- in-sync replicas
 
   private static List<SafetyRule> inSync() {
-    ClassDesc change = ClassDesc.of("io.barnabas.metadata.partition.AlterPartition$Change");
     return List.of(
         rule(
             "A proposal that was made for an older state of the partition is refused",
             "proposal",
             "stale-change",
-            Mutation.call(
-                "io.barnabas.metadata.partition.AlterPartition",
-                "checkEpochs",
-                change,
-                "partitionEpoch",
-                code ->
-                    // The change is the method's second argument, the partition its first.
-                    code.pop().aload(1).invokevirtual(PARTITION, "partitionEpoch", TO_INT)),
+            Mutation.replace(
+                    AlterPartition.class,
+                    "change.partitionEpoch() < partition.partitionEpoch()",
+                    "false")
+                .and(
+                    Mutation.replace(
+                        AlterPartition.class,
+                        "change.partitionEpoch() > partition.partitionEpoch()",
+                        "false")),
             "late proposals"));
   }
 
@@ -263,40 +220,28 @@ final class SafetyRules {
             "A follower cuts its log where the leader's epochs say that they part",
             "epoch",
             ANY,
-            Mutation.body(
-                REPLICA + "ReplicaReads",
-                "divergence",
-                code ->
-                    code.invokestatic(OPTIONAL, "empty", MethodTypeDesc.of(OPTIONAL)).areturn())),
+            Mutation.replaceBody("replica.ReplicaReads", "divergence", "return Optional.empty();")),
         rule(
             "A leader answers only requests for its own epoch",
             "epoch",
             ANY,
-            Mutation.call(
-                REPLICA + "RoleChecks",
-                "role",
-                ClassDesc.of("java.util.OptionalInt"),
-                "orElse",
-                code -> code.swap().pop())));
+            Mutation.replace(
+                "replica.RoleChecks",
+                "currentLeaderEpoch.orElse(role.leaderEpoch())",
+                "role.leaderEpoch()")));
   }
 
   // --- after a restore
 
   private static List<SafetyRule> restore() {
-    ClassDesc stream = ClassDesc.of("java.util.stream.Stream");
     return List.of(
         SafetyRule.ofTest(
             "After a restore the replica with the newest records leads",
             RestoredClusterTest.class,
             "aNodeThatWasNotRestoredIsComparedToo",
             "to contain exactly",
-            Mutation.call(
-                "io.barnabas.control.membership.LogComparison",
-                "withNewestRecord",
-                stream,
-                "max",
-                code ->
-                    code.pop().invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL)))));
+            Mutation.replace(
+                LogComparison.class, "max(ReplicaLog.BY_NEWEST_RECORD)", "findFirst()")));
   }
 
   // --- groups
@@ -321,28 +266,15 @@ final class SafetyRules {
         ofGroups(
             "A member commits only in the present generation of its group",
             "commit, ",
-            Mutation.body(
-                "io.barnabas.groups.state.ClassicGroup",
-                "commitError",
-                code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn())),
+            Mutation.replaceBody(ClassicGroup.class, "commitError", "return Errors.NONE;")),
         ofGroups(
             "A partition is assigned only after its last owner has given it up",
             "was heard of|but since then",
-            Mutation.call(
-                "io.barnabas.groups.consumer.Reconciliation",
-                "removeHeld",
-                ClassDesc.of("io.barnabas.groups.consumer.ConsumerGroup"),
-                "heldByOthers",
-                code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
+            Mutation.replaceBody("groups.consumer.Reconciliation", "removeHeld", "")),
         SimulatedBugs.rule(
             "A group returns to the classic protocol only when it knows the names of its topics",
             "was heard of|but since then",
-            Mutation.call(
-                "io.barnabas.groups.consumer.GroupDowngrade",
-                "isDue",
-                OPTIONAL,
-                "isPresent",
-                code -> code.pop().iconst_1()),
+            Mutation.replace(GroupDowngrade.class, "group.seenImage().isPresent()", "true"),
             SimulatedBugs.only(
                 "mixed group",
                 "replace members as their coordinator moves",
@@ -352,44 +284,22 @@ final class SafetyRules {
             "A coordinator answers only what is replicated",
             // The next coordinator may give away what a member was told before.
             "lost: |went back|two in one epoch|refused, and there|but since then",
-            Mutation.call(
-                "io.barnabas.coordinator.runtime.UnreplicatedStates",
-                "add",
-                ClassDesc.of("java.util.OptionalLong"),
-                "isPresent",
-                code -> code.pop().iconst_0())));
+            Mutation.replace(
+                "coordinator.runtime.UnreplicatedStates", "endOffset.isPresent()", "false")));
   }
 
   private static Mutation coordinatorThatGivesUp() {
-    String coordinator = "io.barnabas.coordinator.runtime.PartitionCoordinator";
-    return Mutation.call(
-        coordinator,
-        "load",
-        ClassDesc.of("org.apache.kafka.common.errors.ApiException"),
-        "getMessage",
-        code ->
-            code.pop()
-                .aload(0)
-                .invokevirtual(ClassDesc.of(coordinator), "end", TO_VOID)
-                .loadConstant("ended"));
+    return Mutation.replace(
+        "coordinator.runtime.PartitionCoordinator",
+        "if (e instanceof KafkaStorageException)",
+        "end(); if (e instanceof KafkaStorageException)");
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {
-    ClassDesc runner = ClassDesc.of("io.barnabas.coordinator.runtime.CommandProcessor");
-    ClassDesc attempt = ClassDesc.of("io.barnabas.coordinator.runtime.CommandProcessor$Attempt");
-    return Mutation.call(
-        "io.barnabas.coordinator.runtime.CommandProcessor",
-        "carryOut",
-        OPTIONAL,
-        "of",
-        code ->
-            // The attempt is the method's only argument, and the refusal is on the stack.
-            code.aload(0)
-                .aload(1)
-                .getfield(attempt, "state", ConstantDescs.CD_Object)
-                .putfield(runner, "state", ConstantDescs.CD_Object)
-                .invokestatic(
-                    OPTIONAL, "of", MethodTypeDesc.of(OPTIONAL, ConstantDescs.CD_Object)));
+    return Mutation.replace(
+        "coordinator.runtime.CommandProcessor",
+        "return Optional.of(e);",
+        "state = attempt.state; return Optional.of(e);");
   }
 
   // --- transactions
@@ -399,7 +309,7 @@ final class SafetyRules {
         ofTransactions(
             "The marker of one transaction never ends the next one",
             "offsets of|" + WRONG_READ,
-            Mutation.body(PRODUCERS, "checkMarker", returning(0))),
+            Mutation.replaceBody(ProducerStates.class, "checkMarker", "return false;")),
         ofTransactions(
             "A coordinator may repeat a marker",
             "a producer begins|producers commit|have compacted|clients end|holds up|are stable",
@@ -412,78 +322,22 @@ final class SafetyRules {
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",
-            Mutation.call(
-                "io.barnabas.groups.state.GroupsState",
-                "ended",
-                OPTIONAL,
-                "isPresent",
-                code -> code.pop().iconst_0())));
+            Mutation.replace(GroupsState.class, "counts.isPresent()", "false")));
   }
 
   /** The coordinator is only asked if it is to add the partitions. */
   private static Mutation unaskedCoordinator() {
-    ClassDesc batches = ClassDesc.of(VERIFIED);
-    ClassDesc told = ClassDesc.of("io.barnabas.api.verification.VerificationErrors");
-    ClassDesc map = ClassDesc.of("java.util.IdentityHashMap");
-    MethodTypeDesc toBoolean = MethodTypeDesc.of(ConstantDescs.CD_boolean);
-    return Mutation.call(
-        VERIFIED,
-        "ask",
-        map,
-        "isEmpty",
-        code ->
-            code.invokevirtual(map, "isEmpty", toBoolean)
-                .aload(0)
-                .getfield(batches, "told", told)
-                .invokevirtual(told, "adds", toBoolean)
-                .iconst_1()
-                .ixor()
-                .ior());
+    return Mutation.replace(
+        "records.produce.VerifiedBatches",
+        "asked.isEmpty() ||",
+        "asked.isEmpty() || !told.adds() ||");
   }
 
   /** The coordinator hears of an error that it does not know, and tries again for ever. */
   private static Mutation refusedRepetition() {
-    ClassDesc refusal = ClassDesc.of("org.apache.kafka.common.errors.InvalidTxnStateException");
-    ClassDesc buffer = ClassDesc.of("java.nio.ByteBuffer");
-    MethodTypeDesc check =
-        MethodTypeDesc.of(
-            ConstantDescs.CD_boolean, buffer, ConstantDescs.CD_int, ConstantDescs.CD_int);
-    return Mutation.call(
-        LOG_PRODUCERS,
-        "check",
-        ClassDesc.of(PRODUCERS),
-        "checkMarker",
-        code ->
-            code.invokevirtual(ClassDesc.of(PRODUCERS), "checkMarker", check)
-                .ifThen(
-                    Opcode.IFNE,
-                    repeated ->
-                        repeated
-                            .new_(refusal)
-                            .dup()
-                            .loadConstant("repeated")
-                            .invokespecial(
-                                refusal,
-                                ConstantDescs.INIT_NAME,
-                                MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_String))
-                            .athrow())
-                .iconst_0());
-  }
-
-  // --- code
-
-  private static Consumer<CodeBuilder> returning(int value) {
-    return code -> code.loadConstant(value).ireturn();
-  }
-
-  /** Nothing to iterate over, in place of a collection. */
-  private static Consumer<CodeBuilder> none() {
-    ClassDesc iterator = ClassDesc.of("java.util.Iterator");
-    return code ->
-        code.pop()
-            .invokestatic(
-                ClassDesc.of("java.util.Collections"),
-                "emptyIterator",
-                MethodTypeDesc.of(iterator));
+    return Mutation.replace(
+        LogProducers.class,
+        "return new Appended(last, last, -1, segments.state().startOffset(), true);",
+        "throw new org.apache.kafka.common.errors.InvalidTxnStateException(\"repeated\");");
   }
 }

@@ -3,19 +3,12 @@ package io.barnabas.clusters.simulation.suite;
 import io.barnabas.clusters.simulation.invariants.Invariants;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the rules whose planted bugs the simulation must find. */
 final class SimulatedBugs {
-  static final ClassDesc OPTIONAL = ClassDesc.of(Optional.class.getName());
-
   private SimulatedBugs() {}
 
   /**
@@ -41,16 +34,6 @@ final class SimulatedBugs {
   static String[] only(String feature, String... more) {
     return Stream.concat(Stream.of(feature, "!features", "!verdict"), Arrays.stream(more))
         .toArray(String[]::new);
-  }
-
-  /** Puts an empty Optional on the stack. */
-  static CodeBuilder empty(CodeBuilder code) {
-    return code.invokestatic(OPTIONAL, "empty", MethodTypeDesc.of(OPTIONAL));
-  }
-
-  /** Wraps the top of the stack. */
-  static CodeBuilder optionalOf(CodeBuilder code) {
-    return code.invokestatic(OPTIONAL, "of", MethodTypeDesc.of(OPTIONAL, ConstantDescs.CD_Object));
   }
 
   static SafetyRule.Guard guard(String options) {

@@ -1,48 +1,30 @@
 package io.barnabas.clusters.simulation.suite;
 
+import io.barnabas.admin.cluster.BrokerDisks;
+import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.List;
 
 /** The {@link SafetyRules} of {@code cluster status} and {@code explain}. */
 final class VerdictRules {
-  private static final String EVIDENCE = "io.barnabas.admin.explain.group.GroupEvidence";
-  private static final String VIEW = "io.barnabas.admin.cluster.ClusterView";
-
   private VerdictRules() {}
 
   static List<SafetyRule> all() {
-    MethodTypeDesc time = MethodTypeDesc.of(ConstantDescs.CD_long);
     return List.of(
         SimulatedBugs.rule(
             "A stuck group is not healthy under a new coordinator",
             "healthy although a consumer hangs",
-            Mutation.body(
-                EVIDENCE,
-                "changedMs",
-                code ->
-                    code.aload(0)
-                        .invokevirtual(ClassDesc.of(EVIDENCE), "sampledSinceMs", time)
-                        .lreturn()),
+            Mutation.replaceBody(
+                "admin.explain.group.GroupEvidence", "changedMs", "return sampledSinceMs();"),
             "!features",
             "a hung consumer",
             "its coordinator moves"),
         SimulatedBugs.rule(
             "A cluster with a silent broker is not healthy",
             "healthy although a producer",
-            Mutation.body(
-                VIEW,
-                "isHealthy",
-                code ->
-                    code.aload(0)
-                        .invokevirtual(
-                            ClassDesc.of(VIEW),
-                            "showsNoProblem",
-                            MethodTypeDesc.of(ConstantDescs.CD_boolean))
-                        .ireturn()),
+            Mutation.replaceBody(ClusterView.class, "isHealthy", "return showsNoProblem();"),
             "!features",
             "a lasting outage",
             "a leader is deaf to clients",
@@ -50,18 +32,18 @@ final class VerdictRules {
         SimulatedBugs.rule(
             "A task that keeps failing is reported",
             "healthy although a node cannot write",
-            Mutation.body(
-                "io.barnabas.world.tasks.TaskStatus$Failure",
-                "hasLasted",
-                code -> code.iconst_0().ireturn()),
+            Mutation.replace(
+                    TaskStatus.class, ">= task.retries().patienceNanos()", ">= Long.MAX_VALUE")
+                .and(
+                    Mutation.replace(
+                        TaskStatus.class, "millis(nanos), true", "millis(nanos), false")),
             "!features",
             "a node runs out of files",
             "no journal"),
         SimulatedBugs.rule(
             "A cluster whose disks hang is not healthy",
             "healthy although a producer",
-            Mutation.body(
-                "io.barnabas.admin.cluster.BrokerDisks", "with", code -> code.aload(0).areturn()),
+            Mutation.replaceBody(BrokerDisks.class, "with", "return this;"),
             "!features",
             "a lasting outage",
             "the disks hang",

@@ -6,20 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
-import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MutatedClassesTest {
-  private static final String SUM = Sum.class.getName();
+  private static final Mutation HARMLESS = Mutation.replaceBody(Sum.class, "of", "return 5;");
+  private static final Mutation HARMFUL = Mutation.replace(Sum.class, "Math.addExact(a, b)", "a");
 
   /** A program with a rule: the sum of 2 and 3 is 5. */
   static final class Sum {
     private Sum() {}
 
     static int of(int a, int b) {
-      return Math.addExact(a, b);
+      return Math.addExact(
+          a, // Comments such as Math.addExact(a, b) and line breaks are ignored.
+          b);
     }
 
     static void run(long seed) {
@@ -49,14 +50,10 @@ class MutatedClassesTest {
     return new SafetyRule("2 and 3 are 5", Sum.class, seed -> seed % 2 == 0, "seed", bug);
   }
 
-  private static Mutation call(String method) {
-    return Mutation.call(SUM, "of", ClassDesc.of("java.lang.Math"), method, CodeBuilder::pop);
-  }
-
   @Test
   void oneBugAtATimeIsActive() throws Exception {
-    SafetyRule harmless = rule(Mutation.body(SUM, "of", code -> code.iconst_5().ireturn()));
-    SafetyRule harmful = rule(call("addExact"));
+    SafetyRule harmless = rule(HARMLESS);
+    SafetyRule harmful = rule(HARMFUL);
     MutatedClasses classes = new MutatedClasses(List.of(harmless, harmful));
     assertThat(classes.failure(harmless, 1, 10)).isEmpty();
     assertThat(classes.failure(harmful, 1, 10))
@@ -66,8 +63,7 @@ class MutatedClassesTest {
 
   @Test
   void theSearchGoesOnAfterAFailureWithOtherSigns() throws Exception {
-    SafetyRule rule =
-        new SafetyRule("any", Sum.class, _ -> true, "Error: seed 3", call("addExact"));
+    SafetyRule rule = new SafetyRule("any", Sum.class, _ -> true, "Error: seed 3", HARMFUL);
     MutatedClasses classes = new MutatedClasses(List.of(rule));
     assertThat(classes.failure(rule, 1, 10).orElseThrow()).startsWith("run 3, seed 3");
     assertThat(classes.failure(rule, 4, 10).orElseThrow()).startsWith("run 1, seed 4");
@@ -75,7 +71,7 @@ class MutatedClassesTest {
 
   @Test
   void aSeedThatAlsoFailsWithoutTheBugHasNotFoundIt() {
-    SafetyRule rule = new SafetyRule("any", Broken.class, seed -> true, "seed", call("addExact"));
+    SafetyRule rule = new SafetyRule("any", Broken.class, seed -> true, "seed", HARMFUL);
     assertThatThrownBy(() -> new MutatedClasses(List.of(rule)).failure(rule, 7, 10))
         .hasMessage("Seed 7 also fails without the bug")
         .hasRootCauseMessage("seed 7");
@@ -83,8 +79,8 @@ class MutatedClassesTest {
 
   @Test
   void aTestOfItsOwnMayGuardARule() throws Exception {
-    SafetyRule harmless = ofTest(Mutation.body(SUM, "of", code -> code.iconst_5().ireturn()));
-    SafetyRule harmful = ofTest(call("addExact"));
+    SafetyRule harmless = ofTest(HARMLESS);
+    SafetyRule harmful = ofTest(HARMFUL);
     MutatedClasses classes = new MutatedClasses(List.of(harmless, harmful));
     assertThat(classes.failure(harmless, 0, 10)).isEmpty();
     assertThat(classes.failure(harmful, 0, 10).orElseThrow()).contains("run 1", "the sum");
@@ -95,14 +91,37 @@ class MutatedClassesTest {
   }
 
   @Test
-  void aBugInCodeThatIsNotThereAnyMoreFails() {
-    assertMissing(Mutation.body(SUM, "gone", CodeBuilder::return_), "There is no " + SUM + ".gone");
-    assertMissing(call("gone"), "There is no call of Math.gone in " + SUM + ".of any more");
+  void allBugsThatNoLongerFitAreListedWithTheirRules() {
+    List<SafetyRule> rules =
+        List.of(
+            named("no method", Mutation.replaceBody(Sum.class, "gone", "")),
+            named("part of a word", Mutation.replace(Sum.class, "Math.add", "Math.max")),
+            named("ambiguous", Mutation.replace(Sum.class, "Sum.of(2, 3)", "5")),
+            named("no class", Mutation.replace("world.Gone", "a", "b")),
+            named("a field", Mutation.replace(Sum.class, "HARMFUL =", "OTHER =")),
+            named("fits", HARMLESS),
+            named("old name", Mutation.replace(Sum.class, "Math.addExact(a, b)", "renamed")),
+            named("fits too", HARMFUL));
+    assertThatThrownBy(() -> new MutatedClasses(rules))
+        .message()
+        .contains("update its Mutation")
+        .containsPattern("\"no method\": .*MutatedClassesTest has 0 matches of `the method gone`")
+        .containsPattern("\"part of a word\": .* has 0 matches")
+        .containsPattern("\"ambiguous\": .* has 2 matches")
+        .contains("\"no class\": there is no class io.barnabas.world.Gone")
+        .contains("\"a field\": `HARMFUL =` is not in a method")
+        .containsPattern("\"old name\": .* does not compile: cannot find symbol")
+        .doesNotContain("\"fits");
   }
 
-  private static void assertMissing(Mutation bug, String message) {
-    SafetyRule rule = rule(bug);
-    assertThatThrownBy(() -> new MutatedClasses(List.of(rule)).failure(rule, 1, 1))
-        .hasStackTraceContaining(message);
+  @Test
+  void aRuleWhoseTestWasRenamedIsReported() {
+    SafetyRule rule = SafetyRule.ofTest("any", SumCheck.class, "gone", "sum", HARMFUL);
+    assertThatThrownBy(() -> new MutatedClasses(List.of(rule)))
+        .hasMessageContaining("SumCheck.gone. Update its name in the rule \"any\"");
+  }
+
+  private static SafetyRule named(String text, Mutation bug) {
+    return new SafetyRule(text, Sum.class, _ -> true, "seed", bug);
   }
 }

@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,15 +19,34 @@ import java.util.regex.Pattern;
  * Loads all classes of the program and its tests anew, with planted bugs. One at a time is active.
  */
 public final class MutatedClasses extends ClassLoader {
-  private static final String HOUSE = "io.barnabas.";
   private static final int NO_BUG = 0;
 
   private final List<Mutation> mutations;
+  private final Map<String, byte[]> changedClasses;
 
-  /** With the bugs of some rules, none of them active at first. */
+  /**
+   * Compiles the bugs of some rules. None of them is active at first.
+   *
+   * @throws IllegalStateException if a bug no longer fits the source, or its guard is gone
+   */
   public MutatedClasses(List<SafetyRule> rules) {
     super(MutatedClasses.class.getClassLoader());
     mutations = rules.stream().map(SafetyRule::bug).toList();
+    try {
+      changedClasses = MutationCompiler.compile(rules);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    for (SafetyRule rule : rules) {
+      try {
+        method(rule.guard());
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(
+            "There is no test %s. Update its name in the rule \"%s\"."
+                .formatted(rule.guard(), rule.text()),
+            e);
+      }
+    }
   }
 
   /**
@@ -35,13 +55,10 @@ public final class MutatedClasses extends ClassLoader {
    *
    * @param count of the seeds from the first one on; those that do not suit the bug are left out
    * @return that failure; otherwise the first one with other signs, and empty if no seed fails
-   * @throws IllegalStateException if the program no longer has the code that the bug changes, or if
-   *     the seed also fails without the bug
+   * @throws IllegalStateException if the seed also fails without the bug
    */
   public Optional<String> failure(SafetyRule rule, long first, int count)
       throws ReflectiveOperationException {
-    // Loaded at once, because a simulation would report a missing class as an ordinary failure.
-    load(rule.bug());
     Method guard = method(rule.guard());
     int bug = 1 + mutations.indexOf(rule.bug());
     int seeds = guard.getParameterCount() == 0 ? 1 : count;
@@ -62,13 +79,6 @@ public final class MutatedClasses extends ClassLoader {
       }
     }
     return other;
-  }
-
-  /** Loads the classes that a bug changes, which fails if they no longer have that code. */
-  public void load(Mutation bug) throws ClassNotFoundException {
-    for (String className : bug.changes().keySet()) {
-      loadClass(className);
-    }
   }
 
   /** Calls a public static method that takes a string, in these classes and without a bug. */
@@ -127,7 +137,7 @@ public final class MutatedClasses extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(HOUSE)) {
+    if (!name.startsWith(Mutation.ROOT_PACKAGE)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
@@ -137,17 +147,15 @@ public final class MutatedClasses extends ClassLoader {
   }
 
   private Class<?> define(String name) throws ClassNotFoundException {
+    byte[] changed = changedClasses.get(name);
+    if (changed != null) {
+      return defineClass(name, changed, 0, changed.length);
+    }
     try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
       if (in == null) {
         throw new ClassNotFoundException(name);
       }
       byte[] bytes = in.readAllBytes();
-      for (int i = 0; i < mutations.size(); i++) {
-        Mutation.Change change = mutations.get(i).changes().get(name);
-        if (change != null) {
-          bytes = change.apply(bytes, i + 1);
-        }
-      }
       return defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
