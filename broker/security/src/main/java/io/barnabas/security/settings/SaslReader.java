@@ -14,6 +14,7 @@ import static io.barnabas.security.settings.ListenerSasl.NODES_MECHANISM;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.sasl.TokenSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.Values;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
@@ -40,6 +42,19 @@ final class SaslReader {
 
   /** In the JAAS text, the options with this prefix are the users of PLAIN. */
   private static final String USER = "user_";
+
+  /** The options of Strimzi's callback handlers have this prefix. */
+  private static final String STRIMZI = "oauth.";
+
+  /**
+   * Strimzi's options for logging in as a client, for reaching the issuer and for metrics. All its
+   * other options count as restrictions, so that a new one is not ignored.
+   */
+  private static final Pattern HARMLESS_IN_STRIMZI =
+      Pattern.compile(
+          "oauth[.](client[.]|token[.]endpoint[.]|jwks[.]|ssl[.]|http[.]|connect[.]|read[.]"
+              + "|config[.]id|enable[.]metrics|fail[.]fast|include[.]accept[.]header"
+              + "|scope$|audience$|check[.](audience|issuer)$)");
 
   private static final String OWN_USER = "username=\"admin\" password=\"secret\"";
 
@@ -155,10 +170,35 @@ final class SaslReader {
     return new Mechanism(
         name,
         name.equals(PLAIN) ? plainUsers() : Map.of(),
-        name.equals(OAUTHBEARER)
-            ? Optional.of(OAuthSettings.read(own, listener, issuerTls()))
-            : Optional.empty(),
+        name.equals(OAUTHBEARER) ? Optional.of(tokens(own)) : Optional.empty(),
         own.get(MAX_SESSION_MS));
+  }
+
+  /**
+   * Refuses the options in the JAAS text that another callback handler would enforce. If they were
+   * ignored, a token that they exclude could authenticate, or could do so as another principal.
+   */
+  private TokenSettings tokens(Values own) throws SettingsException {
+    TokenSettings tokens = OAuthSettings.read(own, listener, issuerTls());
+    Map<String, Password> options = new TreeMap<>(options(OAUTHBEARER));
+    options.remove("oauth.username.claim", new Password(tokens.claims().user()));
+    options.remove("oauth.valid.issuer.uri", new Password(tokens.claims().issuer()));
+    List<String> unenforced =
+        options.keySet().stream().filter(SaslReader::restrictsTokens).toList();
+    if (!unenforced.isEmpty()) {
+      throw new SettingsException(
+          ("The setting %s has options that no node enforces: %s. A node checks only a token's"
+                  + " signature, times, issuer and audience, and takes the principal from"
+                  + " sasl.oauthbearer.sub.claim.name. Restrict the principals with ACLs, and then"
+                  + " remove these options.")
+              .formatted(JAAS.nameFor(listener, OAUTHBEARER), String.join(", ", unenforced)));
+    }
+    return tokens;
+  }
+
+  private static boolean restrictsTokens(String option) {
+    return option.equals("unsecuredValidatorRequiredScope")
+        || (option.startsWith(STRIMZI) && !HARMLESS_IN_STRIMZI.matcher(option).lookingAt());
   }
 
   private boolean hasPlainUsers() throws SettingsException {

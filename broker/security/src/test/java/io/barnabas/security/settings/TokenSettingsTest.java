@@ -104,6 +104,39 @@ class TokenSettingsTest {
     assertThatThrownBy(this::read).hasMessageContaining(setting).hasMessageContaining(sentence);
   }
 
+  private void giveOptions(String options) {
+    given.put(
+        OF_MECHANISM + "sasl.jaas.config",
+        "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required %s;"
+            .formatted(options));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "oauth.custom.claim.check",
+    "oauth.username.claim",
+    "oauth.username.prefix",
+    "oauth.introspection.endpoint.uri",
+    "oauth.check.of.a.later.release",
+    "unsecuredValidatorRequiredScope"
+  })
+  void anOptionThatOnlyAMissingHandlerWouldEnforceIsRefused(String option) {
+    giveOptions(option + "=\"private\"");
+    assertThatThrownBy(this::read)
+        .hasMessageContaining(OF_MECHANISM + "sasl.jaas.config")
+        .hasMessageContaining(option)
+        .hasMessageNotContaining("private");
+  }
+
+  @Test
+  void optionsThatRestrictNoTokenAreAccepted() throws SettingsException {
+    giveOptions(
+        "oauth.client.id=\"node\" oauth.jwks.refresh.seconds=\"300\" oauth.username.claim=\"sub\""
+            + " oauth.valid.issuer.uri=\"https://issuer.example.org\""
+            + " unsecuredLoginStringClaim_sub=\"node\"");
+    assertThat(read().tokens()).isPresent();
+  }
+
   @Test
   void nodesDoNotAuthenticateWithTokens() {
     given.put("listeners", "CLIENTS://h:9092,CONTROLLER://h:9093");
