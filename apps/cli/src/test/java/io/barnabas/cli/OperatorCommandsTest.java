@@ -105,6 +105,8 @@ class OperatorCommandsTest {
     assertThat(admin.output("cluster config get --node 1"))
         .containsPattern("delegation.token.secret.key +\\(hidden\\)");
     assertThat(admin.errors(1, "cluster config set node.id=2 --node 1")).contains("node.id");
+    assertThat(admin.output("cluster config get --node 1 leader.replication.throttled.rate"))
+        .containsPattern("rate +9223372036854775807 +default");
     assertThat(admin.errors(1, "cluster config get --node 7")).contains("has no broker 7.");
   }
 

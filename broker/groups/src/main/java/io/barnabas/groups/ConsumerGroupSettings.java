@@ -82,6 +82,7 @@ final class ConsumerGroupSettings {
   private static final Setting<Integer> REGEX_REFRESH_MS =
       DECLARE
           .ofInt("group.consumer.regex.refresh.interval.ms", 600_000, atLeast(MIN_REFRESH_MS))
+          .internal()
           .doc(
               "How often the coordinator matches a member's regular expression against the topics"
                   + " again. It notices new and deleted topics at once.");

@@ -231,8 +231,8 @@ public final class Setting<T> {
       return this;
     }
 
-    /** Is described to clients only if it is given. */
-    Builder<T> internal() {
+    /** Is described to clients only while it is set, as Kafka does with this setting. */
+    public Builder<T> internal() {
       isInternal = true;
       return this;
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.jspecify.annotations.Nullable;
 
@@ -172,5 +173,13 @@ public final class SettingCatalog {
   /** The names of the declared settings that are live, sorted. */
   Set<String> live() {
     return Collections.unmodifiableSet(live);
+  }
+
+  /** The defaults of the settings that DescribeConfigs leaves out while they are unset, by name. */
+  public Map<String, String> unlistedDefaults() {
+    return declarations.settings().stream()
+        .map(Setting::key)
+        .filter(key -> key.internalConfig)
+        .collect(Collectors.toMap(key -> key.name, key -> Values.string(key.defaultValue)));
   }
 }

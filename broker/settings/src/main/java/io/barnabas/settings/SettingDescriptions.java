@@ -44,7 +44,8 @@ public final class SettingDescriptions {
     Set<String> names = new TreeSet<>(catalog.byAlias().keySet());
     names.addAll(values.given().keySet());
     for (Setting<?> setting : catalog.withKafkaOnly()) {
-      if (!setting.key().internalConfig || kafkaOnly.containsKey(setting.name())) {
+      boolean isUsedHere = catalog.find(setting.name()).isPresent();
+      if (isUsedHere || !setting.key().internalConfig || kafkaOnly.containsKey(setting.name())) {
         names.add(setting.name());
       }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.barnabas.conformance.Subject.Topic;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
+import org.apache.kafka.server.config.QuotaConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +122,32 @@ class BrokerSettingsTest {
       }
     }
     assertThat(differences).isEmpty();
+  }
+
+  /** Kafka lists its internal settings and its throttles only while they are set. */
+  @Test
+  void whatKafkaLeavesOutWhileUnsetIsLeftOut() throws Exception {
+    Set<String> unlisted = new HashSet<>(QuotaConfig.brokerQuotaConfigs().names());
+    AbstractKafkaConfig.CONFIG_DEF.configKeys().values().stream()
+        .filter(key -> key.internalConfig)
+        .forEach(key -> unlisted.add(key.name));
+    assertThat(describe(broker).entries())
+        .filteredOn(entry -> entry.source() == ConfigSource.DEFAULT_CONFIG)
+        .extracting(ConfigEntry::name)
+        .filteredOn(unlisted::contains)
+        .isEmpty();
+  }
+
+  /** Cruise Control waits for this after each batch of reassignments. */
+  @Test
+  void aDeletedThrottleHasNoValue() throws Exception {
+    for (String rate : QuotaConfig.brokerQuotaConfigs().names()) {
+      change(broker, rate, "10000000", OpType.SET).get();
+      Await.until(rate + " is set", MAX_WAIT_MS, () -> describe(broker).get(rate) != null);
+      await(broker, rate, "10000000");
+      change(broker, rate, "", OpType.DELETE).get();
+      Await.until(rate + " is gone", MAX_WAIT_MS, () -> describe(broker).get(rate) == null);
+    }
   }
 
   private static Optional<String> defaultOf(ConfigKey key) {

@@ -146,7 +146,29 @@ public record ResourceSettings(ConfigResource resource, String owner) {
    * @param wanted the names; empty for all
    */
   public List<Setting> describe(Admin admin, List<String> wanted, boolean onlyOwn) {
+    return describe(admin, wanted, onlyOwn, Map.of());
+  }
+
+  /**
+   * The same, with settings that the node does not list while they are unset.
+   *
+   * @param unlistedDefaults the defaults of those settings, by name
+   */
+  public List<Setting> describe(
+      Admin admin, List<String> wanted, boolean onlyOwn, Map<String, String> unlistedDefaults) {
     Map<String, ConfigEntry> all = entries(admin);
+    unlistedDefaults.forEach((name, value) ->
+        all.putIfAbsent(
+            name,
+            new ConfigEntry(
+                name,
+                value,
+                ConfigEntry.ConfigSource.DEFAULT_CONFIG,
+                false,
+                false,
+                List.of(),
+                ConfigEntry.ConfigType.UNKNOWN,
+                null)));
     for (String name : wanted) {
       if (!all.containsKey(name)) {
         throw new AdminException(missing(name));

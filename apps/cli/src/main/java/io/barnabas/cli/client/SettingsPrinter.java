@@ -11,7 +11,10 @@ import org.apache.kafka.clients.admin.Admin;
 public record SettingsPrinter(ResourceSettings settings, Admin admin, Output out) {
   /** Prints settings with their values and origins; all if none is wanted. */
   public void get(List<String> wanted, boolean onlyOwn) {
-    List<ResourceSettings.Setting> all = settings.describe(admin, wanted, onlyOwn);
+    print(settings.describe(admin, wanted, onlyOwn));
+  }
+
+  public void print(List<ResourceSettings.Setting> all) {
     Table table = new Table("SETTING", "VALUE", "FROM");
     all.forEach(each -> table.add(each.setting(), each.value(), each.from()));
     out.show(all, () -> out.line(table));

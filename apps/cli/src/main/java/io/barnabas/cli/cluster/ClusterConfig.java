@@ -9,6 +9,7 @@ import io.barnabas.cli.client.SettingsPrinter;
 import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
+import io.barnabas.console.ConsoleSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,7 +59,10 @@ final class ClusterConfig extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
-        new SettingsPrinter(settings(admin), admin, out).get(wanted, own);
+        ResourceSettings nodes = settings(admin);
+        Map<String, String> unlisted =
+            nodes.resource().isDefault() ? Map.of() : ConsoleSettings.CATALOG.unlistedDefaults();
+        new SettingsPrinter(nodes, admin, out).print(nodes.describe(admin, wanted, own, unlisted));
       }
     }
   }

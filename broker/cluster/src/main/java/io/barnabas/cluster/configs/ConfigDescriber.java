@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -82,9 +83,17 @@ public final class ConfigDescriber {
         setting.name(), name -> settings.valuesForTopic(name, image));
   }
 
-  /** All settings of this node. */
+  /**
+   * The settings of this node. Kafka's throttles and internal settings appear only if they are set.
+   * Cruise Control relies on that: it waits until a throttle that it has deleted is gone.
+   */
   List<DescribeConfigsResourceResult> node() {
-    return settings.atStart().descriptions().all().stream().map(this::node).toList();
+    Set<String> unlisted = settings.atStart().catalog().unlistedDefaults().keySet();
+    return settings.atStart().descriptions().all().stream()
+        .map(this::node)
+        .filter(it ->
+            it.configSource() != ConfigSource.DEFAULT_CONFIG.id() || !unlisted.contains(it.name()))
+        .toList();
   }
 
   private DescribeConfigsResourceResult node(Description setting) {

@@ -141,6 +141,7 @@ public final class ShareSettings {
   public static final Setting<Integer> PRUNE_INTERVAL_MS =
       DECLARE
           .ofInt("share.coordinator.state.topic.prune.interval.ms", 300_000, atLeast(1))
+          .internal()
           .doc(LOW, "How often obsolete records are deleted from __share_group_state.");
 
   public static final Setting<String> DEAD_LETTER_PREFIX =

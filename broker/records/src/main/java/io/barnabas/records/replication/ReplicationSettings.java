@@ -68,6 +68,7 @@ public final class ReplicationSettings {
   private static final Setting<Long> LEADER_RATE =
       DECLARE
           .ofLong("leader.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))
+          .internal()
           .live()
           .doc(
               "How many bytes a second the broker sends for its replicas that a topic names in"
@@ -76,6 +77,7 @@ public final class ReplicationSettings {
   private static final Setting<Long> FOLLOWER_RATE =
       DECLARE
           .ofLong("follower.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))
+          .internal()
           .live()
           .doc(
               "How many bytes a second the broker fetches for its replicas that a topic names in"
@@ -84,6 +86,7 @@ public final class ReplicationSettings {
   private static final Setting<Long> MOVE_RATE =
       DECLARE
           .ofLong("replica.alter.log.dirs.io.max.bytes.per.second", Long.MAX_VALUE, atLeast(0))
+          .internal()
           .live()
           .doc(
               "How many bytes a second the broker copies from one of its data directories to"
