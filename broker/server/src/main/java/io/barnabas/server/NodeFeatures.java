@@ -95,6 +95,7 @@ record NodeFeatures(
     FetchLimits limits = FetchLimits.of(settings, security.listenersForNodes());
     QueuesFeature queues =
         new QueuesFeature(world, live, images, replicas, client, quotas, limits.fetchMaxBytes());
+    var shareState = new ShareStateFeature(world, settings, controller, replicas);
     var shareGroups = new ShareGroupExtension(world, settings, queues.store());
     GroupsFeature groups =
         new GroupsFeature(
@@ -117,7 +118,7 @@ record NodeFeatures(
             new QuorumFeature(world, settings, controller, members),
             new TelemetryFeature(world, settings, images, watch.clientMetrics()),
             security.feature(controller, writer, audit),
-            new ShareStateFeature(world, settings, controller, replicas),
+            shareState,
             queues,
             groups,
             new ShareGroups(groups.coordinator(), images, queues.store(), replicas, Groups::client),
@@ -142,6 +143,7 @@ record NodeFeatures(
             groups.coordinator(),
             groups::overduePartitions,
             queues.stats(),
+            shareState::positions,
             server,
             quotas,
             security,

@@ -9,6 +9,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorsReport;
+import io.barnabas.reports.queues.QueuePosition;
 import io.barnabas.reports.queues.QueueStats;
 import io.barnabas.reports.schemas.SchemaStats;
 import io.barnabas.reports.tiering.TieringStats;
@@ -17,6 +18,7 @@ import io.barnabas.server.membership.DiskHealth;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The parts of a running node that its console reads.
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
  * @param clients the connections of clients
  * @param quotas what clients have taken of theirs
  * @param overduePartitions how many partitions are overdue for a commit, by group
+ * @param queuePositions those of the share partitions that this node coordinates
  * @param tiering empty while tiered storage is off
  * @param schemas empty while the schema registry is off
  */
@@ -35,6 +38,7 @@ public record NodeParts(
     Coordinator<GroupsState, GroupCommand> groups,
     Supplier<Map<String, Long>> overduePartitions,
     QueueStats queues,
+    Supplier<Stream<QueuePosition>> queuePositions,
     ClientServer clients,
     Quotas quotas,
     NodeSecurity security,

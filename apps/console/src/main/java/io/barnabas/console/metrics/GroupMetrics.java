@@ -5,20 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.barnabas.groups.machine.GroupReads;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.Replica;
 import io.barnabas.server.NodeParts;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -46,11 +41,8 @@ final class GroupMetrics {
   private final ClusterImage image;
   private final List<GroupsState> states;
 
-  /** The high watermarks of the partitions with committed offsets. */
-  private final Map<TopicIdPartition, Long> ends = new HashMap<>();
-
-  /** The partitions whose high watermark only another node knows. */
-  private final Set<TopicIdPartition> elsewhere = new HashSet<>();
+  /** The partitions with committed offsets. */
+  private final Set<TopicIdPartition> committed = new HashSet<>();
 
   private final Map<String, Integer> classicByState = new HashMap<>();
   private final Map<String, Integer> shareByState = new HashMap<>();
@@ -66,7 +58,6 @@ final class GroupMetrics {
     GroupMetrics metrics = new GroupMetrics(parts);
     metrics.writeMembers(text);
     metrics.writeOffsets(text);
-    metrics.askLeaders();
     metrics.writeLags(text);
     metrics.writeOverdue(text);
     metrics.writeStates(text);
@@ -120,20 +111,12 @@ final class GroupMetrics {
         "Offset that a group has committed for a partition.");
     forEachOffset((labels, partition, offset) -> {
       text.sample(labels, offset);
-      noteEnd(partition);
+      committed.add(partition);
     });
   }
 
-  private void noteEnd(TopicIdPartition partition) {
-    Optional<Replica> here = parts.replicas().get(partition);
-    if (here.isPresent() && here.get().isReadable()) {
-      ends.put(partition, here.get().highWatermark());
-    } else {
-      elsewhere.add(partition);
-    }
-  }
-
   private void writeLags(MetricText text) throws IOException {
+    Map<TopicIdPartition, Long> ends = HighWatermarks.of(committed, parts.replicas(), image);
     text.begin(
         "kafka_consumergroup_lag",
         MetricType.GAUGE,
@@ -172,26 +155,6 @@ final class GroupMetrics {
                 writer.write(labels.andTopic(id.topic()).andPartition(id.partition()), id, offset));
       }
     }
-  }
-
-  private void askLeaders() {
-    Map<Integer, Set<TopicIdPartition>> byLeader = new HashMap<>();
-    for (TopicIdPartition id : elsewhere) {
-      image
-          .partition(id.topicId(), id.partition())
-          .map(PartitionImage::leader)
-          .filter(leader -> leader != PartitionImage.NO_LEADER)
-          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new HashSet<>()).add(id));
-    }
-    List<CompletableFuture<Map<TopicIdPartition, Long>>> responses = new ArrayList<>();
-    byLeader.forEach((leader, ids) ->
-        responses.add(
-            // Groups have no lag while the leader does not respond.
-            parts
-                .replicas()
-                .highWatermarks(leader, List.copyOf(ids))
-                .exceptionally(_ -> Map.of())));
-    responses.forEach(response -> ends.putAll(response.join()));
   }
 
   private void writeStates(MetricText text) throws IOException {

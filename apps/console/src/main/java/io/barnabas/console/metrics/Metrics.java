@@ -102,6 +102,10 @@ public final class Metrics {
     BalancerMetrics.write(parts, settings.nodeId(), world.clock().wallTimeMillis(), text);
     GroupMetrics.write(parts, text);
     QueueMetrics.write(parts.queues(), text);
+    QueueMetrics.writeLags(
+        parts.queuePositions().get(),
+        ids -> HighWatermarks.of(ids, parts.replicas(), parts.controller().image()),
+        text);
     MirrorMetrics.write(parts.mirrors().get(), cluster.isActive(), text);
     if (parts.tiering().isPresent()) {
       TieringMetrics.write(parts.tiering().get(), text);

@@ -1,14 +1,25 @@
 package io.barnabas.console.metrics;
 
 import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.reports.queues.QueuePosition;
 import io.barnabas.reports.queues.QueueStats;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 
-/** The metrics of share sessions, and of the share partitions that this node has loaded. */
+/**
+ * The metrics of share sessions and share partitions. A partition's leader reports what it has
+ * loaded. The share coordinator reports the lag, because its state also exists without consumers.
+ */
 final class QueueMetrics {
   /** Clients choose the number of groups, so only so many share partitions have samples. */
   static final int MAX_PARTITIONS = 5_000;
@@ -34,11 +45,6 @@ final class QueueMetrics {
 
   private static final List<Column> COLUMNS =
       List.of(
-          new Column(
-              OWN + "lag",
-              MetricType.GAUGE,
-              "Records that a share group has not finished.",
-              it -> it.waiting() + it.inFlight() + it.pendingDeadLetters()),
           new Column(
               OF_PARTITION + "inflightmessagecount",
               MetricType.GAUGE,
@@ -147,6 +153,51 @@ final class QueueMetrics {
     }
   }
 
+  /**
+   * Writes the lags of the share partitions that this node coordinates.
+   *
+   * @param highWatermarks finds those of the given partitions, as far as they are known
+   */
+  static void writeLags(
+      Stream<QueuePosition> positions,
+      Function<Set<TopicIdPartition>, Map<TopicIdPartition, Long>> highWatermarks,
+      MetricText text)
+      throws IOException {
+    List<QueuePosition> shown = new ArrayList<>();
+    long omitted = 0;
+    for (Iterator<QueuePosition> all = positions.iterator(); all.hasNext(); ) {
+      QueuePosition next = all.next();
+      if (shown.size() < MAX_PARTITIONS) {
+        shown.add(next);
+      } else {
+        omitted++;
+      }
+    }
+    text.single(
+        OWN + "omitted_lags",
+        MetricType.GAUGE,
+        "Share partitions that this node coordinates, beyond those whose lag it reports.",
+        (double) omitted);
+    Map<TopicIdPartition, Long> ends =
+        highWatermarks.apply(
+            shown.stream().map(QueuePosition::partition).collect(Collectors.toSet()));
+    text.begin(OWN + "lag", MetricType.GAUGE, "Records that a share group has not finished.");
+    for (QueuePosition each : shown) {
+      TopicIdPartition id = each.partition();
+      Long end = ends.get(id);
+      if (end != null) {
+        text.sample(
+            labels(each.group(), id.topic(), id.partition()), Math.max(0, end - each.offset()));
+      }
+    }
+  }
+
+  private static Labels labels(String group, String topic, int partition) {
+    return Labels.of("group", GroupMetrics.shortened(group))
+        .andTopic(topic)
+        .andPartition(partition);
+  }
+
   /** Labels can be long, so none are kept from one metric to the next. */
   private static void writePartitions(List<QueuePartition> all, MetricText text)
       throws IOException {
@@ -159,10 +210,8 @@ final class QueueMetrics {
     for (Column column : COLUMNS) {
       text.begin(column.name(), column.type(), column.meaning());
       for (QueuePartition each : shown) {
-        Labels group = Labels.of("group", GroupMetrics.shortened(each.group()));
         text.sample(
-            group.andTopic(each.topic()).andPartition(each.partition()),
-            column.value().applyAsLong(each));
+            labels(each.group(), each.topic(), each.partition()), column.value().applyAsLong(each));
       }
     }
   }

@@ -4,12 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.reports.queues.QueuePosition;
 import io.barnabas.reports.queues.QueueStats;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 /** The samples of queues, and their bounds. */
@@ -52,12 +58,20 @@ class QueueMetricsTest {
         Optional.empty());
   }
 
+  private interface Page {
+    void write(MetricText text) throws IOException;
+  }
+
   private static List<String> samples(List<QueuePartition> partitions) throws IOException {
+    return samples(text -> QueueMetrics.write(new Stats(partitions, 1, 2, 3, 4, 5, 6), text));
+  }
+
+  private static List<String> samples(Page page) throws IOException {
     var written = new ByteArrayOutputStream();
     var text =
         new MetricText(part ->
             written.write(part.array(), part.arrayOffset() + part.position(), part.remaining()));
-    QueueMetrics.write(new Stats(partitions, 1, 2, 3, 4, 5, 6), text);
+    page.write(text);
     text.flush();
     return written.toString(UTF_8).lines().filter(line -> !line.startsWith("#")).toList();
   }
@@ -75,7 +89,6 @@ class QueueMetricsTest {
             "barnabas_queue_waiting_fetches 6",
             "kafka_server_sharegroupmetrics_recordacknowledgements_total{ackType=\"Accept\"} 10",
             "kafka_server_sharegroupmetrics_recordacknowledgementspersec{acktype=\"Renew\"} 40",
-            "barnabas_queue_lag" + labels + 123,
             "kafka_server_sharepartitionmetrics_inflightmessagecount" + labels + 20,
             "kafka_server_sharepartitionmetrics_redeliverydelayedrecordcount" + labels + 7,
             "barnabas_queue_pending_dead_letters" + labels + 3,
@@ -96,8 +109,21 @@ class QueueMetricsTest {
         .contains(
             "barnabas_queue_omitted_partitions 1",
             "barnabas_queue_writes_failing{group=\"z\",topic=\"t\",partition=\"0\"} 1")
-        .filteredOn(line -> line.startsWith("barnabas_queue_lag"))
+        .filteredOn(line -> line.startsWith("barnabas_queue_writes_failing"))
         .hasSize(QueueMetrics.MAX_PARTITIONS);
+  }
+
+  @Test
+  void lagsAreBoundedAndNeedTheEndOfTheirPartition() throws IOException {
+    var known = new TopicIdPartition(Uuid.ONE_UUID, 0, "t");
+    var leaderless = new TopicIdPartition(Uuid.ONE_UUID, 1, "t");
+    Stream<QueuePosition> positions =
+        IntStream.rangeClosed(0, QueueMetrics.MAX_PARTITIONS)
+            .mapToObj(i -> new QueuePosition("g" + i, i == 0 ? known : leaderless, 7));
+    assertThat(samples(text -> QueueMetrics.writeLags(positions, _ -> Map.of(known, 10L), text)))
+        .containsExactly(
+            "barnabas_queue_omitted_lags 1",
+            "barnabas_queue_lag{group=\"g0\",topic=\"t\",partition=\"0\"} 3");
   }
 
   @Test

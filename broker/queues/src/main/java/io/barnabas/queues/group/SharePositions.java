@@ -32,12 +32,8 @@ record SharePositions(Map<TopicIdPartition, StateSummary> summaries) {
     return summaries.getOrDefault(id, StateSummary.UNINITIALIZED);
   }
 
-  /** The start offset plus the finished records after it. The lag counts from there. */
   OptionalLong position(TopicIdPartition id) {
-    StateSummary summary = summary(id);
-    return summary.startOffset() < 0 || summary.deliveryCompleteCount() < 0
-        ? OptionalLong.empty()
-        : OptionalLong.of(summary.startOffset() + summary.deliveryCompleteCount());
+    return summary(id).position();
   }
 
   Map<TopicIdPartition, Long> known() {

@@ -8,9 +8,11 @@ import io.barnabas.control.Controller;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.queues.QueuePosition;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
@@ -19,6 +21,10 @@ import io.barnabas.world.heap.HeapShare;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 
 /** The share coordinator and its topic. As in Kafka, every broker listener serves its APIs. */
 public final class ShareStateFeature implements Feature {
@@ -51,6 +57,25 @@ public final class ShareStateFeature implements Feature {
                 MAX_QUEUED,
                 ShareStateMachine.MAX_MESSAGE_BYTES / 2,
                 new StateMemory(world.clock(), world.heap(), HeapShare.SHARE_STATE)));
+  }
+
+  /** The positions of the share partitions that this node coordinates. Does no I/O. */
+  public Stream<QueuePosition> positions() {
+    ClusterImage image = runtime.image();
+    return runtime.loadedStates().values().stream()
+        .flatMap(states ->
+            states.partitions().keySet().stream()
+                .flatMap(key -> position(key, states.summary(key), image).stream()));
+  }
+
+  private static Optional<QueuePosition> position(
+      SharePartitionKey key, StateSummary summary, ClusterImage image) {
+    OptionalLong offset = summary.position();
+    return image
+        .topicById(key.topicId())
+        .filter(_ -> offset.isPresent())
+        .map(topic -> new TopicIdPartition(key.topicId(), key.partition(), topic.name()))
+        .map(id -> new QueuePosition(key.group(), id, offset.getAsLong()));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.barnabas.queues.state;
 
+import java.util.OptionalLong;
+
 /**
  * A share partition without its ranges.
  *
@@ -11,4 +13,11 @@ public record StateSummary(
 
   /** The summary of a share partition that is not initialized. */
   public static final StateSummary UNINITIALIZED = new StateSummary(0, 0, -1, -1);
+
+  /** The start offset plus the finished records after it. The lag counts from there. */
+  public OptionalLong position() {
+    return startOffset < 0 || deliveryCompleteCount < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(startOffset + deliveryCompleteCount);
+  }
 }
