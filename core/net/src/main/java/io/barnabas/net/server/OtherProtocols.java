@@ -1,6 +1,7 @@
 package io.barnabas.net.server;
 
 import io.barnabas.net.MalformedRequestException;
+import io.barnabas.net.tls.ProxyProtocol;
 import io.barnabas.reports.clients.FailedConnection.Cause;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,9 @@ final class OtherProtocols {
           new MalformedRequestException(
               Cause.TLS_ON_PLAINTEXT_LISTENER,
               "it began with TLS, and this listener takes connections without it"));
+    }
+    if (ProxyProtocol.beginsWith(first)) {
+      return Optional.of(new MalformedRequestException(ProxyProtocol.REASON));
     }
     byte[] text = ByteBuffer.allocate(Integer.BYTES).putInt(first).array();
     return METHODS.contains(new String(text, StandardCharsets.ISO_8859_1))

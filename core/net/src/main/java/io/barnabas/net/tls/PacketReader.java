@@ -56,6 +56,10 @@ final class PacketReader {
    */
   boolean takeHandshake() throws IOException {
     while (true) {
+      if (packets.remaining() >= Integer.BYTES
+          && ProxyProtocol.beginsWith(packets.getInt(packets.position()))) {
+        throw new SSLException(ProxyProtocol.REASON);
+      }
       SSLEngineResult result = engine.unwrap(packets, NOTHING);
       switch (result.getStatus()) {
         case OK -> {

@@ -42,6 +42,13 @@ class OtherProtocolsTest {
   }
 
   @Test
+  void bothVersionsOfTheProxyProtocolAreNamed() {
+    for (String header : new String[] {"PROXY UNKNOWN\r\n", "\r\n\r\n\0\r\nQUIT\n"}) {
+      expect(header.getBytes(StandardCharsets.US_ASCII), "PROXY protocol");
+    }
+  }
+
+  @Test
   void anyOtherLengthIsAsItWas() {
     expect(new byte[] {0x7f, 0, 0, 0}, "it sent a request of 2130706432 bytes");
     assertThat(OtherProtocols.recognise(100)).isEmpty();

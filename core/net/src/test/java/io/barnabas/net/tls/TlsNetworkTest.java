@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -205,6 +206,20 @@ class TlsNetworkTest {
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PROXY UNKNOWN\r\n", "\r\n\r\n\0\r\nQUIT\n"})
+  void aHeaderOfTheProxyProtocolIsNamed(String header) {
+    simulate(
+        1,
+        world -> {
+          Served served = new Served(world, engines(server), true);
+          try (Connection connection = world.network().connect(THERE, SECOND_NANOS)) {
+            connection.write(StandardCharsets.US_ASCII.encode(header));
+            assertThat(served.refusal()).hasMessageContaining("PROXY protocol");
+          }
+        });
   }
 
   @Test
