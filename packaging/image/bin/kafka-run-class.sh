@@ -11,6 +11,7 @@ declare -A classes=(
   [kafka-configs]=$tools.ConfigCommand
   [kafka-console-consumer]=$tools.consumer.ConsoleConsumer
   [kafka-console-producer]=$tools.ConsoleProducer
+  [kafka-console-share-consumer]=$tools.consumer.ConsoleShareConsumer
   [kafka-consumer-groups]=$tools.consumer.group.ConsumerGroupCommand
   [kafka-consumer-perf-test]=$tools.ConsumerPerformance
   [kafka-delegation-tokens]=$tools.DelegationTokenCommand
@@ -27,12 +28,15 @@ declare -A classes=(
   [kafka-producer-perf-test]=$tools.ProducerPerformance
   [kafka-reassign-partitions]=$tools.reassign.ReassignPartitionsCommand
   [kafka-replica-verification]=$tools.ReplicaVerificationTool
+  [kafka-share-consumer-perf-test]=$tools.ShareConsumerPerformance
+  [kafka-share-groups]=$tools.consumer.group.ShareGroupCommand
   [kafka-streams-application-reset]=$tools.StreamsResetter
   [kafka-streams-groups]=$tools.streams.StreamsGroupCommand
   [kafka-transactions]=$tools.TransactionsCommand
   [kafka-topics]=$tools.TopicCommand
   [kafka-verifiable-consumer]=$tools.VerifiableConsumer
   [kafka-verifiable-producer]=$tools.VerifiableProducer
+  [kafka-verifiable-share-consumer]=$tools.VerifiableShareConsumer
 )
 
 if [ "${1-}" = --tools ]; then

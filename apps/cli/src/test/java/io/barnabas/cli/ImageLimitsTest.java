@@ -120,6 +120,35 @@ class ImageLimitsTest {
     assertThat(run()).startsWith("The container has 200 MiB of memory");
   }
 
+  @ParameterizedTest
+  @CsvSource({"JMX_PORT", "KAFKA_JMX_PORT"})
+  void aVariableOpensJmxUnlessKubernetesHasSetItForAService(String variable) throws Exception {
+    assertThat(run(variable + "=5555", "KAFKA_JMX_HOSTNAME=h"))
+        .contains("jmxremote.port=5555", "jmxremote.rmi.port=5555", "rmi.server.hostname=h")
+        .contains("jmxremote.authenticate=false");
+    assertThat(run(variable + "=5555", "KAFKA_JMX_HOSTNAME=h", "KAFKA_JMX_OPTS=-Down"))
+        .doesNotContain("=false");
+    assertThat(run(variable + "=tcp://127.0.0.1:5555")).isEmpty();
+  }
+
+  @Test
+  void theOperatorsJmxOptionsOverrideThoseForJmxPort() throws Exception {
+    assertThat(run("JMX_PORT=5555", "KAFKA_JMX_OPTS=-Djava.rmi.server.hostname=own"))
+        .contains("jmxremote.port=5555")
+        .endsWith(" -Djava.rmi.server.hostname=own");
+  }
+
+  @Test
+  void theLevelsOfLoggersApplyOrAreReportedAsIgnored() throws Exception {
+    String levels = "kafka.authorizer.logger=DEBUG, kafka.controller=INFO,,io.barnabas.log=WARN";
+
+    assertThat(run("KAFKA_LOG4J_LOGGERS=" + levels))
+        .startsWith("These entries of KAFKA_LOG4J_LOGGERS are ignored: kafka.controller=INFO. ")
+        .endsWith(
+            "\n-Dorg.slf4j.simpleLogger.log.io.barnabas.server.AclAdmission=DEBUG"
+                + " -Dorg.slf4j.simpleLogger.log.io.barnabas.log=WARN");
+  }
+
   @Test
   void aTakeOverNeedsData() throws Exception {
     String[] variables = {"BARNABAS_TAKE_OVER=true", "KAFKA_LOG_DIRS=/none," + root + "/my data"};

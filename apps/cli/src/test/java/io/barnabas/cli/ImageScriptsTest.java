@@ -349,6 +349,52 @@ class ImageScriptsTest {
   }
 
   @Test
+  void theToolsIncludeThoseForShareGroups() throws Exception {
+    assertThat(runTool("kafka-run-class.sh --tools", 0).lines())
+        .contains(
+            "kafka-share-groups", "kafka-console-share-consumer", "kafka-share-consumer-perf-test");
+  }
+
+  @Test
+  void cubWaitsForTheNumberOfBrokers() throws Exception {
+    write(
+        "opt/kafka/bin/kafka-cluster.sh",
+        """
+        #!/bin/sh
+        echo "$*" >"$0.arguments"
+        printf '%s\\n' 'ID HOST PORT' '1  a    9092' '20 b    9092'
+        """);
+    Path tool = root.resolve("opt/kafka/bin/kafka-cluster.sh");
+    assertThat(tool.toFile().setExecutable(true)).isTrue();
+    write("client", "bootstrap.servers=b:9092\n");
+
+    runTool("cub kafka-ready -b a:9092 2 60", 0);
+    runTool("cub kafka-ready 1 60 --config=client", 0);
+    assertThat(Path.of(tool + ".arguments"))
+        .hasContent("list-endpoints --bootstrap-server b:9092 --command-config client");
+    assertThat(runTool("cub kafka-ready -b a:9092 3 2", 1))
+        .startsWith("The cluster at a:9092 does not have 3 broker(s) after 2 s.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"zk-ready z:2181 5", "kafka-ready -z z:2181 1 5", "kafka-ready 1 5 -b", "''"})
+  void cubNamesWhatItSupports(String arguments) throws Exception {
+    assertThat(runTool("cub " + arguments, 2)).contains("cub kafka-ready [-b HOST:PORT]");
+  }
+
+  /** Runs a program of {@code /opt/kafka/bin}, checks its exit code, and returns its output. */
+  private String runTool(String commandLine, int exitCode) throws Exception {
+    Process tool =
+        new ProcessBuilder("sh", "-c", "opt/kafka/bin/" + commandLine)
+            .directory(root.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = tool.inputReader().readAllAsString();
+    assertThat(tool.waitFor()).as(output).isEqualTo(exitCode);
+    return output;
+  }
+
+  @Test
   void anIdIsForNewDataOnly() throws Exception {
     Map<String, String> variables =
         Map.of(
