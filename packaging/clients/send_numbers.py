@@ -11,7 +11,7 @@ servers, stop_file = sys.argv[1:]
 def acknowledged(error, record):
     if error:
         raise KafkaException(error)
-    print(int(record.value()), time.monotonic(), flush=True)
+    print(int(record.value()), time.time(), flush=True)
 
 
 producer = Producer({"bootstrap.servers": servers, "enable.idempotence": True})
