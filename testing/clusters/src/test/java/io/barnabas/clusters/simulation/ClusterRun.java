@@ -32,8 +32,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /**
- * A cluster in a simulated world, and what clients, faults and checks use of it. It is the base of
- * the {@link Simulation}, of a second cluster in its world, and of scripted tests.
+ * One run of {@link Nodes} with random delays, and what its clients, faults and checks share. It is
+ * the base of the {@link Simulation}, of a second cluster in its world, and of scripted tests that
+ * need the simulation's clients or checks.
  */
 public abstract class ClusterRun {
   public static final int RECOVERY_MS = 20_000;

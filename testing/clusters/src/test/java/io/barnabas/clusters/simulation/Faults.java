@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation;
 
+import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.simulated.DelayRange;
@@ -176,7 +177,7 @@ public final class Faults {
           && !nodes.isHealed()
           && sent.machine().equals(Nodes.machine(id))
           && sent.to().getPort() >= Nodes.PORT
-          && sent.to().getPort() <= Nodes.QUORUM_PORT) {
+          && sent.to().getPort() <= SimulatedCluster.QUORUM_PORT) {
         sent.reply().accept(delayNanos);
       }
     });

@@ -1,17 +1,16 @@
 package io.barnabas.clusters.simulation;
 
 import io.barnabas.api.StartupException;
+import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.simulation.causes.EventChecker;
 import io.barnabas.clusters.simulation.causes.InjectedFaults;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
-import io.barnabas.server.QuorumFactory;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -24,35 +23,42 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a cluster, on the machines n1, n2 and so on. A node that has failed or crashed comes
- * back after a while.
+ * The nodes of a {@link SimulatedCluster} under the simulation's faults. It records each fault, and
+ * restarts a node that has failed or crashed after a while.
  */
 public final class Nodes {
   public static final String DATA = "/data";
   public static final String MORE_DATA = "/more";
-  public static final int PORT = 9092;
-  static final int QUORUM_PORT = 9093;
+  public static final int PORT = SimulatedCluster.PORT;
   public static final int USER_PORT = 9095;
 
   /** The second directory may fail without the node. */
   public static final Map<String, String> TWO_DIRECTORIES =
       Map.of("log.dirs", DATA + "," + MORE_DATA);
 
-  private static final String CLUSTER = "iyTk3ZqORyeKZjkWMZsPDg";
-  private static final String OTHER_CLUSTER = "c291cmNlLWNsdXN0ZXItMQ";
+  /** Times are short, so that a run is. */
+  private static final Map<String, String> USUAL_SETTINGS =
+      Map.of(
+          "auto.create.topics.enable", "false",
+          "broker.heartbeat.interval.ms", "120",
+          "broker.session.timeout.ms", "500",
+          "replica.lag.time.max.ms", "450",
+          "replica.fetch.wait.max.ms", "150",
+          "replica.high.watermark.checkpoint.interval.ms", "500",
+          "log.flush.offset.checkpoint.interval.ms", "1000",
+          "log.segment.delete.delay.ms", "300",
+          "leader.imbalance.check.interval.seconds", "2",
+          "balancer.mode", "off");
+
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final int LONGEST_ABSENCE_MS = 700;
 
@@ -65,17 +71,15 @@ public final class Nodes {
 
   private final SimulatedWorld world;
   private final long diskBytes;
-  private final SimulatedQuorum quorum;
-  private final List<Integer> voters;
+  private final SimulatedCluster cluster;
   private List<Integer> ids;
-  private final Set<Integer> spares = new HashSet<>();
+
   private int nextId;
   private final Map<Integer, Life> lives = new HashMap<>();
 
   /** Why nodes ended on their own, for the message of a failed run. */
   private final List<String> failures = new ArrayList<>();
 
-  private final NodeFiles files;
   private final Map<Integer, FileChange> beforeStart = new HashMap<>();
   private final InjectedFaults faults = new InjectedFaults();
   private final EventChecker events;
@@ -89,25 +93,20 @@ public final class Nodes {
       SimulatedWorld world, int firstId, int count, long diskBytes, Map<String, String> settings) {
     this.world = world;
     this.diskBytes = diskBytes;
-    files = new NodeFiles(settings);
     events = new EventChecker(world.clock(), faults);
-    voters = IntStream.range(firstId, firstId + count).boxed().toList();
-    ids = voters;
     nextId = firstId + count;
     SimulatedQuorumOptions options =
         SimulatedQuorumOptions.defaults()
             .withMessageFaults(
                 world.randomness().nextInt(3) * 20, world.randomness().nextInt(3) * 20)
             .withSnapshotsAfter(10 + world.randomness().nextInt(100));
-    quorum = new SimulatedQuorum(world, options, ids.stream().map(Nodes::member).toList());
-  }
-
-  private static QuorumMember member(int id) {
-    return new QuorumMember(id, new UUID(id, id), machine(id), QUORUM_PORT);
+    cluster = new SimulatedCluster(world, firstId, count, options, USUAL_SETTINGS);
+    settings.forEach(cluster::change);
+    ids = cluster.voters();
   }
 
   public static String machine(int id) {
-    return "n" + id;
+    return SimulatedCluster.machine(id);
   }
 
   static InetSocketAddress address(int id) {
@@ -121,7 +120,7 @@ public final class Nodes {
 
   /** The nodes that bootstrapped the quorum. */
   public List<Integer> voters() {
-    return voters;
+    return cluster.voters();
   }
 
   /** Adds a node that is only a broker, and does not start it. */
@@ -135,12 +134,12 @@ public final class Nodes {
   /** Adds a spare controller that is a broker too, and does not start it. */
   public int addController() {
     int id = addBroker();
-    spares.add(id);
+    cluster.addSpareController(id);
     return id;
   }
 
   public boolean isController(int id) {
-    return voters.contains(id) || spares.contains(id);
+    return cluster.isController(id);
   }
 
   /** Starts a retired node after all. */
@@ -175,17 +174,17 @@ public final class Nodes {
 
   /** Changes all nodes' files, for their next start. {id} in the value is the node's id. */
   public void set(String setting, String value) {
-    files.set(setting, value);
+    cluster.change(setting, value);
   }
 
   /** Gives all nodes a listener with SASL, at {@link #USER_PORT}. */
   public void addUserListener() {
-    files.addUserListener();
+    cluster.addListener("SASL_PLAINTEXT", USER_PORT);
   }
 
   /** Changes one node's file. */
   public void set(int id, String setting, String value) {
-    files.set(id, setting, value);
+    cluster.change(id, setting, value);
   }
 
   long diskBytes() {
@@ -193,7 +192,7 @@ public final class Nodes {
   }
 
   public SimulatedQuorum quorum() {
-    return quorum;
+    return cluster.quorum();
   }
 
   /** Notes a fault, so that the cluster may name it as a cause. */
@@ -247,18 +246,17 @@ public final class Nodes {
   }
 
   private void live(int id, SimulatedMachine machine, Life life) {
-    QuorumFactory quorums =
-        (w, given, identity) ->
-            new QuorumFactory.Opened(
-                ToldQuorum.of(
-                    quorum.open(machine, member(id)),
-                    () -> onEntry.accept(id),
-                    (index, state) -> events.see(id, index, state)),
-                voters.getFirst() == 1 ? CLUSTER : OTHER_CLUSTER);
     changeFilesIfDue(id, machine);
     try {
       Node node =
-          Node.start(machine, files.of(id, voters, spares.contains(id)), quorums, life.watch);
+          cluster.startNode(
+              id,
+              life.watch,
+              quorum ->
+                  ToldQuorum.of(
+                      quorum,
+                      () -> onEntry.accept(id),
+                      (index, state) -> events.see(id, index, state)));
       life.node = node;
       Optional<String> failure = node.awaitTermination();
       if (failure.isPresent()) {
@@ -433,7 +431,7 @@ public final class Nodes {
       all.stream().filter(b -> a.compareTo(b) < 0).forEach(b -> world.heal(a, b));
     }
     for (int id : ids) {
-      quorum.heal(id);
+      quorum().heal(id);
       on(id).disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
       on(id).resume();
       on(id).relieve();

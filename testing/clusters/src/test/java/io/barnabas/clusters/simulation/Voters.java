@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation;
 
+import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class Voters {
             new Listener()
                 .setName("CONTROLLER")
                 .setHost(Nodes.machine(node))
-                .setPort(Nodes.QUORUM_PORT));
+                .setPort(SimulatedCluster.QUORUM_PORT));
     return operator
         .ask(request, AddRaftVoterResponseData.class)
         .map(response -> Errors.forCode(response.errorCode()))
