@@ -2,19 +2,12 @@ package io.barnabas.bench;
 
 import io.barnabas.bench.cluster.FailoverMeasure;
 import io.barnabas.bench.cluster.GroupsMeasure;
-import io.barnabas.bench.limits.PausesMeasure;
 import io.barnabas.bench.mirror.MirrorMeasure;
-import io.barnabas.bench.mirror.MirrorPartitionsMeasure;
-import io.barnabas.bench.node.ColdReadersMeasure;
 import io.barnabas.bench.node.ConsumeMeasure;
-import io.barnabas.bench.node.CrashStartMeasure;
 import io.barnabas.bench.node.LatencyMeasure;
 import io.barnabas.bench.node.LibrdkafkaMeasure;
 import io.barnabas.bench.node.ManyPartitionsMeasure;
 import io.barnabas.bench.node.ProduceMeasure;
-import io.barnabas.bench.node.ScrapeMeasure;
-import io.barnabas.bench.node.SearchMeasure;
-import io.barnabas.bench.node.SecurityMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.queues.QueueMeasure;
 import io.barnabas.bench.schemas.RegistryMeasure;
@@ -22,8 +15,6 @@ import io.barnabas.bench.schemas.ValidationMeasure;
 import io.barnabas.bench.steady.Overload;
 import io.barnabas.bench.steady.OverloadMeasure;
 import io.barnabas.bench.steady.WarmMeasure;
-import io.barnabas.bench.steady.WritebackMeasure;
-import io.barnabas.bench.tiering.RemoteSegmentsMeasure;
 import io.barnabas.bench.tiering.TieringMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
 import io.barnabas.bench.trial.Contender;
@@ -80,7 +71,7 @@ public final class Bench implements Runnable {
       split = ",",
       completionCandidates = MeasureNames.class,
       description =
-          "What to measure: ${COMPLETION-CANDIDATES}. By default all but security; tiering needs"
+          "What to measure: ${COMPLETION-CANDIDATES}. By default all; tiering needs"
               + " SeaweedFS's weed on the PATH.")
   private List<String> measures = List.of();
 
@@ -105,17 +96,8 @@ public final class Bench implements Runnable {
 
   @Option(
       names = "--many-partitions",
-      description =
-          "Most partitions of many-partitions, crash-start, scrape and mirror-partitions."
-              + " remote-segments uploads as many segments, then ten times as many."
-              + " schemas stores as many schemas.")
+      description = "Most partitions of many-partitions. schemas stores as many schemas.")
   private int manyPartitions;
-
-  @Option(names = "--cold-mib", description = "Data that cold-readers sweep through, MiB.")
-  private int coldMiB;
-
-  @Option(names = "--paired-seconds", description = "Length of a turn of security, seconds.")
-  private int pairedSeconds;
 
   @Option(
       names = "--transaction-seconds",
@@ -197,13 +179,10 @@ public final class Bench implements Runnable {
         usual.idleSeconds(),
         usual.partitions(),
         manyPartitions > 0 ? manyPartitions : usual.veryManyPartitions(),
-        coldMiB > 0 ? coldMiB : usual.coldMiB(),
         usual.steadySeconds(),
         usual.faultLimitSeconds(),
-        pairedSeconds > 0 ? pairedSeconds : usual.pairedSeconds(),
         transactionSeconds > 0 ? transactionSeconds : usual.transactionSeconds(),
         usual.countedWords(),
-        usual.transactionalIds(),
         queueSeconds > 0 ? queueSeconds : usual.queueSeconds(),
         usual.minuteSeconds(),
         usual.loadSeconds());
@@ -233,36 +212,22 @@ public final class Bench implements Runnable {
     return List.of(
         WarmMeasure.ofNode(),
         WarmMeasure.ofCluster(),
-        new WritebackMeasure(),
         new OverloadMeasure(Overload.LOOPS),
         new OverloadMeasure(Overload.WRITERS),
         new OverloadMeasure(Overload.BOTH),
-        new OverloadMeasure(Overload.QUOTA),
         new ProduceMeasure(),
         new LibrdkafkaMeasure(),
-        new PausesMeasure(),
         new LatencyMeasure(),
         new ManyPartitionsMeasure(),
-        new ColdReadersMeasure(),
         new ConsumeMeasure(),
         new StartMeasure(),
-        new CrashStartMeasure(),
-        new SecurityMeasure(),
-        new ScrapeMeasure(),
-        new SearchMeasure(),
         new FailoverMeasure(),
         new GroupsMeasure(),
         TransactionMeasure.ofLoads("transactions", /* isCluster= */ false),
         TransactionMeasure.ofLoads("cluster-transactions", /* isCluster= */ true),
-        TransactionMeasure.ofIds("transactional-ids", /* isCluster= */ false),
-        TransactionMeasure.ofIds("cluster-transactional-ids", /* isCluster= */ true),
-        QueueMeasure.ofLoads("queues", /* isCluster= */ false),
-        QueueMeasure.ofLoads("cluster-queues", /* isCluster= */ true),
-        QueueMeasure.ofMemory("queue-memory"),
+        QueueMeasure.create(),
         new MirrorMeasure(),
-        new MirrorPartitionsMeasure(),
         new TieringMeasure(),
-        new RemoteSegmentsMeasure(),
         new RegistryMeasure(),
         new ValidationMeasure());
   }

@@ -32,9 +32,6 @@ public final class RawConnection implements Closeable {
             : SocketChannel.open(broker.address())
                 .setOption(StandardSocketOptions.TCP_NODELAY, true);
     received.limit(0);
-    if (broker.user().isPresent()) {
-      broker.user().get().logIn(this);
-    }
   }
 
   /** One request as it goes over the wire, its length first, in a direct buffer. */

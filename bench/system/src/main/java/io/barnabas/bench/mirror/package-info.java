@@ -1,6 +1,4 @@
-/**
- * Measures of mirroring: its throughput beside MirrorMaker 2, and its cost with many partitions.
- */
+/** The throughput of mirroring, compared with MirrorMaker 2. */
 @NullMarked
 package io.barnabas.bench.mirror;
 

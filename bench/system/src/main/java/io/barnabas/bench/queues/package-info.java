@@ -1,7 +1,4 @@
-/**
- * The measures of share groups, on one node and on three. Start reading at {@link
- * io.barnabas.bench.queues.QueueMeasure}.
- */
+/** The measure of share groups. Start reading at {@link io.barnabas.bench.queues.QueueMeasure}. */
 @NullMarked
 package io.barnabas.bench.queues;
 

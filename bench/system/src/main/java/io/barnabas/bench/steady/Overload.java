@@ -4,8 +4,7 @@ package io.barnabas.bench.steady;
 public enum Overload {
   LOOPS("30 busy loops", 30, 0),
   WRITERS("4 writers of 1.5 GB with fsync", 0, 4),
-  BOTH("the loops and the writers", 30, 4),
-  QUOTA("a quota of a quarter of a processor for each node", 0, 0);
+  BOTH("the loops and the writers", 30, 4);
 
   private final String title;
   private final int loops;

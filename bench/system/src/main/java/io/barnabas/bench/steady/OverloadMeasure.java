@@ -1,13 +1,10 @@
 package io.barnabas.bench.steady;
 
 import io.barnabas.bench.client.Workers;
-import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.NodesTrial;
-import io.barnabas.harness.NodeHost;
-import io.barnabas.harness.faults.CpuGroup;
 import io.barnabas.harness.faults.Neighbours;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +20,6 @@ import java.util.Map;
  * the next, so the contenders' clusters run at the same time.
  */
 public record OverloadMeasure(Overload overload) implements Measure {
-  private static final double QUOTA_PROCESSORS = 0.25;
   private static final int WRITER_MIB = 1_500;
 
   @Override
@@ -38,16 +34,11 @@ public record OverloadMeasure(Overload overload) implements Measure {
 
   @Override
   public void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception {
-    if (overload == Overload.QUOTA && CpuGroup.missing().isPresent()) {
-      System.err.printf("left out, %s: %s%n", CpuGroup.missing().get(), name());
-      return;
-    }
     Deque<AutoCloseable> started = new ArrayDeque<>();
     try {
       List<WatchedCluster> clusters = new ArrayList<>();
       for (ContenderTurn turn : turns) {
-        List<NodeHost> hosts = hosts(started);
-        NodesTrial trial = NodesTrial.start(turn, Map.of(), id -> hosts.get(id - 1));
+        NodesTrial trial = NodesTrial.start(turn, /* isCluster= */ true, Map.of());
         started.push(trial);
         clusters.add(new WatchedCluster(trial));
         started.push(clusters.getLast());
@@ -60,21 +51,6 @@ public record OverloadMeasure(Overload overload) implements Measure {
         each.close();
       }
     }
-  }
-
-  /** The nodes start under their quota, so that their JVMs adapt to it as in a container. */
-  private List<NodeHost> hosts(Deque<AutoCloseable> started) throws IOException {
-    List<NodeHost> hosts = new ArrayList<>();
-    for (int i = 0; i < ClusterTrial.SIZE; i++) {
-      if (overload == Overload.QUOTA) {
-        CpuGroup group = CpuGroup.withQuota(QUOTA_PROCESSORS);
-        started.push(group);
-        hosts.add(new NodeHost(NodeHost.LOCAL.address(), group.runner()));
-      } else {
-        hosts.add(NodeHost.LOCAL);
-      }
-    }
-    return hosts;
   }
 
   /** Ends in time, also if a cluster takes no change for as long as the overload lasts. */

@@ -9,7 +9,7 @@ import java.util.Map;
 /** Transactions on one node or on three. */
 public final class TransactionMeasure {
   /** Both brokers come with so many partitions in each topic of their coordinators. */
-  static final int INTERNAL_PARTITIONS = 50;
+  private static final int INTERNAL_PARTITIONS = 50;
 
   /** {@link BrokerProcess} would give a single node of Kafka one partition in each. */
   private static final Map<String, String> SETTINGS =
@@ -26,10 +26,5 @@ public final class TransactionMeasure {
         isCluster,
         SETTINGS,
         List.of(TransactionRates::run, TransformLoop::run, CountedWords::run));
-  }
-
-  /** What many open transactions cost. */
-  public static Measure ofIds(String name, boolean isCluster) {
-    return new NodesMeasure(name, isCluster, SETTINGS, List.of(OpenTransactions::run));
   }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.bench.trial;
 
-import io.barnabas.bench.meter.MetricsPage;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -18,8 +17,7 @@ public enum Contender {
   BARNABAS(false),
   /** Barnabas, its topics set to Kafka's weaker promise. */
   BARNABAS_NO_FSYNC(false),
-  /** Barnabas as it comes, with SASL, ACLs and quotas. */
-  BARNABAS_SECURED(false),
+
   /** Barnabas as it comes, with TLS. */
   BARNABAS_TLS(false),
   /** Another build of Barnabas as it comes, such as the one before a change. */
@@ -41,19 +39,14 @@ public enum Contender {
     return topicSettings().isEmpty() && nodeSettings().isEmpty() && !isProtected();
   }
 
-  /** Whether its clients need SASL or TLS. */
+  /** Whether its clients need TLS. */
   public boolean isProtected() {
-    return this == KAFKA_TLS || this == BARNABAS_SECURED || this == BARNABAS_TLS;
+    return this == KAFKA_TLS || this == BARNABAS_TLS;
   }
 
   /** What a single node demands of its clients. Keys go into the directory. */
   Protection protection(Path directory) throws Exception {
-    if (!isProtected()) {
-      return Protection.NONE;
-    }
-    return this == BARNABAS_SECURED
-        ? new AccessProtection(MetricsPage.onFreePort())
-        : TlsProtection.create(directory);
+    return isProtected() ? TlsProtection.create(directory) : Protection.NONE;
   }
 
   /** Whether it flushes otherwise than the broker as it comes. */
@@ -66,14 +59,7 @@ public enum Contender {
     return switch (this) {
       case KAFKA_FSYNC -> Map.of("flush.messages", "1");
       case BARNABAS_NO_FSYNC -> Map.of("flush.messages", Long.toString(Long.MAX_VALUE));
-      case KAFKA,
-          KAFKA_SHORT_SESSION,
-          KAFKA_TLS,
-          BARNABAS,
-          BARNABAS_SECURED,
-          BARNABAS_TLS,
-          BASELINE ->
-          Map.of();
+      case KAFKA, KAFKA_SHORT_SESSION, KAFKA_TLS, BARNABAS, BARNABAS_TLS, BASELINE -> Map.of();
     };
   }
 

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -51,14 +50,7 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, ContenderTurn
       Trial trial = Trial.start(turn, "node", settings);
       return new NodesTrial(List.of(trial.broker()), trial::createEmptyTopic, turn);
     }
-    return start(turn, settings, _ -> NodeHost.LOCAL);
-  }
-
-  /** Starts the contender on three nodes, each on its host. */
-  public static NodesTrial start(
-      ContenderTurn turn, Map<String, String> settings, IntFunction<NodeHost> hosts)
-      throws IOException, InterruptedException {
-    ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, settings, hosts);
+    ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, settings, _ -> NodeHost.LOCAL);
     try {
       ClusterTrial trial = new ClusterTrial(cluster, turn);
       trial.awaitAllNodes();

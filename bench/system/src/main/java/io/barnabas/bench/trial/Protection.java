@@ -25,22 +25,14 @@ interface Protection {
     return Endpoint.plain(node);
   }
 
-  /** How the client that creates and deletes topics connects. */
-  default Endpoint admin(InetSocketAddress node) {
-    return client(node);
-  }
-
   /** Prepares a node that has just started. Fails unless the node shows that it is protected. */
   default void establish(Trial trial) throws Exception {}
 
-  /** Lets the measured clients use a new topic. */
-  default void allow(Trial trial, String topic) throws IOException, InterruptedException {}
-
-  /** Fails unless the node drops a client that has neither SASL nor TLS. */
+  /** Fails unless the node drops a client without TLS. */
   static void requirePlainClientRefused(InetSocketAddress node) throws IOException {
     try (RawConnection connection = new RawConnection(Endpoint.plain(node))) {
       if (hasResponded(connection)) {
-        throw new IOException("the node serves a client without a login and without TLS");
+        throw new IOException("the node serves a client without TLS");
       }
     }
   }

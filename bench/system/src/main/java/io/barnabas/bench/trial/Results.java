@@ -28,7 +28,6 @@ public final class Results {
           new Ratio(Contender.BARNABAS_NO_FSYNC, Contender.KAFKA),
           new Ratio(Contender.BARNABAS, Contender.KAFKA_FSYNC),
           new Ratio(Contender.BARNABAS, Contender.BARNABAS_NO_FSYNC),
-          new Ratio(Contender.BARNABAS_SECURED, Contender.BARNABAS),
           new Ratio(Contender.BARNABAS_TLS, Contender.BARNABAS),
           new Ratio(Contender.KAFKA_TLS, Contender.KAFKA),
           new Ratio(Contender.BARNABAS_TLS, Contender.KAFKA_TLS),

@@ -10,13 +10,10 @@ package io.barnabas.bench.trial;
  * @param idleSeconds how long a broker is left alone before its memory is read
  * @param partitions how many partitions are many
  * @param veryManyPartitions how many a node has that has very many
- * @param coldMiB how much there is to read that is not in memory, MiB
  * @param steadySeconds how long clients are watched before a fault
  * @param faultLimitSeconds how long a fault lasts if nothing moves on in spite of it
- * @param pairedSeconds how long two nodes get short loads in turn, with their warm-up
  * @param transactionSeconds how long each load of transactions lasts
  * @param countedWords how many words Kafka Streams counts, after a warm-up of half as many
- * @param transactionalIds how many transactions are open at once
  * @param queueSeconds how long each load of a share group lasts
  * @param minuteSeconds how long a warm-up or an overload lasts that should take a minute
  * @param loadSeconds how long each load of a warm broker lasts
@@ -29,22 +26,18 @@ public record Sizes(
     int idleSeconds,
     int partitions,
     int veryManyPartitions,
-    int coldMiB,
     int steadySeconds,
     int faultLimitSeconds,
-    int pairedSeconds,
     int transactionSeconds,
     int countedWords,
-    int transactionalIds,
     int queueSeconds,
     int minuteSeconds,
     int loadSeconds) {
 
   public static final Sizes FULL =
-      new Sizes(
-          1024, 512, 20, 15, 10, 1_000, 10_000, 20_480, 1, 12, 70, 5, 600_000, 10_000, 4, 60, 3);
+      new Sizes(1024, 512, 20, 15, 10, 1_000, 10_000, 1, 12, 5, 600_000, 4, 60, 3);
   public static final Sizes QUICK =
-      new Sizes(128, 64, 4, 3, 2, 1_000, 2_000, 2_048, 1, 12, 6, 1, 40_000, 1_000, 1, 15, 1);
+      new Sizes(128, 64, 4, 3, 2, 1_000, 2_000, 1, 12, 1, 40_000, 1, 15, 1);
 
   public long rawRecords(int recordBytes) {
     return (long) rawMiB * (1 << 20) / recordBytes;

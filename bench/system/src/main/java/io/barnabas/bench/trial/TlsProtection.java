@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * TLS with the JDK's own choice of version and cipher. Only the node shows a certificate.
@@ -34,7 +33,7 @@ record TlsProtection(Map<String, String> key, Map<String, String> trust) impleme
 
   @Override
   public Endpoint client(InetSocketAddress node) {
-    return new Endpoint(node, Optional.empty(), trust);
+    return new Endpoint(node, trust);
   }
 
   @Override

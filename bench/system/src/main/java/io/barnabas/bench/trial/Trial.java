@@ -106,7 +106,6 @@ public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protect
     } catch (ExecutionException e) {
       throw new IOException("no topic " + name, e);
     }
-    protection.allow(this, name);
   }
 
   /** Deletes a topic, so that its data does not pile up. */
@@ -118,9 +117,9 @@ public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protect
     }
   }
 
-  /** A client that may do everything, which the caller closes. */
+  /** An admin client, which the caller closes. */
   public Admin admin() {
-    return new ClientAccess(protection.admin(broker.address()).settings()).admin();
+    return new ClientAccess(client().settings()).admin();
   }
 
   /** Stops the broker. */

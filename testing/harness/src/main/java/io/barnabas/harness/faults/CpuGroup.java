@@ -13,7 +13,6 @@ import java.util.UUID;
 public final class CpuGroup implements Closeable {
   private static final Path VERSION_1 = Path.of("/sys/fs/cgroup/cpu");
   private static final Path VERSION_2 = Path.of("/sys/fs/cgroup");
-  private static final int PERIOD_MICROS = 100_000;
 
   private final Path folder;
 
@@ -32,14 +31,6 @@ public final class CpuGroup implements Closeable {
 
   private static boolean isVersion1() {
     return Files.exists(VERSION_1.resolve("cpu.shares"));
-  }
-
-  /** A group whose processes together get at most this part of one processor. */
-  public static CpuGroup withQuota(double processors) throws IOException {
-    long micros = Math.round(processors * PERIOD_MICROS);
-    return isVersion1()
-        ? create("cpu.cfs_quota_us", Long.toString(micros))
-        : create("cpu.max", micros + " " + PERIOD_MICROS);
   }
 
   /** A group that gives way to all other processes, as Kubernetes's best-effort pods do. */
