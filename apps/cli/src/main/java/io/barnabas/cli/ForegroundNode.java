@@ -6,6 +6,7 @@ import io.barnabas.api.StartupException;
 import io.barnabas.cli.config.StartSettings;
 import io.barnabas.cli.takeover.TakeoverAtStart;
 import io.barnabas.console.Console;
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.console.jmx.KafkaBeans;
 import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.server.Node;
@@ -44,8 +45,12 @@ final class ForegroundNode {
    */
   static int run(StartArguments arguments) {
     StartSettings given = StartSettings.of(arguments.file(), arguments.settings());
-    NodeSettings all = given.read();
     World world = RealWorld.create();
+    // The format is needed first, because reading the settings may warn of them or refuse them.
+    if (ConsoleSettings.logsJson(given.asGiven())) {
+      Logging.useJson(world.clock());
+    }
+    NodeSettings all = given.read();
     if (arguments.takesOver() && hasKafkasDirectory(world.disk(), all)) {
       TakeoverAtStart.run(world, given, arguments.zooKeeperData());
     }

@@ -1,7 +1,13 @@
 package io.barnabas.cli;
 
+import io.barnabas.cli.logging.JdkLogBridge;
+import io.barnabas.cli.logging.JsonLog;
+import io.barnabas.cli.logging.NodeLoggers;
 import io.barnabas.cli.logging.NodeLoggingProvider;
+import io.barnabas.world.Clock;
 import java.util.Map;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Sets up the log output, which goes to standard error. {@link io.barnabas.cli.logging} has the
@@ -37,6 +43,23 @@ public final class Logging {
     putIfAbsent("slf4j.provider", NodeLoggingProvider.class.getName());
     // Otherwise slf4j names its provider at each start.
     putIfAbsent("slf4j.internal.verbosity", "WARN");
+  }
+
+  /**
+   * Makes each further line of the process a JSON object. That includes the lines of libraries that
+   * use the JDK's logging, print to the standard streams, or let an exception end a thread.
+   */
+  static void useJson(Clock clock) {
+    JsonLog errors = new JsonLog(System.err, clock);
+    if (LoggerFactory.getILoggerFactory() instanceof NodeLoggers loggers) {
+      loggers.writeTo(errors);
+    }
+    System.setErr(errors.asStream(Level.ERROR, "stderr"));
+    System.setOut(new JsonLog(System.out, clock).asStream(Level.INFO, "stdout"));
+    JdkLogBridge.install();
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
+        LoggerFactory.getLogger(Logging.class)
+            .error("An exception has ended the thread {}", thread.getName(), failure));
   }
 
   private static void putIfAbsent(String name, String value) {

@@ -5,26 +5,30 @@ import static io.barnabas.settings.Declarations.like;
 import io.barnabas.console.access.AccessPolicy;
 import io.barnabas.console.endpoint.Endpoint.Kind;
 import io.barnabas.server.NodeCatalog;
+import io.barnabas.settings.ConfigProviders;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingCatalog;
+import io.barnabas.settings.SettingsException;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
-/** The settings of the HTTP listener and of the web console. */
+/** The settings of the HTTP listener, of the web console and of the log output. */
 public final class ConsoleSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
   private static final String HTTPS = "HTTPS";
   private static final String NONE = "none";
+  private static final String JSON = "json";
 
   static final Setting<String> HTTP_LISTENER =
       DECLARE
@@ -75,10 +79,29 @@ public final class ConsoleSettings {
               "The only listener that the console connects to, and whose users may sign in. Empty"
                   + " means any listener with SASL, or any at all if none has authentication.");
 
+  private static final Setting<String> LOG_FORMAT =
+      DECLARE
+          .ofString("logging.format", "text", ValidString.in("text", JSON))
+          .doc(
+              "The format of the node's log output. With json, each line is one JSON object, which"
+                  + " includes the event's stack trace.");
+
   /** The settings of a node that runs with a console, as those of the command line do. */
   public static final SettingCatalog CATALOG = NodeCatalog.SETTINGS.with(DECLARE.build());
 
   private ConsoleSettings() {}
+
+  /** Whether settings that are not checked yet ask for log output in JSON. */
+  public static boolean logsJson(Map<String, String> given) {
+    Map<String, String> resolved;
+    try {
+      resolved = ConfigProviders.resolve(given);
+    } catch (SettingsException e) {
+      // The check of the settings reports this fault.
+      resolved = given;
+    }
+    return resolved.getOrDefault(LOG_FORMAT.name(), "").trim().equals(JSON);
+  }
 
   /** The address of metrics and health; empty if there is to be none. */
   public static Optional<ListenerAddress> listener(NodeSettings settings) {

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.provider.FileConfigProvider;
  * Takes values, such as passwords, from other files or the environment, as Kafka does (KIP-297):
  * {@code ${file:/run/secrets.properties:admin}} stands for the value {@code admin} in that file.
  */
-final class ConfigProviders {
+public final class ConfigProviders {
   private static final String NAMES = NodeSettings.PROVIDERS.name();
 
   private static final String CLASS = ".class";
@@ -30,7 +30,7 @@ final class ConfigProviders {
    *
    * @throws SettingsException if a value cannot be had, or a provider is not known
    */
-  static Map<String, String> resolve(Map<String, String> given) throws SettingsException {
+  public static Map<String, String> resolve(Map<String, String> given) throws SettingsException {
     String names = given.getOrDefault(NAMES, "");
     if (names.isBlank()) {
       return given;

@@ -1,25 +1,27 @@
 package io.barnabas.cli.logging;
 
 import io.barnabas.world.Printable;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * A logger with a changeable level. {@link SimpleLoggers} writes its messages. Messages contain
+ * A logger with a changeable level. A {@link LogOutput} writes its messages. Messages contain
  * clients' text, so each one is escaped and shortened here. Thread-safe.
  */
 final class NodeLogger extends LegacyAbstractLogger {
-  private static final int MAX_MESSAGE_LENGTH = 8_000;
+  static final int MAX_MESSAGE_LENGTH = 8_000;
 
   private final String loggerName;
+  private final transient LogOutput output;
   private transient volatile Threshold threshold;
 
-  NodeLogger(String name, Threshold threshold) {
+  NodeLogger(String name, Threshold threshold, LogOutput output) {
     loggerName = name;
+    this.output = output;
     this.threshold = threshold;
   }
 
@@ -69,12 +71,13 @@ final class NodeLogger extends LegacyAbstractLogger {
       String message,
       Object @Nullable [] arguments,
       @Nullable Throwable cause) {
-    LoggingEventBuilder event = SimpleLoggers.of(loggerName).atLevel(level);
-    if (cause != null) {
-      event = event.setCause(PrintableFailure.of(cause, MAX_MESSAGE_LENGTH));
-    }
     String text =
         arguments == null ? message : MessageFormatter.basicArrayFormat(message, arguments);
-    event.log(Printable.line(String.valueOf(text), MAX_MESSAGE_LENGTH));
+    output.write(
+        level,
+        loggerName,
+        Printable.line(String.valueOf(text), MAX_MESSAGE_LENGTH),
+        Optional.ofNullable(cause)
+            .map(failure -> PrintableFailure.of(failure, MAX_MESSAGE_LENGTH)));
   }
 }

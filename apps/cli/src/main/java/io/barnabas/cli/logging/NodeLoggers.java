@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * The program's loggers. Their levels can change while the program runs. As in slf4j-simple, a
@@ -20,6 +21,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
 
   private final ConcurrentMap<String, NodeLogger> loggers = new ConcurrentHashMap<>();
   private final Mutex changing = new Mutex();
+  private volatile LogOutput output = SimpleLoggers::write;
 
   /** The levels of the loggers that have their own. Under the lock. */
   private final Map<String, String> own = new TreeMap<>();
@@ -41,7 +43,17 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
       return known;
     }
     return changing.locked(() ->
-        loggers.computeIfAbsent(name, each -> new NodeLogger(each, Threshold.of(inEffect(each)))));
+        loggers.computeIfAbsent(
+            name, each -> new NodeLogger(each, Threshold.of(inEffect(each)), this::write)));
+  }
+
+  /** Sends the further events of all loggers to this output. */
+  public void writeTo(LogOutput newOutput) {
+    output = newOutput;
+  }
+
+  private void write(Level level, String logger, String message, Optional<Throwable> cause) {
+    output.write(level, logger, message, cause);
   }
 
   private String inEffect(String name) {

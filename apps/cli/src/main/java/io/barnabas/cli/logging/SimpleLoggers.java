@@ -1,7 +1,9 @@
 package io.barnabas.cli.logging;
 
+import java.util.Optional;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 import org.slf4j.simple.SimpleLoggerFactory;
 
 /**
@@ -16,8 +18,13 @@ final class SimpleLoggers {
   private SimpleLoggers() {}
 
   /** The logger of this name. It writes every message that it gets. */
-  static Logger of(String name) {
+  private static Logger of(String name) {
     return Loaded.LOGGERS.getLogger(name);
+  }
+
+  /** The {@link LogOutput} for lines of text. */
+  static void write(Level level, String logger, String message, Optional<Throwable> cause) {
+    of(logger).atLevel(level).setCause(cause.orElse(null)).log(message);
   }
 
   /** Sets slf4j-simple up on another thread, so that the first line need not wait. */
