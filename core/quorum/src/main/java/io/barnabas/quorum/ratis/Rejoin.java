@@ -42,6 +42,9 @@ import java.util.stream.Collectors;
 final class Rejoin {
   private static final long ASK_TIMEOUT_MS = 8_000;
 
+  /** A voter that has moved from a machine which is off starts this much later. */
+  private static final long TWIN_TIMEOUT_MS = 2_000;
+
   private final RatisOptions options;
   private final QuorumMember self;
   private final MembershipRpc rpc;
@@ -149,10 +152,50 @@ final class Rejoin {
         return waiting(twoBootstraps(own.generation(), other, newest.get().self().nodeId()));
       }
     }
-    Round round = takePart(own, ours.stream().filter(a -> a.isOf(own.generation())).toList());
+    List<Response> peers = ours.stream().filter(a -> a.isOf(own.generation())).toList();
+    Optional<QuorumMember> twin = runningTwin(own, peers);
+    if (twin.isPresent()) {
+      if (!own.restored() && peers.stream().anyMatch(Response::leads)) {
+        // The twin has been voting, so these files stay outdated even after it has stopped.
+        ClusterFile.declareRestored(options.directory());
+      }
+      return waiting(
+          ("node %s already runs at %s:%s, and this node has a copy of its disk; they could vote"
+                  + " differently, so stop one of them")
+              .formatted(self.nodeId(), twin.get().host(), twin.get().port()));
+    }
+    Round round = takePart(own, peers);
     return round.cluster().isEmpty() && disagreement.isPresent()
         ? waiting(disagreement.get())
         : round;
+  }
+
+  /**
+   * Finds another process with this voter's ID and disk, at the address that the other controllers
+   * have for the voter. Both could win the same election. The address in this node's own files does
+   * not count, so that a copy of a whole cluster can run beside the original.
+   */
+  private Optional<QuorumMember> runningTwin(ClusterFile own, List<Response> peers) {
+    boolean hasLeader = peers.stream().anyMatch(Response::leads);
+    MembershipQuery greeting = MembershipQuery.of(Kind.GREET, own, self);
+    return peers.stream()
+        .filter(peer -> peer.leads() || !hasLeader)
+        .flatMap(peer -> peer.voters().stream())
+        .filter(this::isSelfElsewhere)
+        .distinct()
+        .flatMap(known ->
+            rpc
+                .ask(known.host(), known.port(), greeting, TWIN_TIMEOUT_MS)
+                .handle((response, _) -> Optional.ofNullable(response))
+                .join()
+                .stream())
+        .map(Response::self)
+        .filter(this::isSelfElsewhere)
+        .findFirst();
+  }
+
+  private boolean isSelfElsewhere(QuorumMember member) {
+    return PeerNames.same(member, self) && !member.equals(self);
   }
 
   /** A bootstrap that was overruled itself is marked as a copy: these count among copies only. */

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Comparison;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.VoterAddresses;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +94,46 @@ class MovedVotersTest {
       addresses.heardFrom(copy, voters);
       addresses.check(voters, _ -> CompletableFuture.failedFuture(new IOException("refused")));
       assertThat(addresses.of(original)).isEqualTo(copy);
+    }
+  }
+
+  @Test
+  void aCopyOfAVotersDiskDoesNotTakePartWhileThatVoterRuns() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0);
+        TestNodes copies = new TestNodes(root.resolve("copies"), TestNodes.tuning(), 3, 0)) {
+      nodes.start(1, 2, 3);
+      commitAndRead(nodes, "before", 1, 2, 3);
+      nodes.stop(3);
+      Files.createDirectories(root.resolve("copies"));
+      RatisBootstrapTest.copy(nodes.directory(3), copies.directory(3));
+      nodes.start(3);
+      commitAndRead(nodes, "after", 3);
+      while (nodes.awaitActive() == 3) {
+        boolean _ = nodes.get(3).quorum().handOver();
+      }
+
+      RatisOptions copy = copies.options(3, nodes.options(3).voters());
+      try (MembershipRpc rpc = new MembershipRpc(nodes.world.clock(), copy)) {
+        Bootstrap bootstrap = new Bootstrap(copy, copy.self(), rpc);
+        Rejoin rejoin = new Rejoin(nodes.world.clock(), copy, copy.self(), rpc, bootstrap);
+        ClusterFile own = bootstrap.remembered().orElseThrow();
+        rejoin.recall(own);
+        Bootstrap.Round round = rejoin.ask(own);
+        while (round.cluster().isEmpty() && !round.obstacle().contains("copy of")) {
+          round = rejoin.ask(own);
+        }
+        assertThat(round.cluster()).isEmpty();
+        assertThat(round.obstacle()).contains(":" + nodes.options(3).port(), "stop one of them");
+
+        nodes.stop(3);
+        while (round.cluster().isEmpty()) {
+          round = rejoin.ask(bootstrap.remembered().orElseThrow());
+        }
+        assertThat(round.cluster().get().voters())
+            .as("it joins as a new member, because it lacks the original's votes")
+            .extracting(QuorumMember::nodeId)
+            .containsExactlyInAnyOrder(1, 2);
+      }
     }
   }
 
