@@ -6,6 +6,7 @@ import io.barnabas.metadata.cluster.UpdateFeatures;
 import io.barnabas.metadata.cluster.UpdateFeatures.Update;
 import io.barnabas.metadata.cluster.UpgradeObstacle;
 import io.barnabas.metadata.cluster.UpgradeProgress;
+import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
@@ -13,6 +14,7 @@ import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +26,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Raises {@code barnabas.version} to this release's level after all nodes have run the release for
  * the configured delay. Only the active controller does so. The delay starts again with a new
- * active controller, and when a broker is fenced. After an operator has lowered the level, no node
- * that has seen that raises it again until its restart. Thread-safe.
+ * active controller, and when a broker is fenced or a voter stops responding. After an operator has
+ * lowered the level, no node that has seen that raises it again until its restart. Thread-safe.
  */
 public final class UpgradeClock {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeClock.class);
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_SILENCE_MS = 10_000;
 
   private final World world;
   private final Controller controller;
@@ -89,7 +92,22 @@ public final class UpgradeClock {
   private String obstacle(ClusterImage image) {
     return Features.release(image) < highestLevel
         ? "An operator has lowered the version, so it does not rise by itself."
-        : UpgradeObstacle.in(image).orElse("");
+        : UpgradeObstacle.in(image).or(this::silentVoter).orElse("");
+  }
+
+  /**
+   * A dedicated controller is never fenced, so only the quorum shows that it has stopped. Like a
+   * fenced broker, it may have to go back to the previous release.
+   */
+  private Optional<String> silentVoter() {
+    QuorumStatus quorum = controller.quorumStatus();
+    long silentBeforeMs = world.clock().wallTimeMillis() - MAX_SILENCE_MS;
+    return quorum.voters().stream()
+        .filter(voter -> voter.lastContactMs() < silentBeforeMs)
+        .map(voter -> voter.member().nodeId())
+        .filter(id -> !quorum.leadership().leaderId().equals(OptionalInt.of(id)))
+        .min(Integer::compare)
+        .map("Controller %s does not respond."::formatted);
   }
 
   private UpdateFeatures command() {

@@ -15,9 +15,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ final class TwinQuorum implements Quorum {
   private final Deque<Runnable> work = new ArrayDeque<>();
   private final Deque<MetadataRecord> rivals = new ArrayDeque<>();
   private final List<byte[]> entries = new ArrayList<>();
+  private Supplier<Optional<QuorumStatus.Progress>> otherVoter = Optional::empty;
   private ClusterImage image;
   private @Nullable CommitListener listener;
   private @Nullable IOException failure;
@@ -73,12 +77,20 @@ final class TwinQuorum implements Quorum {
     return new Leadership(OptionalInt.of(SELF.nodeId()), 1, true);
   }
 
+  /** Adds a voter to the status. It takes no part in anything else. */
+  void showVoter(Supplier<QuorumStatus.Progress> voter) {
+    otherVoter = () -> Optional.of(voter.get());
+  }
+
   @Override
   public QuorumStatus status() {
     return new QuorumStatus(
         leadership(),
         entries.size(),
-        List.of(new QuorumStatus.Progress(SELF, entries.size(), -1, -1)),
+        Stream.concat(
+                Stream.of(new QuorumStatus.Progress(SELF, entries.size(), -1, -1)),
+                otherVoter.get().stream())
+            .toList(),
         List.of(),
         QuorumStatus.Own.ofLeader(SELF.nodeId()));
   }

@@ -8,6 +8,8 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.UpgradeProgress;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -16,7 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -59,15 +64,17 @@ class UpgradeClockTest {
 
   /** Runs the body on an active controller of a cluster at level 0. */
   private static void run(BiConsumer<SimulatedWorld, Controller> body) {
+    run(world -> new TwinQuorum(world, "cluster"), body);
+  }
+
+  private static void run(
+      Function<SimulatedWorld, TwinQuorum> quorum, BiConsumer<SimulatedWorld, Controller> body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(() -> {
           try (Controller controller =
               Controller.start(
-                  world,
-                  new TwinQuorum(world, "cluster"),
-                  "cluster",
-                  cause -> assertThat(cause).isNull())) {
+                  world, quorum.apply(world), "cluster", cause -> assertThat(cause).isNull())) {
             controller
                 .submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD)))
                 .join();
@@ -123,6 +130,34 @@ class UpgradeClockTest {
       pass(world, LOOK.multipliedBy(3));
       assertThat(upgrade.progress().level()).isEqualTo(NEW);
     });
+  }
+
+  @Test
+  void aStoppedDedicatedControllerHoldsTheLevelUntilADayAfterItsReturn() {
+    AtomicLong stoppedAtMs = new AtomicLong(Long.MAX_VALUE);
+    QuorumMember other = new QuorumMember(3, new UUID(3, 3), "127.0.0.1", 9093);
+    run(
+        world -> {
+          TwinQuorum quorum = new TwinQuorum(world, "cluster");
+          quorum.showVoter(() -> {
+            long contactMs = Math.min(stoppedAtMs.get(), world.clock().wallTimeMillis());
+            return new QuorumStatus.Progress(other, 0, contactMs, contactMs);
+          });
+          return quorum;
+        },
+        (world, controller) -> {
+          UpgradeClock upgrade = controller.upgrade();
+          upgrade.start(DELAY);
+          pass(world, DELAY.dividedBy(2));
+          stoppedAtMs.set(world.clock().wallTimeMillis());
+          pass(world, DELAY);
+          assertThat(upgrade.progress()).isEqualTo(waits("Controller 3 does not respond."));
+          stoppedAtMs.set(Long.MAX_VALUE);
+          pass(world, DELAY.minus(LOOK));
+          assertThat(upgrade.progress().level()).isEqualTo(OLD);
+          pass(world, LOOK.multipliedBy(3));
+          assertThat(upgrade.progress().level()).isEqualTo(NEW);
+        });
   }
 
   @Test
