@@ -12,6 +12,7 @@ import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -134,12 +135,12 @@ public final class HangingTransactions implements AutoCloseable {
     }
     Set<Long> producers =
         suspects.keySet().stream().map(Suspect::producerId).collect(Collectors.toSet());
-    Map<Long, Set<TopicPartition>> found = known.of(producers).join();
+    List<KnownTransactions.Known> found = known.of(producers).join();
     boolean isSure = before.equals(coordinators()) && before.equals(coordinators);
     Set<Suspect> stillUnknown = new HashSet<>();
     suspects.forEach((suspect, end) -> {
       TopicPartition partition = suspect.partition().topicPartition();
-      if (found.getOrDefault(suspect.producerId(), Set.of()).contains(partition)) {
+      if (found.stream().anyMatch(each -> each.includes(suspect.producerId(), partition))) {
         return;
       }
       if (isSure && unknown.contains(suspect)) {

@@ -1,6 +1,6 @@
 package io.barnabas.transactions;
 
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -8,11 +8,22 @@ import org.apache.kafka.common.TopicPartition;
 /** The open transactions of all coordinators together. Thread-safe; never waits. */
 @FunctionalInterface
 public interface KnownTransactions {
+  /** A transaction as its coordinator has it. */
+  record Known(String transactionalId, long producerId, Set<TopicPartition> partitions) {
+    public Known {
+      partitions = Set.copyOf(partitions);
+    }
+
+    boolean includes(long producer, TopicPartition partition) {
+      return producerId == producer && partitions.contains(partition);
+    }
+  }
+
   /**
    * Asks every coordinator about some producers.
    *
-   * @return the partitions in the transactions of these producers that have not ended. Fails if one
-   *     coordinator does not respond, or has not loaded all its partitions
+   * @return the transactions of these producers, with the partitions that lack a marker. Fails if
+   *     one coordinator does not respond, or has not loaded all its partitions
    */
-  CompletableFuture<Map<Long, Set<TopicPartition>>> of(Set<Long> producerIds);
+  CompletableFuture<List<Known>> of(Set<Long> producerIds);
 }

@@ -38,7 +38,7 @@ final class TransactionChanges implements Auditor {
       String id = init.transactionalId();
       return id != null && init.producerId() == RecordBatch.NO_PRODUCER_ID && isOpen(id);
     }
-    return !(call.clientId().startsWith(MarkerLink.CLIENT_ID) && call.access().mayBeNode());
+    return !WriteTxnMarkersHandler.isFromCoordinator(call);
   }
 
   private boolean isOpen(String id) {

@@ -10,15 +10,13 @@ import io.barnabas.net.Call;
 import io.barnabas.net.peers.PeerLimits;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -87,10 +85,10 @@ public final class TransactionCoordinators
   }
 
   @Override
-  public CompletableFuture<Map<Long, Set<TopicPartition>>> of(Set<Long> producerIds) {
+  public CompletableFuture<List<Known>> of(Set<Long> producerIds) {
     ListTransactionsRequestData request =
         new ListTransactionsRequestData().setProducerIdFilters(List.copyOf(producerIds));
-    Map<Long, Set<TopicPartition>> known = new ConcurrentHashMap<>();
+    Queue<Known> known = new ConcurrentLinkedQueue<>();
     CompletableFuture<?>[] responses =
         nodes().stream()
             .map(node ->
@@ -99,7 +97,7 @@ public final class TransactionCoordinators
                     .thenCompose(
                         listed -> describe(node, (ListTransactionsResponseData) listed, known)))
             .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(responses).thenApply(_ -> known);
+    return CompletableFuture.allOf(responses).thenApply(_ -> List.copyOf(known));
   }
 
   private Set<Integer> nodes() {
@@ -111,9 +109,9 @@ public final class TransactionCoordinators
     return nodes;
   }
 
-  /** Adds the partitions of all transactions that a node has listed. */
+  /** Adds all transactions that a node has listed. */
   private CompletableFuture<Void> describe(
-      int node, ListTransactionsResponseData listed, Map<Long, Set<TopicPartition>> known) {
+      int node, ListTransactionsResponseData listed, Queue<Known> known) {
     check(listed.errorCode());
     if (listed.transactionStates().isEmpty()) {
       return CompletableFuture.completedFuture(null);
@@ -132,7 +130,7 @@ public final class TransactionCoordinators
                 .forEach(each -> add(each, known)));
   }
 
-  private static void add(TransactionState transaction, Map<Long, Set<TopicPartition>> known) {
+  private static void add(TransactionState transaction, Queue<Known> known) {
     check(transaction.errorCode());
     Set<TopicPartition> partitions = new HashSet<>();
     transaction
@@ -141,10 +139,7 @@ public final class TransactionCoordinators
             topic
                 .partitions()
                 .forEach(each -> partitions.add(new TopicPartition(topic.topic(), each))));
-    known.merge(
-        transaction.producerId(),
-        partitions,
-        (a, b) -> Stream.concat(a.stream(), b.stream()).collect(Collectors.toSet()));
+    known.add(new Known(transaction.transactionalId(), transaction.producerId(), partitions));
   }
 
   private static void check(short error) {

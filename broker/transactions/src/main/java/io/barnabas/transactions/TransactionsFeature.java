@@ -117,7 +117,7 @@ public final class TransactionsFeature implements Feature {
         Route.local(
             new AddOffsetsToTxnHandler(world, controller, client.newTopicCreator(), transactions)),
         Route.local(new EndTxnHandler(transactions)),
-        Route.local(new WriteTxnMarkersHandler(world, replicas, offsets)).audited(auditor),
+        Route.local(new WriteTxnMarkersHandler(world, replicas, offsets, known)).audited(auditor),
         Route.local(new DescribeTransactionsHandler(transactions)),
         Route.local(new ListTransactionsHandler(world.clock(), transactions)),
         Route.betweenNodes(allocateProducerIds(new BrokerRequests(controller))));

@@ -10,11 +10,15 @@ import io.barnabas.replica.AppendListener;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.transactions.KnownTransactions.Known;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -34,6 +38,8 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * WriteTxnMarkers, versions 1 and 2: ends transactions in partitions. Coordinators send it.
@@ -48,19 +54,28 @@ import org.jspecify.annotations.Nullable;
  * The coordinator of groups writes the markers of {@code __consumer_offsets}, as the offsets of the
  * transaction begin to count with them. Other internal topics are INVALID_TOPIC_EXCEPTION. A marker
  * without a producer is INVALID_REQUEST.
+ *
+ * <p>A healthy transaction looks like a hanging one to an administrator that may not describe its
+ * transactional ID. An abort would drop its records from one partition while the others commit.
+ * Unlike Kafka, this handler refuses such a marker with TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
  */
 final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteTxnMarkersHandler.class);
+
   static final int TIMEOUT_MS = 30_000;
 
   private final World world;
   private final Replicas replicas;
   private final OffsetMarkers offsets;
+  private final KnownTransactions known;
 
-  WriteTxnMarkersHandler(World world, Replicas replicas, OffsetMarkers offsets) {
+  WriteTxnMarkersHandler(
+      World world, Replicas replicas, OffsetMarkers offsets, KnownTransactions known) {
     super(ApiKeys.WRITE_TXN_MARKERS, 1, 2);
     this.world = world;
     this.replicas = replicas;
     this.offsets = offsets;
+    this.known = known;
   }
 
   @Override
@@ -77,6 +92,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     }
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
     long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    List<Known> hidden = hiddenTransactions(request, call);
     ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     List<Writing> all = new ArrayList<>();
     Countdown countdown =
@@ -97,12 +113,49 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           all.add(writing);
           ofTopic.partitions().add(writing.result);
           countdown.add();
-          write(
-              lookup, new TopicPartition(topic.name(), partition), marker, writing, deadlineNanos);
+          TopicPartition id = new TopicPartition(topic.name(), partition);
+          if (hidden.stream().anyMatch(each -> each.includes(marker.producerId(), id))) {
+            writing.accept(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+          } else {
+            write(lookup, id, marker, writing, deadlineNanos);
+          }
         }
       }
     }
     countdown.start(world.clock(), TIMEOUT_MS);
+  }
+
+  static boolean isFromCoordinator(Call call) {
+    return call.clientId().startsWith(MarkerLink.CLIENT_ID) && call.access().mayBeNode();
+  }
+
+  /**
+   * The transactions of the request's producers that the caller may not describe. There are none if
+   * a coordinator does not respond, because an abort by hand must stay possible during its outage.
+   */
+  private List<Known> hiddenTransactions(WriteTxnMarkersRequestData request, Call call) {
+    if (isFromCoordinator(call) || request.markers().isEmpty()) {
+      return List.of();
+    }
+    Set<Long> producers =
+        request.markers().stream().map(WritableTxnMarker::producerId).collect(Collectors.toSet());
+    long beganNanos = world.clock().nanoTime();
+    try {
+      return known.of(producers).join().stream()
+          .filter(each ->
+              !call.access()
+                  .shows(
+                      AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, each.transactionalId()))
+          .toList();
+    } catch (CompletionException e) {
+      LOG.warn(
+          "An administrator's transaction markers are written without a check, because not all"
+              + " coordinators respond: {}",
+          String.valueOf(e.getCause()));
+      return List.of();
+    } finally {
+      call.waited(world.clock().nanoTime() - beganNanos);
+    }
   }
 
   private void write(

@@ -12,6 +12,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
+import io.barnabas.transactions.KnownTransactions.Known;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -96,8 +97,8 @@ class HangingTransactionsTest {
     node.world.threads().sleep(TimeUnit.MINUTES.toNanos(minutes));
   }
 
-  private static CompletableFuture<Map<Long, Set<TopicPartition>>> none() {
-    return CompletableFuture.completedFuture(Map.of());
+  private static CompletableFuture<List<Known>> none() {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   @Test
@@ -165,7 +166,7 @@ class HangingTransactionsTest {
   @Test
   void whatACoordinatorKnowsIsLeftAlone() {
     run(
-        _ -> CompletableFuture.completedFuture(Map.of(5L, Set.of(PARTITION))),
+        _ -> CompletableFuture.completedFuture(List.of(new Known("id", 5, Set.of(PARTITION)))),
         (node, replica) -> {
           sleepMinutes(node, 3 * MAX_TIMEOUT_MINUTES);
           assertThat(replica.lastStableOffset()).isZero();

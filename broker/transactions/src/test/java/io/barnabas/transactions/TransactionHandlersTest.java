@@ -28,6 +28,7 @@ import io.barnabas.replica.Replica;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
 import io.barnabas.settings.SettingsException;
+import io.barnabas.transactions.KnownTransactions.Known;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
@@ -39,6 +40,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -68,12 +71,16 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The responses of a partition to requests that read or end transactions. */
 class TransactionHandlersTest {
   private static final String TOPIC = "t";
   private static final String OFFSETS = "__consumer_offsets";
   private static final byte COMMITTED = 1;
+  private static final KnownTransactions NONE_KNOWN =
+      _ -> CompletableFuture.completedFuture(List.of());
 
   private static void run(DataNode.Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -162,7 +169,7 @@ class TransactionHandlersTest {
         new WriteTxnMarkersRequestData(
             MessageUtil.toByteBufferAccessor(sent, (short) version), (short) version);
     FakeCall call = new FakeCall(version);
-    new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction)
+    new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction, NONE_KNOWN)
         .handle(received, call);
     WriteTxnMarkersResponseData response = call.await(WriteTxnMarkersResponseData.class);
     assertThat(response.markers().getFirst().producerId()).isEqualTo(marker.producerId());
@@ -216,6 +223,36 @@ class TransactionHandlersTest {
     });
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "hidden, t, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 0",
+    "hidden, other, NONE, 2",
+    "shown, t, NONE, 2"
+  })
+  void anAdministratorCannotEndATransactionThatAclsMakeLookHanging(
+      String id, String topicAtCoordinator, Errors expected, long lastStableOffset) {
+    run(node -> {
+      node.topic(TOPIC, 1, Map.of());
+      write(node, 5, 0, 0, "a");
+      var transaction = new Known(id, 5, Set.of(new TopicPartition(topicAtCoordinator, 0)));
+      FakeCall call = new FakeCall(2, "admin", (_, _, name) -> !name.equals("hidden"));
+      var request =
+          new WriteTxnMarkersRequestData().setMarkers(List.of(marker(TOPIC, 5, 1, false)));
+      try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
+        new WriteTxnMarkersHandler(
+                node.world,
+                node.replicas,
+                groups::endTransaction,
+                _ -> CompletableFuture.completedFuture(List.of(transaction)))
+            .handle(request, call);
+      }
+      var result = call.await(WriteTxnMarkersResponseData.class).markers().getFirst();
+      assertThat(result.topics().getFirst().partitions().getFirst().errorCode())
+          .isEqualTo(expected.code());
+      assertThat(latest(node, COMMITTED)).isEqualTo(lastStableOffset);
+    });
+  }
+
   /** The coordinator has sent it again by then, and the producer may be in its next transaction. */
   @Test
   void aMarkerThatAHungDiskHasHeldBeyondTheTimeLimitIsNotWritten() {
@@ -234,7 +271,8 @@ class TransactionHandlersTest {
               List.of(marker("hung", 4, 1, true), marker(TOPIC, 5, 1, true));
           FakeCall call = new FakeCall(2);
           try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-            new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction)
+            new WriteTxnMarkersHandler(
+                    node.world, node.replicas, groups::endTransaction, NONE_KNOWN)
                 .handle(new WriteTxnMarkersRequestData().setMarkers(markers), call);
           }
           world.disk().heal();

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
@@ -66,7 +67,6 @@ public final class Transactions {
       throw new AdminException("No transaction holds up " + partition + ".");
     }
     for (HeldUpPartition each : held) {
-      ProducerState producer = each.producer();
       knownTo(admin, each)
           .ifPresent(id -> {
             throw new AdminException(
@@ -76,16 +76,27 @@ public final class Transactions {
       if (HeldUpPartition.stillHeld(admin, List.of(each)).isEmpty()) {
         throw new AdminException("The transaction in %s has ended meanwhile.".formatted(each.id()));
       }
-      Blocking.await(
-          admin
-              .abortTransaction(
-                  new AbortTransactionSpec(
-                      each.id(),
-                      producer.producerId(),
-                      (short) producer.producerEpoch(),
-                      producer.coordinatorEpoch().orElse(0)))
-              .all());
+      writeAbortMarker(admin, each);
       aborted.accept(each);
+    }
+  }
+
+  private static void writeAbortMarker(Admin admin, HeldUpPartition held) {
+    ProducerState producer = held.producer();
+    var marker =
+        new AbortTransactionSpec(
+            held.id(),
+            producer.producerId(),
+            (short) producer.producerEpoch(),
+            producer.coordinatorEpoch().orElse(0));
+    try {
+      Blocking.await(admin.abortTransaction(marker).all());
+    } catch (TransactionalIdAuthorizationException e) {
+      throw new AdminException(
+          ("The transaction in %s does not hang: its coordinator knows it. To see it, you need"
+                  + " Describe on its transactional id.")
+              .formatted(held.id()),
+          e);
     }
   }
 
