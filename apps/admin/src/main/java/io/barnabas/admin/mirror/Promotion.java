@@ -72,7 +72,8 @@ public record Promotion(
       boolean isTransactionOpen) {}
 
   /** What the operator has chosen for a promotion, beyond its topics and whether it is forced. */
-  public record Options(boolean ignoresMissedTombstones, OffsetChoice offsetChoice) {}
+  public record Options(
+      boolean ignoresMissedTombstones, OffsetChoice offsetChoice, boolean abortsUnresolved) {}
 
   /**
    * Changes nothing.
@@ -251,7 +252,12 @@ public record Promotion(
       begin(
           reports,
           new MirrorRequest.Promote(
-              mirror, some, isForced, options.ignoresMissedTombstones(), options.offsetChoice()));
+              mirror,
+              some,
+              isForced,
+              options.ignoresMissedTombstones(),
+              options.offsetChoice(),
+              options.abortsUnresolved()));
     }
     String said = "";
     for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {

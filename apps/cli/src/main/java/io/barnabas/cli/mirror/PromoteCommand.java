@@ -155,7 +155,9 @@ final class PromoteCommand extends MirrorCommand.Named {
   private Promotion.Options options() {
     OffsetChoice unlessRestored = keepsOffsets ? OffsetChoice.KEEP : OffsetChoice.DEFAULT;
     return new Promotion.Options(
-        ignoresMissedTombstones, restoresOffsets ? OffsetChoice.RESTORE : unlessRestored);
+        ignoresMissedTombstones,
+        restoresOffsets ? OffsetChoice.RESTORE : unlessRestored,
+        abortsUnresolved);
   }
 
   private void printRestoration(List<String> groups, Output out) {

@@ -181,6 +181,15 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     if (topic.isForced()) {
       return chosen;
     } else if (promote.isForced()) {
+      // The commands of earlier releases cannot send the option, and stay in use until level 4.
+      require(
+          promote.abortsUnresolved()
+              || !hasMissedMarker(topic)
+              || !ReleaseLevels.hasMirrorMemory(image),
+          ("A transaction in %s may be committed at the source, and aborting it hides its records."
+                  + " Delete the topic here to copy it anew, or promote it with --abort-unresolved,"
+                  + " using the barnabas command of the cluster's release.")
+              .formatted(topic.name()));
       return chosen.in(Phase.SEALED, Promotion.FORCED);
     } else if (topic.promotion() == Promotion.PLANNED) {
       return promote.ignoresMissedTombstones() ? chosen.ignoringMissedTombstones(true) : chosen;
@@ -193,6 +202,11 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     return chosen
         .in(Phase.COPYING, Promotion.PLANNED)
         .ignoringMissedTombstones(promote.ignoresMissedTombstones());
+  }
+
+  private static boolean hasMissedMarker(MirrorTopic topic) {
+    return topic.stopped().values().stream()
+        .anyMatch(stop -> stop.reason() == MirrorStop.Reason.MARKER_MISSED);
   }
 
   private List<MetadataRecord> cancel(ClusterImage image) {

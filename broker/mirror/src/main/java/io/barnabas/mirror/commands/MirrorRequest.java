@@ -62,13 +62,16 @@ public sealed interface MirrorRequest {
    *
    * @param ignoresMissedTombstones also changes a planned promotion that is waiting
    * @param offsetChoice also changes a promotion that is waiting, unless it is the default
+   * @param abortsUnresolved whether a forced promotion may abort transactions whose markers the
+   *     mirror has missed, and which may be committed at the source
    */
   record Promote(
       String name,
       List<String> topics,
       boolean isForced,
       boolean ignoresMissedTombstones,
-      OffsetChoice offsetChoice)
+      OffsetChoice offsetChoice,
+      boolean abortsUnresolved)
       implements MirrorRequest {
     public Promote {
       topics = List.copyOf(topics);
@@ -81,6 +84,19 @@ public sealed interface MirrorRequest {
     public Promote(
         String name, List<String> topics, boolean isForced, boolean ignoresMissedTombstones) {
       this(name, topics, isForced, ignoresMissedTombstones, OffsetChoice.DEFAULT);
+    }
+
+    public Promote(
+        String name,
+        List<String> topics,
+        boolean isForced,
+        boolean ignoresMissedTombstones,
+        OffsetChoice offsetChoice) {
+      this(name, topics, isForced, ignoresMissedTombstones, offsetChoice, false);
+    }
+
+    public Promote abortingUnresolved() {
+      return new Promote(name, topics, isForced, ignoresMissedTombstones, offsetChoice, true);
     }
   }
 
@@ -125,6 +141,10 @@ public sealed interface MirrorRequest {
       case CancelPromotion _ -> out.count(6);
     }
     TaggedField.MIRROR_REQUEST.put(request, out.toByteArray());
+    if (this instanceof Promote promote && promote.abortsUnresolved()) {
+      // This has a field of its own, which nodes of earlier releases skip.
+      TaggedField.ABORTS_UNRESOLVED.mark(request);
+    }
     return request;
   }
 
@@ -134,7 +154,13 @@ public sealed interface MirrorRequest {
    * @throws InvalidRequestException if this release cannot read the field
    */
   static Optional<MirrorRequest> in(AlterPartitionReassignmentsRequestData request) {
-    return TaggedField.MIRROR_REQUEST.find(request).map(MirrorRequest::parse);
+    return TaggedField.MIRROR_REQUEST
+        .find(request)
+        .map(MirrorRequest::parse)
+        .map(asked ->
+            asked instanceof Promote promote && TaggedField.ABORTS_UNRESOLVED.isIn(request)
+                ? promote.abortingUnresolved()
+                : asked);
   }
 
   private static MirrorRequest parse(byte[] field) {

@@ -300,9 +300,9 @@ final class CopiedPartition {
 
   private void checkTombstones(MemoryRecords batches) {
     if (!mayLackTombstones
-        && progress.behindForMs() > deleteRetentionMs
         && logEnd() > 0
-        && SourceBatches.lackRecords(batches, logEnd())) {
+        && SourceBatches.lackRecords(batches, logEnd())
+        && progress.mayBeBehindForLongerThan(deleteRetentionMs)) {
       mayLackTombstones = true;
       LOG.warn(
           "The copy of {} was behind for longer than delete.retention.ms, so it may keep keys"

@@ -1,13 +1,16 @@
 package io.barnabas.mirror.copy;
 
+import io.barnabas.log.LogView;
 import io.barnabas.metadata.MirrorStop;
 import io.barnabas.mirror.source.SourceBroker;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.world.Clock;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 
 /** How far a partition's copy is behind its source. Thread-safe, and never waits for a disk. */
@@ -28,6 +31,7 @@ final class CopyProgress {
   private record Sample(long endOffset, long nanos) {}
 
   private final long beganNanos;
+  private final boolean hasInheritedRecords;
 
   /** The last sample that the high watermark here has reached, and the next one. */
   private volatile @Nullable Sample reached;
@@ -38,6 +42,8 @@ final class CopyProgress {
     this.clock = clock;
     this.replica = replica;
     beganNanos = clock.nanoTime();
+    LogView view = replica.view();
+    hasInheritedRecords = view.logStartOffset() < view.logEndOffset();
   }
 
   long sourceStart() {
@@ -116,10 +122,30 @@ final class CopyProgress {
   }
 
   /** For how long this leader has not had all that the source had. */
-  long behindForMs() {
+  private long behindForMs() {
     Sample last = reached;
     return TimeUnit.NANOSECONDS.toMillis(
         clock.nanoTime() - (last == null ? beganNanos : last.nanos()));
+  }
+
+  /**
+   * Whether the copy may have been behind for longer than this. A leader that has taken over a log,
+   * and has not caught up since, does not know when the copy was last complete. It only knows that
+   * the missing records were written after those that it has.
+   */
+  boolean mayBeBehindForLongerThan(long limitMs) {
+    if (behindForMs() > limitMs) {
+      return true;
+    }
+    if (reached != null || !hasInheritedRecords) {
+      return false;
+    }
+    try {
+      long newestMs = replica.log().maxTimestamp(replica.view().logEndOffset()).timestampMs();
+      return clock.wallTimeMillis() - newestMs > limitMs;
+    } catch (IOException e) {
+      throw new KafkaStorageException("The newest timestamp of the copy cannot be read", e);
+    }
   }
 
   MirrorPartition.Copy report(

@@ -304,6 +304,20 @@ class MirrorCommandsTest {
   }
 
   @Test
+  void aTransactionWhoseMarkerWasMissedIsAbortedOnlyOnRequest() {
+    finalizeUpgrade();
+    var stop = new MirrorStop(MirrorStop.Reason.MARKER_MISSED, 4, 0);
+    var found =
+        new StopPartitions.Found(new TopicIdPartition(ID, 0, "t"), MirrorEpochs.above(3), stop);
+    assertThat(decide(new StopPartitions(List.of(found)))).hasSize(1);
+    var forced = new MirrorRequest.Promote("m", List.of("t"), true);
+    assertRefused(forced, "--abort-unresolved");
+    direct(forced.abortingUnresolved());
+    assertThat(topic().isForced()).isTrue();
+    direct(forced);
+  }
+
+  @Test
   void onlyCopiedAclsAreRemovedAndNoneOnTheClusterIsCopied() {
     AclBinding own = acl(ResourceType.TOPIC, "own");
     AclBinding copied = acl(ResourceType.GROUP, "g");

@@ -213,6 +213,31 @@ class CopiersTest {
     });
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 5, true", "true, 1, false", "false, 5, false"})
+  void aNewLeaderKnowsFromItsRecordsThatItMayHaveMissedTombstones(
+      boolean isOld, long nextOffset, boolean isReported) {
+    CopyingNode.run((node, source) -> {
+      source.add(sized(0, 1, isOld ? 1_000 : node.nowMs()));
+      node.passSeconds(1);
+      node.restartAround(() -> source.add(sized(nextOffset, 1, node.nowMs())));
+      node.passSeconds(2);
+      assertThat(node.end()).isEqualTo(nextOffset + 1);
+      assertThat(node.progress().mayLackTombstones()).isEqualTo(isReported);
+    });
+  }
+
+  @Test
+  void aFirstCopyOfOldCompactedRecordsMissesNoTombstone() {
+    CopyingNode.run((node, source) -> {
+      node.define(1_000, false);
+      source.add(sized(0, 2_000, 1_000), sized(5, 2_000, 1_000), sized(9, 2_000, 1_000));
+      node.passSeconds(20);
+      assertThat(node.end()).isEqualTo(10);
+      assertThat(node.progress().mayLackTombstones()).isFalse();
+    });
+  }
+
   @Test
   void onlyCompactedBatchesMayHaveLostATombstone() {
     assertThat(SourceBatches.lackRecords(batch(3, 0), 3)).isFalse();

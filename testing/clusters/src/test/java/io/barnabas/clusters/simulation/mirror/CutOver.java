@@ -74,7 +74,8 @@ final class CutOver {
     var options =
         new Promotion.Options(
             /* ignoresMissedTombstones= */ true,
-            group.hasHadTrial() ? OffsetChoice.RESTORE : OffsetChoice.DEFAULT);
+            group.hasHadTrial() ? OffsetChoice.RESTORE : OffsetChoice.DEFAULT,
+            /* abortsUnresolved= */ true);
     return preview.execute(reports, options, LIMIT, _ -> {});
   }
 
