@@ -21,6 +21,7 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 
 /** A cluster's topics, settings, ACLs and quotas, as a metadata image. It has no credentials. */
 record MetadataBackup(ClusterImage image) {
@@ -37,6 +38,9 @@ record MetadataBackup(ClusterImage image) {
   /** The number of partitions of {@code __remote_segments}, each of which has a backup. */
   private static final String LIST_COUNT = "backup.list.count";
 
+  /** The number of partitions of {@code __consumer_offsets}, each of which has a backup. */
+  private static final String OFFSETS_COUNT = "backup.offsets.count";
+
   private static final long AS_TOTAL = -2;
   private static final Pattern LEFT_OUT =
       Pattern.compile("ssl\\.|sasl\\.|log\\.dirs|^remote\\.storage\\.");
@@ -49,12 +53,21 @@ record MetadataBackup(ClusterImage image) {
     records.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
     addSettings(DEFAULTS, retention(node.live().topicDefaults(image)), records);
     TopicImage lists = image.topicByName(RemoteSegmentsTopic.NAME).orElseThrow();
+    int offsetsCount =
+        image
+            .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
+            .map(offsets -> offsets.partitions().size())
+            .orElse(0);
     addSettings(
         RemoteSegmentsTopic.RESOURCE,
         new TreeMap<>(
             Map.of(
-                HAS_SCHEMAS, Boolean.toString(SchemasBackup.topicIn(image).isPresent()),
-                LIST_COUNT, Integer.toString(lists.partitions().size()))),
+                HAS_SCHEMAS,
+                Boolean.toString(SchemasBackup.topicIn(image).isPresent()),
+                LIST_COUNT,
+                Integer.toString(lists.partitions().size()),
+                OFFSETS_COUNT,
+                Integer.toString(offsetsCount))),
         records);
     RestoredSchemas.of(image).ifPresent(restored -> records.addAll(restored.records()));
     for (TopicImage topic : usersTopics(node, image)) {
@@ -104,6 +117,12 @@ record MetadataBackup(ClusterImage image) {
   /** How many backups list the segments. Empty if an earlier release wrote the backup. */
   Optional<Integer> listCount() {
     return Optional.ofNullable(image.configsOf(RemoteSegmentsTopic.RESOURCE).get(LIST_COUNT))
+        .map(Integer::parseInt);
+  }
+
+  /** How many backups have the groups' offsets. Empty if an earlier release wrote the backup. */
+  Optional<Integer> offsetsCount() {
+    return Optional.ofNullable(image.configsOf(RemoteSegmentsTopic.RESOURCE).get(OFFSETS_COUNT))
         .map(Integer::parseInt);
   }
 

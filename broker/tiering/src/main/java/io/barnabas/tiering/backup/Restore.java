@@ -323,7 +323,16 @@ final class Restore {
   private int restoreOffsets() throws IOException {
     Backups backups = segments.backups();
     Set<String> groups = new HashSet<>();
-    for (String key : backups.newestOfEach(source(), Backups.OFFSETS)) {
+    Collection<String> keys = backups.newestOfEach(source(), Backups.OFFSETS);
+    int expected = metadata.offsetsCount().orElse(0);
+    if (keys.size() < expected) {
+      missing.add(
+          ("Offsets of some groups are NOT restored: the bucket has the backups of only %s of the"
+               + " %s partitions of __consumer_offsets. Check the groups' offsets before you start"
+               + " their consumers.")
+              .formatted(keys.size(), expected));
+    }
+    for (String key : keys) {
       for (OffsetCommitRequestData commit :
           OffsetsBackup.commits(backups.read(key), node.image(), this::endOffset)) {
         Errors error = target.commit(commit);

@@ -65,23 +65,42 @@ public record Sweep(
     Map<Integer, TieredLogs> states = coordinator.runtime().loadedStates();
     Map<LogKey, Set<SegmentId>> found = new TreeMap<>();
     ClusterImage image = image();
-    for (SegmentId id :
+    List<SegmentId> ids =
         page.stream()
             .flatMap(name -> SegmentId.parse(name).stream())
             .distinct()
             .filter(covered)
-            .toList()) {
+            .toList();
+    for (SegmentId id : ids) {
       LogKey key = LogKey.in(image, id.topicId(), id.partition());
       TieredLogs logs =
           states.get(coordinator.runtime().partitionOf(key.coordinatorKey()).orElse(-1));
       if (logs == null || logs.get(key).segment(id).isPresent() || isRecent(id)) {
         continue;
       }
-      if (!unlisted.mustKeep(image, id, key, logs)) {
+      if (!unlisted.mustKeep(image, id, key, logs) && !mayBeRunning(id, key, logs.get(key), ids)) {
         found.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(id);
       }
     }
     return found;
+  }
+
+  /**
+   * Whether this is the leader's last attempt at the next segment. On a slow link an upload
+   * outlasts any number of sweeps, and a fence would void each attempt. A failed one is deleted
+   * once it has been repeated, its records are deleted, or the leader changes.
+   */
+  private boolean mayBeRunning(SegmentId id, LogKey key, TieredLog log, List<SegmentId> listed) {
+    return key.isLiveIn(image())
+        && UploadIds.mayBelongTo(key, id)
+        && id.leaderEpoch() == log.head().leaderEpoch()
+        && id.baseOffset() >= log.range().endOffset()
+        && listed.stream()
+            .noneMatch(other ->
+                other.topicId().equals(id.topicId())
+                    && other.partition() == id.partition()
+                    && other.leaderEpoch() == id.leaderEpoch()
+                    && other.uploadId() > id.uploadId());
   }
 
   private boolean isRecent(SegmentId id) {

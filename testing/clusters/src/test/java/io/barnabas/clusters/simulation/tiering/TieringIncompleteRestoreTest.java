@@ -128,6 +128,27 @@ class TieringIncompleteRestoreTest {
   }
 
   @Test
+  void aLostBackupOfOffsetsIsReported() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old, Map.of());
+          TieringRestoreTest.commit(old, "readers", 1);
+          old.sleep(2 * BACKUP_MS);
+          TieringCluster cluster = replace(old);
+          old.bucket().objects().keySet().removeIf(key -> key.contains("/_meta/offsets-0/"));
+
+          Outcome outcome = cluster.client().restore(source, true);
+
+          assertThat(outcome.notes())
+              .anyMatch(it -> it.startsWith("Offsets of some groups are NOT"));
+          assertThat(outcome.isIncomplete()).isTrue();
+          assertThat(adoption(cluster)).isEqualTo(Adoption.NONE);
+        });
+  }
+
+  @Test
   void aPartitionThatIsNewerThanTheBackupOfItsListIsNamedButNotMissing() {
     script(
         1,

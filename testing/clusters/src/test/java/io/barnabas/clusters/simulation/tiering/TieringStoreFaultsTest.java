@@ -11,6 +11,7 @@ import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.TieredPartition.Failure;
 import io.barnabas.reports.tiering.TieringQuery;
+import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.world.simulated.SimulatedBucket.Requests;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.List;
@@ -44,11 +45,43 @@ public class TieringStoreFaultsTest {
           cluster.bucket().hold((method, key) -> method.equals("put") && key.endsWith(".manifest"));
           cluster.write(1);
           cluster.await("only the manifest is missing", () -> cluster.objects().size() == 2);
-          cluster.await("the sweep deletes the others", () -> cluster.objects().isEmpty());
+          // A later attempt makes this one look abandoned. An ID's lowest five bits must stay.
+          String index = cluster.objects().getFirst();
+          SegmentId id = SegmentId.parse(index).orElseThrow();
+          String later =
+              new SegmentId(
+                      id.namespace(),
+                      id.topicId(),
+                      0,
+                      id.baseOffset(),
+                      id.leaderEpoch(),
+                      id.uploadId() + 32)
+                  .indexKey();
+          cluster.bucket().objects().put(later, cluster.bucket().objects().get(index));
+          cluster.await(
+              "the sweep deletes the others", () -> cluster.objects().equals(List.of(later)));
           cluster.bucket().hold(Requests.NONE);
           writeUntilRemote(cluster);
           cluster.assertHasAllFrom(0);
           cluster.awaitNoOrphans();
+        });
+  }
+
+  @Test
+  void anUploadThatOutlastsManySweepsIsCommitted() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1), Map.of());
+          cluster.bucket().hold((method, key) -> method.equals("put") && key.endsWith(".log"));
+          cluster.write(1);
+          cluster.await("the upload has begun", () -> cluster.objects().size() == 1);
+          String index = cluster.objects().getFirst();
+          cluster.sleep(10 * TieringCluster.SWEEP_MS);
+          cluster.bucket().hold(Requests.NONE);
+          cluster.awaitUploaded();
+          assertThat(cluster.objects()).hasSize(3).contains(index);
         });
   }
 
