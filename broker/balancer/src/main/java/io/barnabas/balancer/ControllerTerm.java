@@ -13,9 +13,13 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.world.Signal;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The cluster as this node reaches it while it is the active controller. For one thread. */
 final class ControllerTerm implements ManagedCluster, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ControllerTerm.class);
+
   private final BalancerFeature node;
   private final CommandSubmitter submitter;
   private final LoadReports reports;
@@ -82,6 +86,11 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   @Override
   public boolean decide(String what, Command<?> command) {
     return submitter.make(what, command);
+  }
+
+  @Override
+  public void warn(String sentences) {
+    LOG.warn("{}", sentences);
   }
 
   @Override

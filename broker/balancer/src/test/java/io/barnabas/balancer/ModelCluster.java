@@ -58,6 +58,7 @@ final class ModelCluster implements ManagedCluster {
   private final Map<Replica, Long> copied = new HashMap<>();
   private final Map<Integer, Long> otherFiles = new HashMap<>();
   private final MoveRules rules = new MoveRules();
+  private final List<String> warnings = new ArrayList<>();
   private ClusterImage image = ClusterImage.empty("model");
   private ClusterHistory history = ClusterHistory.EMPTY;
   private BalancerSettings.Mode mode = BalancerSettings.Mode.ON;
@@ -71,6 +72,15 @@ final class ModelCluster implements ManagedCluster {
     random = new Random(seed);
     image = image.apply(Features.bootstrapping(image));
     balancer = new Balancer(this);
+  }
+
+  @Override
+  public void warn(String sentences) {
+    warnings.add(sentences);
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   MoveRules rules() {

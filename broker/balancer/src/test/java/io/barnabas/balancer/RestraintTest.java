@@ -107,6 +107,18 @@ class RestraintTest {
     assertThat(replicasOn(4)).isEqualTo(6);
   }
 
+  @Test
+  void aFillThatLacksDiskSpaceSaysSoOnce() {
+    begin(3, 12, 1);
+    cluster.fill(4, 0.75);
+    cluster.start(4, Optional.empty());
+    cluster.start(5, Optional.empty());
+    cluster.pass(10 * SETTLE_SECONDS);
+    assertThat(replicasOn(4)).isZero();
+    assertThat(replicasOn(5)).isEqualTo(4);
+    assertThat(cluster.warnings()).singleElement().asString().contains("broker 4", "70 %");
+  }
+
   private void change(PartitionId id, PartitionImage before, int leader, IsrTrust trust) {
     var state =
         new MetadataRecord.LeaderAndIsr(

@@ -130,15 +130,26 @@ public final class Balancer {
     boolean mayDrain =
         checksSinceDrain >= CHECKS_AFTER_DRAIN
             || has(image.balancer().queued().values(), Balancer::isDraining);
-    PlanSelector.Verdict verdict =
+    PlanSelector selector =
         new PlanSelector(
-                image, conditions, loads, topic -> cluster.leastReplicas(topic, image), mayDrain)
-            .verdict();
+            image, conditions, loads, topic -> cluster.leastReplicas(topic, image), mayDrain);
+    PlanSelector.Verdict verdict = selector.verdict();
     boolean isQueued = cluster.decide("queue its plan", verdict.plan());
+    if (isQueued && !verdict.plan().filled().isEmpty()) {
+      selector.lackingSpaceForFill().forEach(this::warnOfShortFill);
+    }
     planned = Optional.of(conditions).filter(_ -> isQueued);
     obstacle = verdict.obstacle();
     checksSincePlan = 0;
     hasMovedSincePlan = !verdict.plan().moves().isEmpty();
+  }
+
+  private void warnOfShortFill(int broker) {
+    cluster.warn(
+        ("The fill of broker %s has ended short of its share of replicas, because more would fill"
+             + " its disk beyond 70 %%. To give it more, add disk space and run 'barnabas cluster"
+             + " balance --execute'.")
+            .formatted(broker));
   }
 
   private PlanningConditions conditions(

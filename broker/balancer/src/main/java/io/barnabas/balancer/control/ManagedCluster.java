@@ -46,6 +46,9 @@ public interface ManagedCluster {
    */
   boolean decide(String what, Command<?> command);
 
+  /** Logs a warning for the operator. */
+  void warn(String sentences);
+
   /**
    * Takes the next step in the replacement or the return of a voter, if one is due.
    *

@@ -84,6 +84,22 @@ public record PlanSelector(
         new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced).or(() -> lackOfSpace(stages)));
   }
 
+  /** The new brokers to which a fill would give more replicas if their disks had space. */
+  List<Integer> lackingSpaceForFill() {
+    Set<Goal> goals = Set.of(Goal.FILL);
+    List<BalancePlan.Broker> withSpace =
+        brokers(goals, Set.of()).stream()
+            .map(it ->
+                new BalancePlan.Broker(
+                    it.id(), it.rack(), it.status(), Optional.empty(), it.lost()))
+            .toList();
+    return plan(image.topics().values(), withSpace, loads.sizes(), goals).moves().stream()
+        .flatMap(move -> move.added().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** The plans for one goal, in parts of the cluster. Each is made when it is needed. */
   public Stream<BalancePlan> forecast(Goal goal) {
     List<List<TopicImage>> parts = new ArrayList<>();
