@@ -70,15 +70,15 @@ public final class Amounts {
     return String.format(Locale.ROOT, "%.2f s", nanos / 1e9);
   }
 
-  /** A duration in its two largest units, such as {@code 3 m 20 s}. */
+  /** A duration in its two largest units, such as {@code 3 min 20 s}. */
   public static String duration(long millis) {
     Duration duration = Duration.ofMillis(Math.max(0, millis));
     if (duration.toDays() > 0) {
       return "%s d %s h".formatted(duration.toDays(), duration.toHoursPart());
     } else if (duration.toHours() > 0) {
-      return "%s h %s m".formatted(duration.toHours(), duration.toMinutesPart());
+      return "%s h %s min".formatted(duration.toHours(), duration.toMinutesPart());
     } else if (duration.toMinutes() > 0) {
-      return "%s m %s s".formatted(duration.toMinutes(), duration.toSecondsPart());
+      return "%s min %s s".formatted(duration.toMinutes(), duration.toSecondsPart());
     }
     return duration.toSeconds() + " s";
   }

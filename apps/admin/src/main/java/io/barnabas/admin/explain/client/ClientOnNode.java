@@ -42,7 +42,7 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
     return count == 1 ? "once" : Amounts.count(count, "time");
   }
 
-  /** Such as {@code 3 m 20 s ago}. */
+  /** Such as {@code 3 min 20 s ago}. */
   String ago(long timeMs) {
     return Amounts.duration(nowMs - timeMs) + " ago";
   }

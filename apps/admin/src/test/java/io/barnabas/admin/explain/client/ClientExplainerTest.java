@@ -169,7 +169,7 @@ class ClientExplainerTest {
     assertThat(explain("", 0, refused("NOT_LEADER_OR_FOLLOWER", "", 400, 360)).findings())
         .map(Finding::what)
         .containsExactly(
-            "Writes to orders-0 failed with NOT_LEADER_OR_FOLLOWER, last 6 m 0 s ago.");
+            "Writes to orders-0 failed with NOT_LEADER_OR_FOLLOWER, last 6 min 0 s ago.");
   }
 
   @Test

@@ -21,7 +21,7 @@ class UsageFindingsTest {
   void onlySteadyGrowthThatSoonFillsTheDiskIsAWarning() {
     Finding steady = UsageFindings.disk(1, disk(90, Duration.ofMinutes(10), Duration.ofHours(2)));
     assertThat(steady.is(ClusterCause.DISK_FILLING)).isTrue();
-    assertThat(steady.why().orElseThrow()).endsWith("the disk is full in 2 h 0 m.");
+    assertThat(steady.why().orElseThrow()).endsWith("the disk is full in 2 h 0 min.");
     assertThat(steady.steps().getFirst().command()).contains("barnabas explain topic growing");
     assertThat(UsageFindings.disk(1, disk(90, Duration.ofMinutes(1), Duration.ofHours(2))))
         .matches(burst -> !burst.isProblem());
