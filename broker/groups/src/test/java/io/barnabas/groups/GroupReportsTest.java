@@ -107,12 +107,37 @@ class GroupReportsTest {
               .setRebalanceTimeoutMs(300_000)
               .setSubscribedTopicNames(List.of(topics))
               .setTopicPartitions(List.of());
+      heartbeat(join);
+      return ask(new GroupQuery(group), Access.UNLIMITED).generation().orElseThrow();
+    }
+
+    void leave(String group) {
+      heartbeat(
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId(group)
+              .setMemberId("m")
+              .setMemberEpoch(-1));
+    }
+
+    private void heartbeat(ConsumerGroupHeartbeatRequestData request) {
       var client = new GroupCommand.Client("c", "/127.0.0.1");
       var command =
           new GroupCommand.ConsumerHeartbeat(
-              join, 1, client, "", node.image(), Optional.empty(), _ -> true);
-      groups.coordinator().submit(group, command).join();
-      return ask(new GroupQuery(group), Access.UNLIMITED).generation().orElseThrow();
+              request, 1, client, "", node.image(), Optional.empty(), _ -> true);
+      groups.coordinator().submit(request.groupId(), command).join();
+    }
+
+    /** A member joins, commits and leaves. */
+    void visit(String group, String topic, long offset) {
+      commit(group, join(group, topic), topic, offset);
+      leave(group);
+    }
+
+    /** Appends two records. Returns the log end offset. */
+    long produce(String topic) {
+      var id = new TopicIdPartition(node.image().topicIds().get(topic), 0, topic);
+      append(node, id, 2);
+      return node.replicas.get(id).orElseThrow().highWatermark();
     }
 
     List<String> suspects(Access access) {
@@ -280,6 +305,55 @@ class GroupReportsTest {
           assertThat(at.ask(SuspectsQuery.ALL, Access.UNLIMITED).suspects())
               .map(it -> it.group() + " " + it.signs().getFirst())
               .containsExactly("hung OVERDUE", "slow FALLS_BEHIND");
+        });
+  }
+
+  @Test
+  void membersThatComeAndGoAreStuckOnlyIfTheyDoNotAdvanceInTheirTopics() {
+    run(
+        1 << 20,
+        at -> {
+          at.visit("moved-on", "secret", 0);
+          for (int round = 1; round <= 8; round++) {
+            long end = at.produce("open");
+            at.visit("job", "open", end);
+            at.visit("moved-on", "open", end);
+            at.visit("crashing", "open", 1);
+            at.produce("open");
+            at.pass(25);
+            if (round >= 4) {
+              assertThat(at.lags().overduePartitions()).isEqualTo(Map.of("crashing", 1L));
+            }
+          }
+          assertThat(at.suspects(Access.UNLIMITED))
+              .filteredOn(it -> !it.contains(" [REBALANCES] "))
+              .containsExactly("crashing [OVERDUE, REBALANCES] {}");
+          at.visit("crashing", "open", at.produce("open"));
+          at.pass(11);
+          assertThat(at.lags().overduePartitions()).isEmpty();
+        });
+  }
+
+  @Test
+  void aGroupWithoutMembersIsASuspectOnlyNearTheRetentionOrAfterALongTime() {
+    run(
+        1 << 20,
+        at -> {
+          at.node().topic("brief", 1, Map.of("retention.ms", "600000"));
+          at.groups().coordinator().accept(at.node().image());
+          at.visit("job", "open", at.produce("open"));
+          at.visit("hurried", "brief", at.produce("brief"));
+          for (int minute = 1; minute <= 61; minute++) {
+            at.produce("open");
+            at.produce("brief");
+            at.pass(60);
+            if (minute == 7) {
+              assertThat(at.ask(WITH_UNUSED, Access.UNLIMITED).suspects()).isEmpty();
+            } else if (minute == 8 || minute == 59) {
+              assertThat(at.suspects(Access.UNLIMITED)).containsExactly("hurried [ABANDONED] {}");
+            }
+          }
+          assertThat(at.suspects(Access.UNLIMITED)).contains("job [ABANDONED] {}");
         });
   }
 

@@ -7,4 +7,8 @@ public interface Cause {
 
   /** The severity of a finding with this cause, unless the finding has its own. */
   Severity severity();
+
+  default Scope scope() {
+    return Scope.CLUSTER;
+  }
 }

@@ -1,10 +1,13 @@
 package io.barnabas.admin.explain;
 
 import io.barnabas.reports.events.Event;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What is wrong with one subject, since when, why, and what to do.
@@ -12,6 +15,7 @@ import java.util.List;
  * @param subject such as {@code Partition orders-3} or {@code The cluster}
  * @param timeMs when the explanation was made
  * @param isHealthy whether the verdict is {@link Verdict#WELL}
+ * @param verdicts the two parts of the verdict; only in an explanation of the cluster
  * @param findings worst first
  * @param facts a few sentences on the subject's state, also when all is well
  * @param events the subject's latest events, oldest first
@@ -22,11 +26,15 @@ public record Explanation(
     long timeMs,
     boolean isHealthy,
     Verdict verdict,
+    @Json.OmitEmpty Optional<Verdicts> verdicts,
     List<Finding> findings,
     List<String> facts,
     List<Event> events,
     List<Unknown> unknowns) {
   public static final int MAX_EVENTS = 8;
+
+  /** The verdict on each {@link Scope}. The verdict on the whole is the worse of the two. */
+  public record Verdicts(Verdict cluster, Verdict clients) {}
 
   public Explanation {
     findings = List.copyOf(findings);
@@ -37,6 +45,11 @@ public record Explanation(
 
   public static Builder of(String subject, long timeMs) {
     return new Builder(subject, timeMs);
+  }
+
+  /** The verdict, for the cluster without the problems of its clients. */
+  public Verdict ownVerdict() {
+    return verdicts.map(Verdicts::cluster).orElse(verdict);
   }
 
   public boolean has(Cause cause) {
@@ -52,6 +65,8 @@ public record Explanation(
     private final List<Event> events = new ArrayList<>();
     private final List<Unknown> unknowns = new ArrayList<>();
     private boolean mayHideProblem;
+    private boolean mayHideClientProblem;
+    private boolean separatesClients;
 
     private Builder(String subject, long timeMs) {
       this.subject = subject;
@@ -98,26 +113,43 @@ public record Explanation(
       return cannotTell(List.of(new Unknown(reason, sentence)));
     }
 
+    /** Adds a gap that could hide only a problem of clients. */
+    public Builder cannotTellOfClients(Unknown gap) {
+      mayHideClientProblem = true;
+      return unknowns(List.of(gap));
+    }
+
+    /** Lets the explanation have a verdict for each scope. */
+    public Builder separatingClients() {
+      separatesClients = true;
+      return this;
+    }
+
     /** Adds gaps. A node that does not respond could hide a problem; a missing ACL is intended. */
     public Builder gaps(Collection<Unknown> gaps) {
       mayHideProblem |= gaps.stream().anyMatch(gap -> gap.reason() == Unknown.Reason.NO_RESPONSE);
       return unknowns(gaps);
     }
 
-    private Verdict verdict() {
-      if (findings.stream().anyMatch(Finding::isProblem)) {
+    private Verdict verdict(Predicate<Finding> counts, boolean hasGaps) {
+      if (findings.stream().filter(counts).anyMatch(Finding::isProblem)) {
         return Verdict.NOT_WELL;
       }
-      return mayHideProblem ? Verdict.CANNOT_TELL : Verdict.WELL;
+      return hasGaps ? Verdict.CANNOT_TELL : Verdict.WELL;
     }
 
     public Explanation build() {
-      Verdict verdict = verdict();
+      Verdict verdict = verdict(_ -> true, mayHideProblem || mayHideClientProblem);
+      Verdicts verdicts =
+          new Verdicts(
+              verdict(it -> it.scope() == Scope.CLUSTER, mayHideProblem),
+              verdict(it -> it.scope() == Scope.CLIENTS, mayHideClientProblem));
       return new Explanation(
           subject,
           timeMs,
           verdict == Verdict.WELL,
           verdict,
+          Optional.of(verdicts).filter(_ -> separatesClients),
           findings.stream().distinct().sorted(Comparator.comparing(Finding::severity)).toList(),
           facts,
           events.stream()

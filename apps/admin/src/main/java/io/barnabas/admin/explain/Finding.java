@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param details a few lines of evidence, such as the largest topics
  * @param steps what to do, best first
  * @param node the node that has the problem, in an explanation of the cluster
+ * @param scope whether the operators or the owners of an application have to act
  */
 public record Finding(
     String cause,
@@ -25,7 +26,8 @@ public record Finding(
     Optional<String> why,
     List<String> details,
     List<Step> steps,
-    OptionalInt node) {
+    OptionalInt node,
+    Scope scope) {
   public Finding {
     details = List.copyOf(details);
     steps = List.copyOf(steps);
@@ -40,7 +42,8 @@ public record Finding(
         Optional.empty(),
         List.of(),
         List.of(),
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        cause.scope());
   }
 
   public boolean is(Cause other) {
@@ -53,11 +56,11 @@ public record Finding(
   }
 
   public Finding as(Severity other) {
-    return new Finding(cause, other, what, sinceMs, why, details, steps, node);
+    return new Finding(cause, other, what, sinceMs, why, details, steps, node, scope);
   }
 
   public Finding at(OptionalInt id) {
-    return new Finding(cause, severity, what, sinceMs, why, details, steps, id);
+    return new Finding(cause, severity, what, sinceMs, why, details, steps, id, scope);
   }
 
   public Finding since(long timeMs) {
@@ -65,16 +68,17 @@ public record Finding(
   }
 
   public Finding since(OptionalLong timeMs) {
-    return new Finding(cause, severity, what, timeMs, why, details, steps, node);
+    return new Finding(cause, severity, what, timeMs, why, details, steps, node, scope);
   }
 
   public Finding because(String sentence) {
-    return new Finding(cause, severity, what, sinceMs, Optional.of(sentence), details, steps, node);
+    return new Finding(
+        cause, severity, what, sinceMs, Optional.of(sentence), details, steps, node, scope);
   }
 
   public Finding details(List<String> lines) {
     List<String> all = Stream.concat(details.stream(), lines.stream()).toList();
-    return new Finding(cause, severity, what, sinceMs, why, all, steps, node);
+    return new Finding(cause, severity, what, sinceMs, why, all, steps, node, scope);
   }
 
   public Finding step(String text) {
@@ -87,6 +91,6 @@ public record Finding(
 
   public Finding steps(List<Step> more) {
     List<Step> all = Stream.concat(steps.stream(), more.stream()).toList();
-    return new Finding(cause, severity, what, sinceMs, why, details, all, node);
+    return new Finding(cause, severity, what, sinceMs, why, details, all, node, scope);
   }
 }

@@ -83,4 +83,12 @@ public enum TopicCause implements Cause {
   public Severity severity() {
     return severity;
   }
+
+  @Override
+  public Scope scope() {
+    return switch (this) {
+      case WRITES_REFUSED, WRONG_SCHEMA_STORED, OPEN_TRANSACTION -> Scope.CLIENTS;
+      default -> Scope.CLUSTER;
+    };
+  }
 }

@@ -15,6 +15,7 @@ import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code barnabas explain}. */
@@ -43,11 +44,16 @@ public final class ExplainCommand extends CommandGroup {
 
     abstract Explanation explain(ClientFactory cluster, Reports reports);
 
+    /** The verdict that decides the exit code. */
+    Verdict verdict(Explanation explanation) {
+      return explanation.verdict();
+    }
+
     @Override
     protected final void run(ClientFactory cluster, Output out) {
       try (Reports reports = cluster.reports()) {
         Explanation explanation = explain(cluster, reports);
-        verdict = explanation.verdict();
+        verdict = verdict(explanation);
         out.show(
             explanation,
             () -> ExplanationText.lines(explanation, cluster::withOptions).forEach(out::line));
@@ -68,6 +74,18 @@ public final class ExplainCommand extends CommandGroup {
       name = "cluster",
       description = "The problems of nodes, disks, partitions and groups, with their causes.")
   static final class OfCluster extends Subject {
+    @Option(
+        names = "--ignore-clients",
+        description =
+            "Let the exit code depend only on the cluster's own health. Problems of clients, such"
+                + " as a stuck group, are still shown.")
+    private boolean ignoresClients;
+
+    @Override
+    Verdict verdict(Explanation explanation) {
+      return ignoresClients ? explanation.ownVerdict() : explanation.verdict();
+    }
+
     @Override
     Explanation explain(ClientFactory cluster, Reports reports) {
       try (NodeProbe probe = cluster.askedNode();

@@ -2,8 +2,10 @@ package io.barnabas.cli.explain;
 
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Scope;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.explain.Verdict;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.events.Event;
 import java.time.Instant;
@@ -32,10 +34,19 @@ public final class ExplanationText {
    */
   static List<String> lines(Explanation explanation, UnaryOperator<ShellCommand> connected) {
     List<String> lines = new ArrayList<>(List.of(headline(explanation)));
-    for (Finding finding : explanation.findings()) {
+    List<Finding> ofClients = findings(explanation, true);
+    for (Finding finding : findings(explanation, false)) {
       paragraph(lines, lines(finding, explanation.timeMs(), connected));
     }
     paragraph(lines, explanation.facts());
+    explanation
+        .verdicts()
+        .map(Explanation.Verdicts::clients)
+        .filter(verdict -> verdict != Verdict.WELL || !ofClients.isEmpty())
+        .ifPresent(it -> paragraph(lines, List.of(headline("Its clients", it, ofClients))));
+    for (Finding finding : ofClients) {
+      paragraph(lines, lines(finding, explanation.timeMs(), connected));
+    }
     if (!explanation.events().isEmpty()) {
       paragraph(lines, List.of("Latest events:"));
       explanation.events().forEach(event -> lines.add("  " + line(event)));
@@ -51,15 +62,31 @@ public final class ExplanationText {
     return TIME.format(Instant.ofEpochMilli(event.timeMs())) + " " + event.message();
   }
 
+  /** Only the explanation of the cluster has a section for its clients. */
+  private static List<Finding> findings(Explanation explanation, boolean ofClients) {
+    boolean hasSections = explanation.verdicts().isPresent();
+    return explanation.findings().stream()
+        .filter(it -> ofClients == (hasSections && it.scope() == Scope.CLIENTS))
+        .toList();
+  }
+
   private static String headline(Explanation explanation) {
-    long problems = explanation.findings().stream().filter(Finding::isProblem).count();
-    String verdict =
-        switch (explanation.verdict()) {
+    List<Finding> own = findings(explanation, false);
+    String line = headline(explanation.subject(), explanation.ownVerdict(), own);
+    return explanation.ownVerdict() == explanation.verdict()
+        ? line
+        : line + " See below for its clients.";
+  }
+
+  private static String headline(String subject, Verdict verdict, List<Finding> findings) {
+    long problems = findings.stream().filter(Finding::isProblem).count();
+    String words =
+        switch (verdict) {
           case WELL -> "no problem found";
           case NOT_WELL -> Amounts.count(problems, "problem");
           case CANNOT_TELL -> "cannot tell whether all is well";
         };
-    return "%s: %s.".formatted(explanation.subject(), verdict);
+    return "%s: %s.".formatted(subject, words);
   }
 
   private static void paragraph(List<String> lines, List<String> more) {

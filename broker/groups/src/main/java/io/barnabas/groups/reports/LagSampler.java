@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -72,7 +73,7 @@ public final class LagSampler {
     void accept(TopicIdPartition id, long offset, long committedMs);
   }
 
-  private record Sampled(Positions positions, Owners owners) {}
+  private record Sampled(GroupsState state, Group group, Positions positions, Owners owners) {}
 
   private record Ends(long highWatermark, long lastStableOffset) {}
 
@@ -111,15 +112,17 @@ public final class LagSampler {
     return byGroup.getOrDefault(group, LagSeries.NONE);
   }
 
-  /** How many partitions are overdue for a commit, for each group with members that has some. */
+  /**
+   * How many partitions are stuck, for each group that has some. A group in a crash loop counts
+   * also while it has no members.
+   */
   public Map<String, Long> overduePartitions() {
     Map<String, Long> counts = new TreeMap<>();
     byGroup.forEach((group, series) -> {
-      if (series.owners().pollIntervalMs().isPresent()) {
-        series.backlogs().values().stream()
-            .filter(backlog -> backlog.is(Course.OVERDUE))
-            .forEach(_ -> counts.merge(group, 1L, Long::sum));
-      }
+      boolean hasMembers = series.owners().pollIntervalMs().isPresent();
+      series.backlogs().values().stream()
+          .filter(backlog -> hasMembers ? backlog.isStuck() : backlog.is(Course.RESTARTING))
+          .forEach(_ -> counts.merge(group, 1L, Long::sum));
     });
     return counts;
   }
@@ -150,12 +153,13 @@ public final class LagSampler {
             extended.getOrDefault(id, reader -> forEach(state, group, image, reader));
         long changedMs = GroupEvent.membersChangedMs(state.histories().of(id).newestFirst());
         Owners owners = new Owners(changedMs, GroupProgress.pollIntervalMs(group));
-        groups.put(id, new Sampled(positions, owners));
+        groups.put(id, new Sampled(state, group, positions, owners));
         positions.forEach((each, _, _) -> partitions.add(each));
       }
     }
     Map<TopicIdPartition, Ends> ends = ends(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
+    Map<String, OptionalLong> retentionsMs = new HashMap<>();
     long maxBytes = heap.limitBytes();
     long bytes = 0;
     long count = 0;
@@ -166,6 +170,13 @@ public final class LagSampler {
       group.getValue().positions().forEach(sum::add);
       LagSeries series =
           sum.partitions == 0 && extended.containsKey(group.getKey()) ? sum.before : sum.series();
+      series =
+          series.with(
+              Standstills.of(
+                  group.getValue().state(),
+                  group.getValue().group(),
+                  series,
+                  topic -> retentionsMs.computeIfAbsent(topic, _ -> retentionMs(image, topic))));
       count += sum.looks;
       if (bytes + series.heapBytes(group.getKey()) <= maxBytes) {
         bytes += series.heapBytes(group.getKey());
@@ -175,6 +186,12 @@ public final class LagSampler {
     heap.set(bytes);
     byGroup = next;
     return count;
+  }
+
+  private OptionalLong retentionMs(ClusterImage image, String topic) {
+    long limitMs = Long.parseLong(replicas.topicSetting(image, topic, "retention.ms"));
+    boolean deletes = replicas.topicSetting(image, topic, "cleanup.policy").contains("delete");
+    return deletes && limitMs >= 0 ? OptionalLong.of(limitMs) : OptionalLong.empty();
   }
 
   /**

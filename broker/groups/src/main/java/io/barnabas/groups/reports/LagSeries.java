@@ -2,6 +2,7 @@ package io.barnabas.groups.reports;
 
 import io.barnabas.groups.reports.SampledPartition.Owners;
 import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.GroupReport.Course;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
@@ -17,11 +18,15 @@ import org.apache.kafka.common.TopicPartition;
  * @param samples oldest first
  * @param tracks the partitions that were behind at the last sample, or had a recent commit
  * @param owners at the last sample
+ * @param standstills what {@link Standstills} found at the last sample
  */
 record LagSeries(
-    List<LagSample> samples, Map<TopicPartition, SampledPartition> tracks, Owners owners) {
+    List<LagSample> samples,
+    Map<TopicPartition, SampledPartition> tracks,
+    Owners owners,
+    Map<TopicPartition, Course> standstills) {
   static final LagSeries NONE =
-      new LagSeries(List.of(), Map.of(), new Owners(0, OptionalLong.empty()));
+      new LagSeries(List.of(), Map.of(), new Owners(0, OptionalLong.empty()), Map.of());
 
   private static final long KEPT_MS = 3_600_000;
   private static final long OLD_INTERVAL_MS = 60_000;
@@ -29,6 +34,7 @@ record LagSeries(
   private static final int SERIES_BYTES = 208;
   private static final int SAMPLE_BYTES = 48;
   private static final int TRACK_BYTES = 208;
+  private static final int STANDSTILL_BYTES = 48;
 
   LagSeries with(LagSample sample, Map<TopicPartition, SampledPartition> tracked, Owners present) {
     List<LagSample> all = new ArrayList<>(samples);
@@ -53,13 +59,18 @@ record LagSeries(
     if (first.timeMs() < startMs) {
       all.set(0, new LagSample(startMs, first.lag(), first.committed(), first.partitions()));
     }
-    return new LagSeries(List.copyOf(all), Map.copyOf(tracked), present);
+    return new LagSeries(List.copyOf(all), Map.copyOf(tracked), present, standstills);
+  }
+
+  LagSeries with(Map<TopicPartition, Course> found) {
+    return new LagSeries(samples, tracks, owners, found);
   }
 
   /** The partitions that were behind at the last sample. */
   Map<TopicPartition, Backlog> backlogs() {
     Map<TopicPartition, Backlog> all = new HashMap<>();
     tracks.forEach((id, track) -> track.backlog(owners).ifPresent(it -> all.put(id, it)));
+    standstills.forEach((id, course) -> all.computeIfPresent(id, (_, it) -> it.with(course)));
     return all;
   }
 
@@ -73,6 +84,7 @@ record LagSeries(
     return SERIES_BYTES
         + HeapShare.bytesOf(group)
         + (long) SAMPLE_BYTES * samples.size()
-        + (long) TRACK_BYTES * tracks.size();
+        + (long) TRACK_BYTES * tracks.size()
+        + (long) STANDSTILL_BYTES * standstills.size();
   }
 }

@@ -7,6 +7,7 @@ import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.groups.Absence;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport.Backlog;
@@ -15,6 +16,7 @@ import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.LagTrend;
 import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.Restarts;
 import io.barnabas.reports.groups.SuspectsReport.Sign;
 import io.barnabas.reports.groups.SuspectsReport.Suspect;
 import java.util.EnumSet;
@@ -73,6 +75,8 @@ final class SuspectDetector {
     } else {
       withMembers(image);
     }
+    addIf(Sign.OVERDUE, anyBacklog(it -> it.is(Course.RESTARTING)));
+    addIf(Sign.UNSAMPLED, readsTopics() && hasUnsampledRestarts());
     addIf(Sign.REBALANCES, hasRebalanced(history, nowMs));
     if (signs.isEmpty()) {
       return Optional.empty();
@@ -129,11 +133,40 @@ final class SuspectDetector {
     if (hasOutsiders) {
       addIf(Sign.FALLS_BEHIND, fallsBehind());
       addIf(Sign.UNCOMMITTED, anyBacklog(it -> hasWaited(it) && !it.is(Course.EXPECTED)));
-    } else if (grows() || (hasHung() && (series.lag() > 0 || commitMs == 0))) {
+    } else if (anyBacklog(it -> it.is(Course.EXPIRING))) {
       signs.add(Sign.ABANDONED);
-    } else {
-      addIf(Sign.UNUSED, !hadOutsiders || anyBacklog(this::hasWaited));
+    } else if (hadOutsiders || !isBetweenRuns()) {
+      boolean isAbandoned = grows() || (hasHung() && (series.lag() > 0 || commitMs == 0));
+      addIf(Sign.ABANDONED, isAbandoned);
+      addIf(Sign.UNUSED, !isAbandoned && (!hadOutsiders || anyBacklog(this::hasWaited)));
     }
+  }
+
+  /** The members of other groups, such as those of Kafka Connect, never commit. */
+  private boolean readsTopics() {
+    return group.takesOffsets() && (hasOffsets() || group.subscribedTopics().isPresent());
+  }
+
+  private boolean hasOffsets() {
+    return !state.offsets().of(group.id()).isEmpty();
+  }
+
+  private boolean isBetweenRuns() {
+    return Absence.of(history.events()).filter(it -> !it.isOverdue(nowMs)).isPresent();
+  }
+
+  /**
+   * Whether members have come and gone lately, and neither a sample nor a commit shows progress.
+   */
+  private boolean hasUnsampledRestarts() {
+    long sampledSinceMs = series.samples().isEmpty() ? nowMs : series.samples().getFirst().timeMs();
+    boolean mayStand =
+        series.samples().isEmpty() || anyBacklog(it -> it.sinceMs() <= sampledSinceMs);
+    return (mayStand || !hasOffsets())
+        && Restarts.of(history.newestFirst())
+            .filter(it -> it.firstMs() < sampledSinceMs || !hasOffsets())
+            .filter(it -> nowMs - it.lastMs() < Patience.RARE_COMMIT_MS)
+            .isPresent();
   }
 
   private boolean hasHung() {

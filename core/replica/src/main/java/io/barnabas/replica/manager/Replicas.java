@@ -7,6 +7,7 @@ import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.log.recovery.ReplicaLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.replica.HungDiskGuard;
 import io.barnabas.replica.IsrProposer;
 import io.barnabas.replica.RecordDeletions;
@@ -38,6 +39,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
@@ -58,6 +60,7 @@ public final class Replicas implements AutoCloseable {
   private final TrafficCounters traffic;
   private final LogEnds others;
   private final ReplicaWaits waits;
+  private final Function<ClusterImage, Map<String, String>> topicDefaults;
 
   /** Held so that all parts get the images in the same order. */
   private final Mutex lock = new Mutex();
@@ -87,6 +90,7 @@ public final class Replicas implements AutoCloseable {
       Function<ClusterImage, Map<String, String>> topicDefaults,
       ReplicaLinks links) {
     this.nodeId = nodeId;
+    this.topicDefaults = topicDefaults;
     traffic = new TrafficCounters(world.counters());
     others = links.recovery().logEnds();
     directories.all().forEach(each -> matching.put(each, CompletableFuture.completedFuture(null)));
@@ -114,6 +118,13 @@ public final class Replicas implements AutoCloseable {
             new HungDiskGuard(roles.replicas()),
             () -> remoteLog);
     reconciler = new ReplicaReconciler(world, directories, workers, context, self, links, roles);
+  }
+
+  /** The value that a topic setting has in an image, also for a topic with no replica here. */
+  public String topicSetting(ClusterImage known, String topic, String name) {
+    Map<String, String> own = known.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+    Map<String, String> inherited = TopicSettings.inheritedBy(topic, topicDefaults.apply(known));
+    return TopicSettings.valueOf(name, own, inherited).trim();
   }
 
   /**

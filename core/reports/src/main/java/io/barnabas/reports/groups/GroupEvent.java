@@ -81,6 +81,10 @@ public record GroupEvent(
     return kind != Kind.STABILIZED && kind != Kind.OFFSETS_CHANGED;
   }
 
+  public boolean leavesGroupEmpty() {
+    return kind == Kind.STABILIZED && count == 0;
+  }
+
   /** Whether a member left because it had exceeded max.poll.interval.ms. */
   public boolean isSlowPoll() {
     return clientReason.filter(own -> own.contains("poll timeout")).isPresent();

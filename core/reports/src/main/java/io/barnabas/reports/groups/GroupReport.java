@@ -57,6 +57,10 @@ public record GroupReport(
     UNPROVEN,
     /** It used to commit sooner, and records keep coming. */
     OVERDUE,
+    /** Several members have come and gone without passing the offset. See {@link Restarts}. */
+    RESTARTING,
+    /** The group has no members, and records have waited for most of the topic's retention. */
+    EXPIRING,
     UNKNOWN
   }
 
@@ -84,6 +88,23 @@ public record GroupReport(
     /** Whether the coordinator knows that the consumer is alive, in spite of the wait. */
     public boolean isAlive() {
       return is(Course.EXPECTED) || is(Course.POLLING);
+    }
+
+    /** Whether the group should have moved the offset by now, and has not. */
+    public boolean isStuck() {
+      return is(Course.OVERDUE) || is(Course.RESTARTING);
+    }
+
+    public Backlog with(Course other) {
+      return new Backlog(
+          offset,
+          sinceMs,
+          end,
+          producedPerSecond,
+          consumedPerSecond,
+          earlierEnd,
+          trails,
+          Optional.of(other));
     }
 
     public boolean is(Course wanted) {

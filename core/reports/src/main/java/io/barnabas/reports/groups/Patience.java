@@ -14,6 +14,9 @@ public final class Patience {
   /** The samples of a shorter time cannot show that a group is too slow. */
   public static final long TREND_MS = 50_000;
 
+  /** A group whose last member closed its consumer may be without members for at least so long. */
+  public static final long ABSENCE_MS = 3_600_000;
+
   public static final long REBALANCE_MS = 10_000;
 
   /** The default of transaction.timeout.ms. */

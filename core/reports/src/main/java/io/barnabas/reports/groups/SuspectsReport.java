@@ -18,14 +18,14 @@ public record SuspectsReport(
 
   /** Why a group is suspected, the strongest sign first. */
   public enum Sign {
-    /** A commit is {@link GroupReport.Course#OVERDUE}. */
+    /** An offset {@linkplain GroupReport.Backlog#isStuck is stuck}. */
     OVERDUE,
     /** The lag grows, although the group commits. */
     FALLS_BEHIND,
     /** A rebalance, or a transaction with offsets of the group, takes long. */
     WAITS,
     MISSING_TOPIC,
-    /** Nothing reads for the group any more, and its lag grows or its last member hung. */
+    /** The members are overdue and the lag grows, the last one hung, or retention is near. */
     ABANDONED,
     /** Members have left or rejoined several times. */
     REBALANCES,

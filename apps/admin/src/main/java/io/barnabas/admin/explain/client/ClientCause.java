@@ -5,6 +5,7 @@ import static io.barnabas.admin.explain.Severity.NOTE;
 import static io.barnabas.admin.explain.Severity.WARNING;
 
 import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.Scope;
 import io.barnabas.admin.explain.Severity;
 
 /** The causes of a client's problems. */
@@ -52,5 +53,22 @@ public enum ClientCause implements Cause {
   @Override
   public Severity severity() {
     return severity;
+  }
+
+  @Override
+  public Scope scope() {
+    return switch (this) {
+      case ADVERTISED_ADDRESS,
+          NOT_ENOUGH_REPLICAS,
+          DISK_FULL,
+          STORAGE_ERROR,
+          WRITE_TIMED_OUT,
+          NO_LEADER,
+          SLOW_PROCESSING,
+          SLOW_DISK,
+          SLOW_REPLICAS ->
+          Scope.CLUSTER;
+      default -> Scope.CLIENTS;
+    };
   }
 }

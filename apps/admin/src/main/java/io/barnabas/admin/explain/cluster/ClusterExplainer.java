@@ -57,8 +57,8 @@ import org.apache.kafka.common.errors.ApiException;
 
 /**
  * Asks the nodes about the cluster or one node, and puts the findings together. The cluster's
- * problems are those of {@link ClusterHealth}, its nodes' history, its groups and its mirrors. What
- * clients do wrong is only noted.
+ * problems are those of {@link ClusterHealth}, its nodes' history, its groups and its mirrors. The
+ * problems of clients have a verdict of their own.
  */
 public final class ClusterExplainer {
   private static final int TRANSACTIONS_LIMIT_MS = 2_000;
@@ -120,6 +120,7 @@ public final class ClusterExplainer {
   }
 
   private Explanation cluster(Admin admin, ClusterView view) {
+    out.separatingClients();
     for (Finding finding : problems(view)) {
       // Perhaps only this machine cannot reach the node. Its gap makes the verdict "cannot tell".
       boolean isOnlySilent = finding.is(ClusterCause.NODE_SILENT) && view.showsNoProblem();

@@ -6,15 +6,11 @@ import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
-import io.barnabas.admin.queues.QueueView;
-import io.barnabas.admin.queues.Redrive;
 import io.barnabas.admin.transactions.HeldUpPartition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.Refusal;
-import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
-import io.barnabas.reports.groups.GroupReport.Course;
 import io.barnabas.reports.groups.Patience;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +21,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.GroupType;
 
 /** Why the consumers of a group get no records. */
 final class DeliveryFindings {
@@ -49,7 +44,6 @@ final class DeliveryFindings {
         .filter(it -> it.holdsUp().stream().anyMatch(held -> mayWaitAt(evidence, held)))
         .forEach(it -> findings.add(held(it)));
     pending(evidence).ifPresent(findings::add);
-    noMembers(evidence).ifPresent(findings::add);
     return findings;
   }
 
@@ -192,64 +186,6 @@ final class DeliveryFindings {
                 "A member that is assigned these partitions waits until the transaction ends"
                     + " (UNSTABLE_OFFSET_COMMIT).")
             .step("Find the transaction.", ShellCommand.of("transactions list")));
-  }
-
-  private static Optional<Finding> noMembers(GroupEvidence evidence) {
-    GroupView group = evidence.group();
-    if (!group.members().isEmpty() || hasOutsiders(evidence)) {
-      return Optional.empty();
-    }
-    Optional<GroupEvent> last = GroupEvent.lastTrigger(evidence.events().reversed().stream());
-    long unread = group.queue().map(QueueView::waiting).orElse(group.lag());
-    boolean hungEarly =
-        group.partitions().isEmpty() && last.filter(GroupEvent::isSlowPoll).isPresent();
-    if (unread == 0 && !hungEarly) {
-      return Optional.empty();
-    }
-    Finding finding =
-        hungEarly
-            ? Finding.of(
-                    GroupProblem.NO_MEMBERS,
-                    "The group has no members. The last one stopped polling before its first"
-                        + " commit.")
-                .step("Read that consumer's log, and restart it.")
-            : unused(group.group(), group.type(), unread);
-    return Optional.of(
-        last.filter(_ -> finding.isProblem())
-            .map(it -> finding.since(it.timeMs()).because(it.reason(group.group()) + "."))
-            .orElse(finding));
-  }
-
-  /** Consumers that assign their own partitions commit without being members. */
-  private static boolean hasOutsiders(GroupEvidence evidence) {
-    long commitMs =
-        evidence.group().partitions().stream()
-            .flatMapToLong(it -> it.lastCommitMs().stream())
-            .max()
-            .orElse(0);
-    boolean isRecent = evidence.nowMs() - commitMs < Patience.RARE_COMMIT_MS;
-    return GroupEvent.isByOutsider(commitMs, evidence.events().reversed().stream().findFirst())
-        && evidence.unread().stream()
-            .filter(it -> it.waitedMs() >= Patience.STUCK_MS)
-            .allMatch(it -> it.is(Course.EXPECTED) || (isRecent && !it.is(Course.OVERDUE)));
-  }
-
-  /** The finding about a group that has records to read, and no consumer. */
-  static Finding unused(String group, GroupType type, long unread) {
-    return Redrive.ownerOf(group)
-        .filter(_ -> type == GroupType.SHARE)
-        .map(redriven ->
-            Finding.of(
-                    GroupProblem.DEAD_LETTERS_WRITTEN,
-                    "This group keeps the progress of redrives, and %s newer than the last one."
-                        .formatted(Amounts.countIs(unread, "dead letter")))
-                .step("See which can be sent back.", ShellCommand.of("groups redrive", redriven)))
-        .orElseGet(() ->
-            Finding.of(
-                    GroupProblem.NO_MEMBERS,
-                    "The group has no members, and %s to read."
-                        .formatted(Amounts.count(unread, "record")))
-                .step("Start its consumers, or delete the group if it is no longer needed."));
   }
 
   /** Why members get nothing although nothing is in their way. */

@@ -90,7 +90,10 @@ public final class GroupExplainer {
           "The group has neither members nor offsets, so nothing shows whether records wait for"
               + " it.");
     } else if (group.queue().isEmpty() && findings.stream().noneMatch(Finding::isProblem)) {
-      explanation.cannotTell(StuckFindings.unclear(evidence));
+      explanation.cannotTell(CrashLoopFindings.unclear(evidence).stream().toList());
+      if (findings.stream().noneMatch(GroupExplainer::explainsLag)) {
+        explanation.cannotTell(StuckFindings.unclear(evidence));
+      }
     }
     addHistory(explanation, group.group(), evidence.events(), evidence.nowMs());
     addFacts(explanation, group, findings);
@@ -120,13 +123,17 @@ public final class GroupExplainer {
   /** Lag has a finding of its own only if nothing else explains it. */
   private static List<Finding> findings(GroupEvidence evidence) {
     List<Finding> findings = new ArrayList<>(DeliveryFindings.obstacles(evidence));
+    CrashLoopFindings.stuck(evidence)
+        .filter(_ -> findings.stream().noneMatch(Finding::isProblem))
+        .or(() -> AbsenceFindings.noMembers(evidence))
+        .ifPresent(findings::add);
     Optional<QueueView> queue = evidence.group().queue();
     if (queue.isPresent()) {
       findings.addAll(QueueHeapFindings.of(queue.get()));
       findings.addAll(QueueFindings.of(evidence, queue.get()));
     } else {
       RebalanceFindings.waiting(evidence).ifPresent(findings::add);
-      if (findings.stream().noneMatch(Finding::isProblem)) {
+      if (findings.stream().noneMatch(GroupExplainer::explainsLag)) {
         StuckFindings.stuck(evidence)
             .or(() -> LagFindings.growing(evidence))
             .or(() -> StuckFindings.rareCommits(evidence))
@@ -136,6 +143,10 @@ public final class GroupExplainer {
     }
     findings.addAll(DeliveryFindings.nothingToRead(evidence));
     return findings;
+  }
+
+  private static boolean explainsLag(Finding finding) {
+    return finding.isProblem() || finding.is(GroupProblem.NO_MEMBERS);
   }
 
   private static Explanation withoutConsumers(Reports reports, String name, boolean isMissing) {

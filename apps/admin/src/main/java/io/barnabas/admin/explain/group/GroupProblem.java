@@ -1,6 +1,7 @@
 package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.Scope;
 import io.barnabas.admin.explain.Severity;
 
 /** The causes of the findings about a group. */
@@ -48,5 +49,17 @@ public enum GroupProblem implements Cause {
   @Override
   public Severity severity() {
     return severity;
+  }
+
+  @Override
+  public Scope scope() {
+    return switch (this) {
+      case COORDINATOR_UNAVAILABLE,
+          PARTITION_UNAVAILABLE,
+          SHARE_STATE_FAILING,
+          HEAP_LIMITS_DELIVERY ->
+          Scope.CLUSTER;
+      default -> Scope.CLIENTS;
+    };
   }
 }

@@ -56,19 +56,30 @@ public final class GroupSurvey implements GroupJudge {
   /** Whether a leader may know of a queue's problem, and has not reported it. */
   private boolean lacksQueues;
 
+  /** Why suspects were left out. It completes a sentence. */
+  private String limit =
+      "one run examines at most %s groups, for %s"
+          .formatted(MAX_EXAMINED, Amounts.duration(LIMIT_MS));
+
+  /** The suspects whose examination failed. Each has a gap of its own. */
+  private final Set<String> failed = new HashSet<>();
+
   /**
    * What is wrong with groups.
    *
    * @param gaps each could hide a problem
    */
   public record Result(List<Finding> findings, List<Unknown> gaps) {
-    /** A missing ACL and an older release are intended and may last, so they leave the verdict. */
+    /**
+     * A missing ACL and an older release are intended and may last, so they leave the verdict. The
+     * other gaps concern only clients: the caller reports the nodes that do not respond.
+     */
     public void addTo(Explanation.Builder explanation) {
       explanation.findings(findings);
       for (Unknown gap : gaps) {
         switch (gap.reason()) {
           case NOT_AUTHORIZED, UNSUPPORTED -> explanation.unknown(gap.reason(), gap.text());
-          case NO_RESPONSE, NO_HISTORY, TRUNCATED -> explanation.cannotTell(List.of(gap));
+          case NO_RESPONSE, NO_HISTORY, TRUNCATED -> explanation.cannotTellOfClients(gap);
         }
       }
     }
@@ -159,8 +170,10 @@ public final class GroupSurvey implements GroupJudge {
 
   private void examine(Admin admin) {
     // Kafka's admin client would wait for a silent broker.
-    if (suspects.isEmpty()
-        || reports.unfenced(responses.missing()).stream().anyMatch(MissingNode::isSilent)) {
+    if (reports.unfenced(responses.missing()).stream().anyMatch(MissingNode::isSilent)) {
+      limit = "a broker does not respond";
+      return;
+    } else if (suspects.isEmpty()) {
       return;
     }
     long beganMs = Times.nowMs();
@@ -177,8 +190,10 @@ public final class GroupSurvey implements GroupJudge {
     try {
       examined.put(group, GroupExplainer.explain(admin, client, reports, group));
     } catch (ApiException e) {
+      failed.add(group);
       gaps.add(Unknown.of("The group %s cannot be examined.".formatted(group), e));
     } catch (AdminException e) {
+      failed.add(group);
       String sentence = "The group %s cannot be examined. %s".formatted(group, e.getMessage());
       gaps.add(new Unknown(Unknown.Reason.NO_RESPONSE, sentence));
     }
@@ -218,7 +233,11 @@ public final class GroupSurvey implements GroupJudge {
     List<Unknown> all = new ArrayList<>(gaps);
     all.addAll(
         SurveyFindings.gaps(
-            examined, suspects.stream().filter(it -> !examined.containsKey(it)).toList()));
+            examined,
+            suspects.stream()
+                .filter(it -> !examined.containsKey(it) && !failed.contains(it))
+                .toList(),
+            limit));
     return all;
   }
 
@@ -233,7 +252,7 @@ public final class GroupSurvey implements GroupJudge {
       return GroupHealth.UNKNOWN;
     } else if (unused.contains(group) && lag.orElse(0) > 0) {
       Optional<Finding> finding =
-          Optional.of(DeliveryFindings.unused(group, type, lag.getAsLong()))
+          Optional.of(AbsenceFindings.unused(group, type, lag.getAsLong()))
               .filter(Finding::isProblem);
       return new GroupHealth(finding.isPresent() ? Verdict.NOT_WELL : Verdict.WELL, finding);
     }

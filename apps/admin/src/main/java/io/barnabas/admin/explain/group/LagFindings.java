@@ -34,6 +34,8 @@ final class LagFindings {
         .group()
         .trend()
         .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
+        // A job works off what came before its start, while the longer trend still grows.
+        .filter(_ -> !evidence.isCatchingUp())
         .filter(_ -> unread.stream().anyMatch(PartitionProgress::trails))
         .map(trend ->
             throttled(evidence, trend)

@@ -60,12 +60,17 @@ final class PartitionProgress {
         : partition.end().orElse(0) - position();
   }
 
+  /** The first sample that saw records wait at this offset; now if none has. */
+  long sampledSinceMs() {
+    return backlog.map(Backlog::sinceMs).orElse(nowMs);
+  }
+
   /**
    * Since when records wait at this offset. Where the samples do not reach back far enough, as
    * after a failover, the last commit and the age of the first unread record tell.
    */
   long sinceMs() {
-    long sampledMs = backlog.map(Backlog::sinceMs).orElse(nowMs);
+    long sampledMs = sampledSinceMs();
     if (evidence.sampledSinceMs() < sampledMs) {
       return sampledMs;
     }
@@ -177,7 +182,7 @@ final class PartitionProgress {
 
   /** Whether the owner commits on, and does not read on here. */
   private boolean isLeftBehind(Reading reading) {
-    long fromMs = Math.max(backlog.map(Backlog::sinceMs).orElse(nowMs), evidence.changedMs());
+    long fromMs = Math.max(sampledSinceMs(), evidence.changedMs());
     return (reading == Reading.STOPPED || reading == Reading.REPEATS)
         && partition.committed().isPresent()
         && ownersLastCommitMs() - fromMs >= Patience.LEFT_BEHIND_MS;

@@ -258,10 +258,7 @@ final class QueueFindings {
   }
 
   private static ShellCommand show(QueuePartition partition, long offset) {
-    return ShellCommand.of("consume", partition.topic())
-        .option("--partition", partition.partition())
-        .option("--from", offset)
-        .option("--max", 1);
+    return StuckFindings.show(id(partition), offset);
   }
 
   private static String problem(List<QueuePartition> partitions) {

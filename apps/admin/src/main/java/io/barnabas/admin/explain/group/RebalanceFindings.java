@@ -67,12 +67,12 @@ final class RebalanceFindings {
         .toList();
   }
 
-  /** A job that runs now and then leaves its group empty, and disturbs no other member. */
+  /** A job that runs now and then leaves its group empty, one member after the other. */
   private static boolean endsRun(List<GroupEvent> events, int leave) {
     return !events.get(leave).isSlowPoll()
-        && leave + 1 < events.size()
-        && events.get(leave + 1).kind() == GroupEvent.Kind.STABILIZED
-        && events.get(leave + 1).count() == 0;
+        && events.subList(leave + 1, events.size()).stream()
+            .takeWhile(it -> it.cause() != GroupCause.MEMBER_JOINED)
+            .anyMatch(GroupEvent::leavesGroupEmpty);
   }
 
   /** Members that all fail at once, or stop for good, do not keep a group rebalancing. */

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Words the {@link PartitionProgress} of a group: where it is stuck, and where that cannot be told.
@@ -40,12 +41,8 @@ final class StuckFindings {
     Optional<OwnerFetch> fetch = evidence.fetch(partition);
     long stoppedAt =
         partition.committed().orElse(fetch.map(it -> it.last().offset()).orElse(worst.position()));
-    String others =
-        stuck.size() == 1
-            ? ""
-            : " Also stuck: %s.".formatted(names(stuck.subList(1, stuck.size())));
     return Optional.of(
-        Finding.of(GroupProblem.PARTITION_STUCK, what(worst) + others)
+        Finding.of(GroupProblem.PARTITION_STUCK, what(stuck))
             .since(worst.sinceMs())
             .because("Its owner, %s, %s".formatted(GroupWords.name(owner), behavior(worst, fetch)))
             .details(
@@ -59,10 +56,21 @@ final class StuckFindings {
                                 : ago(evidence, partition.lastCommitMs()))))
             .step(
                 "Read that consumer's log, and look at the record at which it stopped.",
-                ShellCommand.of("consume", partition.id().topic())
-                    .option("--partition", partition.id().partition())
-                    .option("--from", stoppedAt)
-                    .option("--max", 1)));
+                show(partition.id(), stoppedAt)));
+  }
+
+  /** The command that prints one record. */
+  static ShellCommand show(TopicPartition id, long offset) {
+    return ShellCommand.of("consume", id.topic())
+        .option("--partition", id.partition())
+        .option("--from", offset)
+        .option("--max", 1);
+  }
+
+  static String what(List<PartitionProgress> stuck) {
+    List<PartitionProgress> others = stuck.subList(1, stuck.size());
+    return what(stuck.getFirst())
+        + (others.isEmpty() ? "" : " Also stuck: %s.".formatted(names(others)));
   }
 
   private static String what(PartitionProgress stuck) {
@@ -188,7 +196,7 @@ final class StuckFindings {
         && !new PartitionProgress(evidence, partition).isSeenToKeepUp();
   }
 
-  private static String names(List<PartitionProgress> partitions) {
+  static String names(List<PartitionProgress> partitions) {
     return Amounts.some(partitions.stream().map(it -> it.partition().id()).toList());
   }
 

@@ -98,8 +98,13 @@ final class SurveyFindings {
         .step("See why.", ShellCommand.of("explain topic", Topic.GROUP_METADATA_TOPIC_NAME));
   }
 
-  /** The groups that may have a problem. */
-  static List<Unknown> gaps(Map<String, Explanation> examined, List<String> unexamined) {
+  /**
+   * The groups about which nothing can be said.
+   *
+   * @param limit why some were not examined
+   */
+  static List<Unknown> gaps(
+      Map<String, Explanation> examined, List<String> unexamined, String limit) {
     List<String> unclear =
         examined.entrySet().stream()
             .filter(each -> each.getValue().verdict() == Verdict.CANNOT_TELL)
@@ -120,9 +125,10 @@ final class SurveyFindings {
       gaps.add(
           new Unknown(
               Unknown.Reason.TRUNCATED,
-              "%s not examined, and may have a problem: %s. Ask '%s'."
+              "%s not examined, because %s: %s. Run '%s' to see how it is doing."
                   .formatted(
                       Amounts.countIs(unexamined.size(), "group"),
+                      limit,
                       Amounts.some(unexamined),
                       ShellCommand.of("explain group", unexamined.getFirst()))));
     }

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
+import io.barnabas.reports.groups.Absence;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.MemberName;
+import io.barnabas.reports.groups.Restarts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +67,39 @@ class GroupFindingsTest {
       add(GroupEvent.Kind.STABILIZED, GroupCause.REBALANCE_COMPLETED, "job", 0);
     }
     assertThat(rebalancing(NOW_MS)).isEmpty();
+  }
+
+  @Test
+  void aJobWhoseMembersLeaveOneAfterTheOtherIsNoProblem() {
+    for (int run = 0; run < 5; run++) {
+      List.of("a", "b", "c").forEach(client -> add(MEMBER_JOINED, client));
+      List.of("a", "b", "c").forEach(client -> add(MEMBER_LEFT, client));
+      add(GroupEvent.Kind.STABILIZED, GroupCause.REBALANCE_COMPLETED, "c", 0);
+    }
+    assertThat(rebalancing(NOW_MS)).isEmpty();
+  }
+
+  @Test
+  void aRollingRestartIsNoCrashLoopButRepeatedTimeoutsAre() {
+    for (String client : List.of("a", "b", "c", "d")) {
+      add(MEMBER_LEFT, client);
+      add(MEMBER_JOINED, client);
+      add(GroupCause.STATIC_MEMBER_REPLACED, "static-" + client);
+    }
+    for (int crash = 0; crash < Restarts.COUNT; crash++) {
+      assertThat(Restarts.of(events.reversed().stream())).isEmpty();
+      add(SESSION_TIMEOUT, "a");
+      add(MEMBER_JOINED, "a");
+    }
+    assertThat(Restarts.of(events.reversed().stream())).isPresent();
+  }
+
+  @Test
+  void aGroupWhoseLastMemberCrashedIsOverdueAtOnce() {
+    add(MEMBER_LEFT, "a");
+    assertThat(Absence.of(events).orElseThrow().isOverdue(NOW_MS)).isFalse();
+    add(SESSION_TIMEOUT, "b");
+    assertThat(Absence.of(events).orElseThrow().isOverdue(NOW_MS)).isTrue();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.Verdict;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class GroupSurveyTest {
@@ -13,7 +14,8 @@ class GroupSurveyTest {
     List<Unknown> gaps = List.of(new Unknown(reason, "A gap."));
     Explanation.Builder builder = Explanation.of("The cluster", 0);
     new GroupSurvey.Result(List.of(), gaps).addTo(builder);
-    Explanation explanation = builder.build();
+    Explanation explanation = builder.separatingClients().build();
+    assertThat(explanation.ownVerdict()).isEqualTo(Verdict.WELL);
     assertThat(explanation.unknowns()).isEqualTo(gaps);
     return explanation.verdict();
   }
@@ -22,6 +24,15 @@ class GroupSurveyTest {
   void anOlderReleaseAndAMissingAclAreNamedAndLeaveTheVerdict() {
     assertThat(withGap(Unknown.Reason.UNSUPPORTED)).isEqualTo(Verdict.WELL);
     assertThat(withGap(Unknown.Reason.NOT_AUTHORIZED)).isEqualTo(Verdict.WELL);
+  }
+
+  @Test
+  void aGroupThatIsNotExaminedIsNotCalledAProblem() {
+    assertThat(SurveyFindings.gaps(Map.of(), List.of("good"), "a broker does not respond"))
+        .map(Unknown::text)
+        .containsExactly(
+            "1 group is not examined, because a broker does not respond: good. Run 'barnabas"
+                + " explain group good' to see how it is doing.");
   }
 
   @Test
