@@ -4,10 +4,12 @@ import io.barnabas.harness.ClientAccess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 final class UnusualClients implements AutoCloseable {
   static final int PARTITIONS = 3;
   private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final ClientAccess access;
@@ -120,6 +123,35 @@ final class UnusualClients implements AutoCloseable {
             } while (goesOnAfter((long) recordMs * records));
           }
         });
+  }
+
+  /** Members that join, read for ten seconds, leave, and all come back after a pause. */
+  void job(String name, String topic, int members, int pauseSeconds, Map<String, String> others) {
+    Map<String, Object> settings = settings(name, others);
+    start(
+        name,
+        () -> {
+          do {
+            Callable<Boolean> run = () -> runOnce(settings, topic);
+            for (Future<Boolean> each : threads.invokeAll(Collections.nCopies(members, run))) {
+              each.get();
+            }
+          } while (goesOnAfter(TimeUnit.SECONDS.toMillis(pauseSeconds)));
+        });
+  }
+
+  private boolean runOnce(Map<String, Object> settings, String topic) throws InterruptedException {
+    try (var consumer = access.consumer(settings)) {
+      consumer.subscribe(Set.of(topic));
+      while (consumer.assignment().isEmpty() && goesOnAfter(0)) {
+        consumer.poll(POLL);
+      }
+      long beganNanos = System.nanoTime();
+      while (System.nanoTime() - beganNanos < RUN_NANOS && goesOnAfter(0)) {
+        consumer.poll(POLL);
+      }
+      return true;
+    }
   }
 
   /** A consumer that assigns its own partitions. Its first commit creates its group. */
