@@ -116,6 +116,23 @@ class ConsolePagesTest {
   }
 
   @Test
+  void aProblemOfAClientIsApartFromTheClusterAndLinksToItsGroup() throws Exception {
+    try (var _ =
+        new GroupMember(
+            cluster.clients().bootstrapServers(),
+            "typo",
+            "no-such-topic",
+            Map.of("allow.auto.create.topics", "false"))) {
+      browser.open(cluster.page(""));
+      browser.awaitText(
+          ".findings + .findings", "1 group is subscribed to topics that do not exist");
+      assertThat(browser.texts(".findings").getFirst()).contains("Checked").doesNotContain("typo");
+      browser.click("Open the group typo");
+      browser.awaitText(".findings", "The group subscribes to topics that do not exist");
+    }
+  }
+
+  @Test
   void aFailoverIsSeenLive() throws Exception {
     admin.createTopics(List.of(new NewTopic("live", Map.of(0, List.of(2, 3, 1))))).all().get();
     produce("live", 10);

@@ -227,7 +227,7 @@ class RecordsPageTest {
     browser.choose("Delete", "Before an offset");
     browser.fill("Offset", "3");
     browser.click("Show the effect");
-    browser.awaitText("dialog", "Up to 3 of 10 records are deleted.");
+    browser.awaitText("dialog", "Up to 3 of 10 records will be deleted.");
     browser.fill("Type spent to confirm", "spent");
     browser.click("Delete permanently");
     browser.awaitText(".replica", "Leader 3 10 10");

@@ -228,7 +228,7 @@ class SecurityPagesTest {
     browser.fill("User", "dave");
     savePassword("first", "dave is created");
     browser.click("Change the password of dave");
-    savePassword("second", "The password of dave is replaced");
+    savePassword("second", "The password of dave will be replaced");
     try (Admin dave = scram("dave", "second").admin()) {
       assertThat(dave.describeCluster().nodes().get()).hasSize(1);
       browser.click("Delete dave");

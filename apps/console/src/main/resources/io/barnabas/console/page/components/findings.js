@@ -1,5 +1,6 @@
 import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 import { useApi } from '../core/api.js';
+import { href } from '../core/router.js';
 import { Icon } from './icon.js';
 import { Loaded } from './loaded.js';
 import { Ago, Badge, Code, Status } from './text.js';
@@ -10,6 +11,14 @@ const SEVERITIES = {
   NOTE: { tone: 'info', name: 'Note' },
 };
 const FIRST_FINDINGS = 4;
+const PAGES = {
+  cluster: () => [],
+  node: (node) => ['nodes', node],
+  topic: (topic) => ['topics', topic],
+  partition: (topic, partition) => ['topics', topic, 'partitions', partition],
+  group: (group) => ['groups', group],
+  client: (client) => ['clients', client],
+};
 
 /**
  * What `barnabas explain` says about a subject, such as 'topic' with the params {topic}. It is read rarely, but at once
@@ -20,40 +29,68 @@ export function Explain({ subject, params, state, folded, onFindings }) {
   const explanation = useApi(`explain/${subject}`, params, { everyMs: 4000, slowestMs: 15_000 });
   const now = String(state);
   const explained = useRef(now);
+  const [changedMs, setChangedMs] = useState(0);
   useEffect(() => {
-    if (explained.current !== now) explanation.reload();
+    if (explained.current !== now) {
+      setChangedMs(Date.now());
+      explanation.reload();
+    }
     explained.current = now;
   }, [now]);
   useEffect(() => onFindings?.(explanation.data?.findings ?? []), [explanation.data]);
+  const { readMs } = explanation;
   return html`<${Loaded} from=${explanation}>
-    ${(data) => html`<${Explanation} explanation=${data} folded=${folded} />`}
+    ${(data) =>
+      html`<${Explanation} explanation=${data} folded=${folded} readMs=${readMs} isOutdated=${readMs < changedMs} />`}
   <//>`;
 }
 
-/** The findings of an Explanation record, worst first. The first problem is unfolded, unless `folded`. */
-export function Explanation({ explanation: { healthy, verdict, findings, facts, unknowns }, folded }) {
+/**
+ * An Explanation record. That of the cluster has a second card for the problems of clients. `readMs` is when it was
+ * read, and `isOutdated` says that its subject has changed since.
+ */
+export function Explanation({ explanation: { verdict, verdicts, findings, facts, unknowns }, folded, ...age }) {
+  const ofClients = verdicts ? findings.filter((each) => each.scope === 'CLIENTS') : [];
+  const hasClients = verdicts && (verdicts.clients !== 'WELL' || ofClients.length > 0);
+  const footer = html`<${Unknowns} unknowns=${unknowns} />`;
+  return html`<section class="stack" aria-label="Findings">
+    <${Findings}
+      verdict=${verdicts?.cluster ?? verdict}
+      findings=${findings.filter((each) => !ofClients.includes(each))}
+      about=${hasClients ? ' in the cluster itself' : ''}
+      fact=${facts[0]}
+      folded=${folded}
+      isOutdated=${age.isOutdated}
+    >
+      ${!hasClients && footer}<${Age} ...${age} />
+    <//>
+    ${
+      hasClients &&
+      html`<${Findings} title="Clients" verdict=${verdicts.clients} findings=${ofClients} about=" with clients">
+        ${footer}
+      <//>`
+    }
+  </section>`;
+}
+
+/** A verdict with its findings, worst first. The first problem is unfolded, unless `folded`. */
+function Findings({ title, verdict, findings, about, fact, folded, isOutdated, children }) {
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? findings : findings.slice(0, FIRST_FINDINGS);
   const keyOf = (finding, index) =>
     `${finding.cause} ${findings.slice(0, index).filter((each) => each.cause === finding.cause).length}`;
-  return html`<section class="card findings" aria-label="Findings">
-    ${
-      healthy &&
-      html`<div class="finding-line ok">
-        <${Icon} name="ok" />
-        <p><b>No problems found.</b> <span class="muted">${facts[0]}</span></p>
-      </div>`
-    }
-    ${
-      verdict === 'CANNOT_TELL' &&
-      html`<div class="finding-line warn">
-        <${Icon} name="warn" />
-        <p><b>Cannot tell whether all is well.</b> <span class="muted">${facts[0]}</span></p>
-      </div>`
-    }
+  const line = (tone, text) =>
+    html`<div class="finding-line ${tone}">
+      <${Icon} name=${tone} />
+      <p><b>${text}</b> <span class="muted">${!isOutdated && fact}</span></p>
+    </div>`;
+  const unfolds = !folded && verdict !== 'WELL';
+  return html`<div class="card findings">
+    ${title && html`<h2 class="findings-title">${title}</h2>`}
+    ${verdict === 'WELL' && (isOutdated ? line('info', 'Checking again.') : line('ok', `No problems found${about}.`))}
+    ${verdict === 'CANNOT_TELL' && line('warn', `Cannot tell whether all is well${about}.`)}
     ${shown.map(
-      (finding, index) =>
-        html`<${Finding} key=${keyOf(finding, index)} finding=${finding} open=${!folded && !healthy && index === 0} />`,
+      (finding, index) => html`<${Finding} key=${keyOf(finding, index)} finding=${finding} open=${unfolds && index === 0} />`,
     )}
     ${
       findings.length > FIRST_FINDINGS &&
@@ -63,8 +100,26 @@ export function Explanation({ explanation: { healthy, verdict, findings, facts, 
         </button>
       </div>`
     }
-    <${Unknowns} unknowns=${unknowns} />
-  </section>`;
+    ${children}
+  </div>`;
+}
+
+/** Findings are read less often than the figures below them, so they say how old they are. */
+function Age({ readMs, isOutdated }) {
+  if (!readMs) return null;
+  return html`<div class="unknowns">
+    <p>Checked <${Ago} ms=${readMs} />. ${isOutdated && 'The state has changed since then.'}</p>
+  </div>`;
+}
+
+/** A step that would run `barnabas explain` links to the page that shows the same. */
+function Step({ step: { text, command, explains = [] } }) {
+  const [kind, ...names] = explains;
+  const page = PAGES[kind]?.(...names);
+  if (!page)
+    return html`<p>${text}</p>
+      ${command && html`<${Code} text=${command} />`}`;
+  return html`<p>${text} <a href=${href(page)}>Open the ${kind} <bdi>${names.join('-')}</bdi></a></p>`;
 }
 
 function Finding({ finding: { severity, what, sinceMs, why, details, steps }, open }) {
@@ -92,13 +147,7 @@ function Finding({ finding: { severity, what, sinceMs, why, details, steps }, op
       ${
         steps.length > 0 &&
         html`<dt>What to do</dt>
-          <dd class="steps">
-            ${steps.map(
-              ({ text, command }) =>
-                html`<p>${text}</p>
-                  ${command && html`<${Code} text=${command} />`}`,
-            )}
-          </dd>`
+          <dd class="steps">${steps.map((step) => html`<${Step} step=${step} />`)}</dd>`
       }
     </dl>
   </details>`;

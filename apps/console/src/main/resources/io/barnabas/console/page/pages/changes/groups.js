@@ -37,7 +37,7 @@ function Loss({ plan: { share, topics, partitions, lag, pendingDeadLetters } }) 
     pendingDeadLetters !== '0' && ['Dead letters that are dropped', format.number(pendingDeadLetters)],
   ];
   return html`<${Notice} tone="warn">
-      Its offsets are deleted, and this cannot be undone. New members begin where ${share ? 'share.auto.offset.reset' : 'auto.offset.reset'} says, so they may skip or repeat records.
+      Its offsets will be deleted, and this cannot be undone. New members begin where ${share ? 'share.auto.offset.reset' : 'auto.offset.reset'} says, so they may skip or repeat records.
     <//>
     <${Facts} items=${facts} />`;
 }

@@ -85,7 +85,7 @@ function Loss({ plan }) {
     ['Partitions', format.number(plan.partitions)],
     ['Groups that read it', plan.groupCount > 0 ? groups : 'none that you may see'],
   ];
-  return html`<${Notice} tone="warn">All its records and the groups' offsets for it are deleted. This cannot be undone.<//>
+  return html`<${Notice} tone="warn">All its records and the groups' offsets for it will be deleted. This cannot be undone.<//>
     <${Facts} items=${facts} />
     ${plan.unknownPartitions > 0 && html`<p>The counts leave out ${format.count(plan.unknownPartitions, 'partition')} without a leader.</p>`}
     ${plan.mayHaveMoreGroups && html`<p>A coordinator did not respond, so more groups may read it.</p>`}`;

@@ -56,7 +56,7 @@ function TrimDialog({ topic, onClose }) {
 
 function Cuts({ plan: { offsets, partitions } }) {
   const all = String(partitions.reduce((total, each) => total + big(each.end) - big(each.start), 0n));
-  const loss = `Up to ${format.number(offsets)} of ${format.count(all, 'record')} are deleted. Groups that have not read them never will. This cannot be undone.`;
-  return html`<${Notice} tone=${offsets === '0' ? 'info' : 'warn'}>${offsets === '0' ? 'No record is deleted.' : loss}<//>
+  const loss = `Up to ${format.number(offsets)} of ${format.count(all, 'record')} will be deleted. Groups that have not read them never will. This cannot be undone.`;
+  return html`<${Notice} tone=${offsets === '0' ? 'info' : 'warn'}>${offsets === '0' ? 'No record will be deleted.' : loss}<//>
     <${Table} id="trim" label="New start offsets" rows=${partitions} rowKey="partition" columns=${COLUMNS} pageSize=${10} />`;
 }

@@ -117,7 +117,7 @@ export function ClientPage({ client }) {
     title=${client === '' ? '(empty client id)' : client}
     crumbs=${[{ label: 'Clients', href: href(['clients']) }]}
   >
-    <${Loaded} from=${explanation}>${(data) => html`<${Explanation} explanation=${{ ...data, facts: [] }} />`}<//>
+    <${Loaded} from=${explanation}>${(data) => html`<${Explanation} explanation=${{ ...data, facts: [] }} readMs=${explanation.readMs} />`}<//>
     <${Loaded} from=${isAddress ? byHost : byId}>
       ${({
         clients,

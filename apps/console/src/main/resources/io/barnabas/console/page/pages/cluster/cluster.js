@@ -54,10 +54,14 @@ export function ClusterPage() {
 
 function Summary({ cluster: { nodes, activeController, quorum, topics, partitions, rates } }) {
   const running = nodes.filter((each) => each.state === 'OK').length;
+  // The counts come from the metadata, which changes only when the controller has fenced such a broker.
+  const silent = nodes.filter((each) => each.broker && each.state === 'SILENT');
   const problems = (label, count, tone) =>
     count > 0
       ? { label, tone, value: format.number(count), note: html`<a href=${href(['partitions'])}>Show</a>` }
-      : { label, value: 0 };
+      : silent.length > 0
+        ? { label, value: '?', note: `${format.count(silent.length, 'broker does', 'brokers do')} not respond` }
+        : { label, value: 0 };
   return html`<${Stats}
     items=${[
       {
@@ -79,6 +83,12 @@ function Summary({ cluster: { nodes, activeController, quorum, topics, partition
       ...rateStats(rates).slice(1),
     ]}
   />`;
+}
+
+/** A long host name may wrap after its dots, so that the table keeps its columns. */
+function Address({ address }) {
+  const parts = /^[\d.:]+$/.test(address) ? [address] : (address?.split(/(?<=\.)/) ?? []);
+  return html`<span class="mono muted">${parts.map((part) => html`${part}<wbr />`)}</span>`;
 }
 
 function Nodes({ cluster: { nodes, activeController, balancer }, findings }) {
@@ -108,14 +118,18 @@ function Nodes({ cluster: { nodes, activeController, balancer }, findings }) {
       title: 'Roles',
       cell: (node) => html`<span class="nowrap">${rolesOf(node, activeController)}</span>`,
     },
-    { key: 'address', title: 'Address', cell: ({ address }) => html`<span class="mono muted">${address}</span>` },
+    { key: 'address', title: 'Address', cell: ({ address }) => html`<${Address} address=${address} />` },
     nodes.some((each) => each.rack) && {
       key: 'rack',
       title: 'Rack',
       sort: true,
       cell: ({ rack }) => html`<span class="nowrap">${rack}</span>`,
     },
-    numeric('leads', 'Leaders', (node) => node.leads),
+    {
+      ...numeric('leads', 'Leaders', (node) => node.leads),
+      cell: ({ leads, state }) =>
+        state === 'SILENT' && leads > 0 ? html`<span class="muted">had ${format.number(leads)}</span>` : format.number(leads),
+    },
     numeric('replicas', 'Replicas', (node) => node.replicas),
     numeric('in', 'Bytes in', (node) => node.rates?.bytesInPerSecond, format.byteRate),
     {

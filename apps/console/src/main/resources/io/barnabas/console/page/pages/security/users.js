@@ -104,9 +104,9 @@ function PasswordDialog({ user: existing, onClose, onChanged }) {
   const effect = (result) =>
     result.exists
       ? html`${result.passwordRisk && html`<${Notice} tone="bad">${result.passwordRisk}<//>`}
-          <p>The password of <b><bdi>${user}</bdi></b> is replaced.</p>
+          <p>The password of <b><bdi>${user}</bdi></b> will be replaced.</p>
           <${Connected} effect=${result}>They need the new password when they next authenticate.<//>`
-      : html`<p><b><bdi>${user}</bdi></b> is created for both SCRAM mechanisms.</p>
+      : html`<p><b><bdi>${user}</bdi></b> will be created for both SCRAM mechanisms.</p>
           <p>${format.count(result.acls, 'ACL names', 'ACLs name')} this user so far.</p>`;
   const secret = { type: 'password', autocomplete: 'new-password' };
   return html`<${ActionDialog}
