@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.LiveSettings;
 import java.util.List;
 import org.slf4j.Logger;
@@ -21,23 +22,29 @@ final class OverriddenSettings {
   }
 
   static List<String> warnings(LiveSettings settings, ClusterImage image) {
-    String broker =
-        settings.atStart().advertisedListeners().stream()
-            .map(address -> address.host() + ":" + address.port())
-            .findFirst()
-            .orElse("BROKER");
+    String bootstrap = bootstrapOption(settings.atStart().advertisedListeners());
     return settings.overridden(image).stream()
         .map(one ->
             ("%s is %s, as the cluster says, although this node was started with %s. To change"
-                    + " it: barnabas cluster config set --bootstrap %s%s %s=%s")
+                    + " it: barnabas cluster config set%s%s %s=%s")
                 .formatted(
                     one.name(),
                     one.value(),
                     one.atStart(),
-                    broker,
+                    bootstrap,
                     one.isOfAllNodes() ? "" : " --node " + settings.atStart().nodeId(),
                     one.name(),
                     one.atStart()))
         .toList();
+  }
+
+  /**
+   * Of several listeners, the node cannot know which one accepts the operator's credentials. The
+   * command then takes its address from the operator's environment or client configuration.
+   */
+  private static String bootstrapOption(List<ListenerAddress> listeners) {
+    return listeners.size() == 1
+        ? " --bootstrap %s:%s".formatted(listeners.getFirst().host(), listeners.getFirst().port())
+        : "";
   }
 }

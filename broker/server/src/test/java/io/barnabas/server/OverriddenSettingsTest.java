@@ -48,4 +48,21 @@ class OverriddenSettingsTest {
                             + " started with 3. To change it: barnabas cluster config set"
                             + " --bootstrap 127.0.0.1:9092 min.insync.replicas=3"));
   }
+
+  @Test
+  void theCommandNamesNoAddressIfTheNodeHasSeveralListeners() throws SettingsException {
+    ClusterImage image =
+        ClusterImage.empty("c").apply(List.of(set("", "min.insync.replicas", "2")));
+    Map<String, String> file =
+        Map.of(
+            "listeners", "CLIENT://127.0.0.1:9092,INTERNAL://127.0.0.1:9094",
+            "listener.security.protocol.map", "CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT",
+            "inter.broker.listener.name", "INTERNAL",
+            "min.insync.replicas", "3");
+    assertThat(
+            OverriddenSettings.warnings(new LiveSettings(NodeCatalog.SETTINGS.parse(file)), image))
+        .singleElement()
+        .asString()
+        .endsWith("To change it: barnabas cluster config set min.insync.replicas=3");
+  }
 }
