@@ -10,6 +10,7 @@ import io.barnabas.cli.explain.ExplainCommand;
 import io.barnabas.cli.files.LogCommand;
 import io.barnabas.cli.groups.GroupsCommand;
 import io.barnabas.cli.mirror.MirrorCommand;
+import io.barnabas.cli.pod.PodCommand;
 import io.barnabas.cli.records.ConsumeCommand;
 import io.barnabas.cli.records.ProduceCommand;
 import io.barnabas.cli.restore.RestoreCommand;
@@ -100,6 +101,7 @@ public final class Commands implements Callable<Integer> {
     all.put("strays", StraysCommand::new);
     all.put("config", ConfigCommand::new);
     all.put("completion", CompletionCommand::new);
+    all.put("pod", PodCommand::new);
     all.put("rehearse", RehearseCommand::new);
     return Collections.unmodifiableSequencedMap(all);
   }
