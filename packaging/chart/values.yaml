@@ -4,6 +4,8 @@ image:
   repository: barnabas
   # Empty means the chart's appVersion.
   tag: ""
+  # Such as sha256:…. With a digest, Kubernetes ignores the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   # The names of Secrets.
   pullSecrets: []
@@ -14,16 +16,21 @@ nodes: 3
 voters: 3
 
 # Further settings of all nodes, such as num.partitions: 6. A change restarts the pods one at a time.
+# Passwords among them go into a Secret. Each upgrade makes min.insync.replicas and unclean.leader.election.enable, if they are given
+# here, the cluster's values. Removing one of these two leaves the cluster's value as it is.
 settings: {}
 # Further environment variables of the nodes, in Kubernetes's form.
 env: []
+# Further volumes of the nodes' pods and their mounts, in Kubernetes's form, such as for the CA of an object store.
+extraVolumes: []
+extraVolumeMounts: []
 
 # A node sizes its heap by the memory limit.
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
 
-# Each pod's volume. Fixed at installation. Volumes outlive their pods and the release.
+# Each new volume. Volumes outlive their pods and the release. For a change, see "Enlarge the volumes" in docs/kubernetes.md.
 storage:
   size: 20Gi
   # Empty means the default StorageClass.
@@ -49,6 +56,10 @@ external:
   annotations: {}
   # With LoadBalancer, the CIDRs that may connect. Empty means all.
   sourceRanges: []
+  # With LoadBalancer, the implementation. Empty means the default one.
+  loadBalancerClass: ""
+  # Cluster or Local. Local keeps the clients' addresses, but a node port then works only on the machine of its pod.
+  externalTrafficPolicy: ""
 
 # The two listeners between nodes, at which the user "node" authenticates. Fixed at installation.
 internal:
@@ -62,6 +73,12 @@ tls:
   secretName: ""
   # An issuer of cert-manager, such as {name: ca, kind: ClusterIssuer}.
   issuerRef: {}
+  # With issuerRef, the certificate also has the Services' full names in this domain. Empty leaves them out.
+  clusterDomain: cluster.local
+  # With issuerRef, further host names or IP addresses for the certificate.
+  extraNames: []
+  # A pod with an empty volume waits until the certificate covers the names that its node advertises.
+  awaitNames: true
 
 # SCRAM users, such as {name: alice, secretName: alice}. The password's key is "password", unless you give a key.
 users: []
@@ -95,6 +112,7 @@ schemaRegistry:
 console:
   enabled: true
 
+# Its targets get the labels job="barnabas", namespace, and cluster with the StatefulSet's name.
 podMonitor:
   enabled: false
   labels: {}
@@ -111,11 +129,19 @@ disruptionBudget:
 # How long a deleted pod waits for the moment at which the cluster can do without it. Then it stops in any case.
 stopWaitSeconds: 900
 
+# The Jobs that run before and after an upgrade, and the pod of helm test.
+hooks:
+  # False skips the checks before an upgrade, as --no-hooks does. Use it only for an upgrade that repairs the cluster.
+  checkUpgrade: true
+  # These pods get podAnnotations, and then these, such as {linkerd.io/inject: disabled}.
+  podAnnotations: {}
+
 # The pods have no rights in Kubernetes. Annotations can give them a cloud identity.
 serviceAccount:
   annotations: {}
 podAnnotations: {}
 podLabels: {}
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

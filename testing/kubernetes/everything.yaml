@@ -1,8 +1,10 @@
 # Switches on each optional part of the chart, for testing/kubernetes/check.
 nodes: 4
-image: {pullSecrets: [registry]}
+image: {pullSecrets: [registry], digest: "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}
 settings: {log.retention.bytes: 10737418240, auto.create.topics.enable: false, console.host.names: log.example.org}
 env: [{name: KAFKA_OPTS, value: -Xss512k}]
+extraVolumes: [{name: store-ca, configMap: {name: store-ca}}]
+extraVolumeMounts: [{name: store-ca, mountPath: /etc/store-ca}]
 storage: {className: fast}
 clients: {tls: true, authentication: true}
 external:
@@ -12,8 +14,10 @@ external:
   port: 9092
   annotations: {external-dns.alpha.kubernetes.io/hostname: "log-{id}.example.org"}
   sourceRanges: [192.0.2.0/24]
+  loadBalancerClass: example.org/internal
+  externalTrafficPolicy: Local
 internal: {tls: true, secretName: nodes}
-tls: {issuerRef: {name: ca, kind: ClusterIssuer}}
+tls: {issuerRef: {name: ca, kind: ClusterIssuer}, extraNames: [log.example.org, 192.0.2.7]}
 users: [{name: alice, secretName: alice}, {name: bob@example.org, secretName: users, key: bob}]
 acls: {enabled: true, superUsers: [alice]}
 racks: {fromZones: false, byNode: {"0": a}}
@@ -25,7 +29,8 @@ networkPolicy:
   clientsFrom: [{podSelector: {matchLabels: {team: orders}}}]
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
 serviceAccount: {annotations: {example.org/role: log}}
-podAnnotations: {example.org/owner: platform}
+podAnnotations: {example.org/owner: platform, linkerd.io/inject: enabled}
+hooks: {podAnnotations: {linkerd.io/inject: disabled}}
 podLabels: {team: platform}
 priorityClassName: high
 nodeSelector: {disk: ssd}

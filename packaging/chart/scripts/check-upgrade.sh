@@ -9,7 +9,8 @@ done
 if [ "$last" -gt 0 ] && responds "$(address_of "$last")" /in-sync; then
   for id in $(seq 0 $((last - 1))); do
     if ! responds "$(address_of "$id")" /in-sync; then
-      echo "The pod $NAME-$id is not ready, and an update would stop a second one. Wait for it, or give --no-hooks if this change repairs it."
+      echo "The pod $NAME-$id is not ready, and an update would stop a second one. Wait for it." \
+        "If this change repairs it, give --no-hooks or set hooks.checkUpgrade=false."
       exit 1
     fi
   done

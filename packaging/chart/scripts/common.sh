@@ -5,15 +5,27 @@ address_of() {
   echo "$NAME-$1.$DOMAIN"
 }
 
-# Asks for the absolute name, because a search domain of the machine may have a wildcard record.
+# Appends the cluster's domain to the name $1, if the pod's search list has it. A relative name could match a wildcard record in a
+# search domain of the machine, or an entry in /etc/hosts.
+absolute() {
+  if [[ $(grep -s '^search' /etc/resolv.conf) =~ [[:space:]]"$DOMAIN"(\.[^[:space:]]+) ]]; then
+    echo "$1${BASH_REMATCH[1]%.}."
+  else
+    echo "$1"
+  fi
+}
+
+resolves() {
+  getent hosts "$(absolute "$1")" >/dev/null
+}
+
 has_service() {
-  local api
-  api=$(getent hosts kubernetes.default.svc) && getent hosts "$(address_of "$1")${api##*kubernetes.default.svc}." >/dev/null
+  resolves "$(address_of "$1")"
 }
 
 # Whether the name server works, and knows no Service for the node $1.
 has_no_service() {
-  ! has_service "$1" && getent hosts kubernetes.default.svc >/dev/null && ! has_service "$1"
+  ! has_service "$1" && resolves kubernetes.default.svc && ! has_service "$1"
 }
 
 # Whether the host $1 responds to the path $2 with status 200.

@@ -3,6 +3,8 @@
 set -euo pipefail
 . "${0%/*}/common.sh"
 id=${HOSTNAME##*-}
+# The first process of a container ignores signals for which it has no handler, so a waiting pod could not be deleted.
+trap 'exit 143' TERM
 
 # The node takes its key and its certificate from one file, and reloads that when it changes.
 join_keys() {
@@ -13,10 +15,27 @@ join_keys() {
   { cat "$version/tls.key" && echo && cat "$version/tls.crt"; } >/tmp/keys.new && mv /tmp/keys.new /tmp/keys.pem && joined=$version
 }
 
+# Succeeds and says so if the certificate lacks a name of this node. An image without this command exits with 2.
+certificate_lacks_names() {
+  local status=0 output
+  # shellcheck disable=SC2086 # One word for each name.
+  output=$(barnabas pod check-certificate ${TLS_NAMES//'{id}'/$id} </etc/barnabas/tls/tls.crt 2>&1) || status=$?
+  [ "$status" = 0 ] || [ "$status" = 2 ] || echo "$output"
+  [ "$status" = 3 ]
+}
+
+configure_commands "$id"
+
 # Without its Service, this broker would get partitions that no client can reach.
 while has_no_service "$id"; do
   echo "Waiting for the Service $NAME-$id. Add nodes with the chart's value nodes, and not with kubectl scale."
   sleep 5
+done
+
+# A new broker would get partitions that no client can use. A node with data starts in any case, because the cluster may need it.
+while [ -n "${TLS_NAMES-}" ] && certificate_lacks_names && [ ! -e /var/lib/kafka/data/meta.properties ]; do
+  echo "Waiting for a certificate with the names of node $id. If clients and nodes check no host names, set tls.awaitNames=false."
+  sleep 10
 done
 
 if [ -e /etc/barnabas/tls/tls.key ]; then
@@ -26,7 +45,6 @@ if [ -e /etc/barnabas/tls/tls.key ]; then
   done &
 fi
 
-configure_commands "$id"
 jaas="$login user_node=\"$password\";"
 export KAFKA_LISTENER_NAME_INTERNAL_PLAIN_SASL_JAAS_CONFIG=$jaas KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG=$jaas
 
@@ -46,7 +64,7 @@ if [ -n "${EXTERNAL_HOST-}" ]; then
 fi
 
 rack=${ZONE-}
-[ ! -e "${0%/*}/rack-$id" ] || rack=$(<"${0%/*}/rack-$id")
+[ ! -e "/etc/barnabas/racks/$id" ] || rack=$(<"/etc/barnabas/racks/$id")
 [ -z "$rack" ] || export KAFKA_BROKER_RACK=$rack
 
 exec /etc/kafka/docker/run

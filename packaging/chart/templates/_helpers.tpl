@@ -1,6 +1,23 @@
+{{/*
+With --reuse-values, Helm takes the defaults of the installed chart instead of values.yaml. So the templates must not expect the values
+that the schema does not require.
+*/}}
+
+{{- define "barnabas.longName" -}}
+{{ contains .Chart.Name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name .Chart.Name) }}
+{{- end }}
+
+{{/* The prefix of all objects' names, in a form that Services allow. It names the volumes, so it must stay the same for a release. */}}
 {{- define "barnabas.name" -}}
-{{- $name := contains .Chart.Name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name .Chart.Name) -}}
-{{- $name | trunc 45 | trimSuffix "-" -}}
+{{ include "barnabas.longName" . | replace "." "-" | trunc 45 | trimSuffix "-" }}
+{{- end }}
+
+{{/* The number that a Kubernetes quantity stands for, such as 0.5 for 500m. */}}
+{{- define "barnabas.quantity" -}}
+{{- $units := dict "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 -}}
+{{- $units = merge $units (dict "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624) -}}
+{{- $unit := regexFind "[A-Za-z]*$" (toString .) -}}
+{{- mulf (trimSuffix $unit (toString .) | float64) (get $units $unit | default 1) -}}
 {{- end }}
 
 {{/* Selects all pods of the release: the nodes, the hooks and the test. */}}
@@ -45,6 +62,39 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end }}
 
+{{/* The names that a node advertises for its listeners with TLS, with spaces between them. {id} stands for the node.id. */}}
+{{- define "barnabas.tlsNames" -}}
+{{- $names := list -}}
+{{- if or .Values.clients.tls .Values.internal.tls -}}
+{{- $names = append $names (printf "%s-{id}.%s.svc" (include "barnabas.name" .) .Release.Namespace) -}}
+{{- end -}}
+{{- if and .Values.external.enabled .Values.external.tls -}}
+{{- $names = append $names .Values.external.host -}}
+{{- end -}}
+{{- join " " $names -}}
+{{- end }}
+
+{{/*
+Annotations that restart the pods when the rack of a running node changes, but not when a new node gets its rack. The voters always run.
+Whether another node runs is known only from the installed release.
+*/}}
+{{- define "barnabas.rackAnnotations" -}}
+{{- $name := include "barnabas.name" . -}}
+{{- $racks := .Values.racks.byNode -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $before := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-racks") | dig "data" dict -}}
+{{- $revision := dig "spec" "template" "metadata" "annotations" "barnabas/racks-revision" "" $installed -}}
+{{- range $id := until (int (min .Values.nodes (dig "spec" "replicas" 0 $installed))) | toStrings -}}
+{{- if ne (get $racks $id) (get $before $id) }}{{ $revision = toString $.Release.Revision }}{{ end -}}
+{{- end -}}
+{{- $ofVoters := list -}}
+{{- range until (int .Values.voters) | toStrings }}{{ $ofVoters = append $ofVoters (get $racks .) }}{{ end -}}
+barnabas/racks-of-voters: {{ join " " $ofVoters | quote }}
+{{- with $revision }}
+barnabas/racks-revision: {{ quote . }}
+{{- end }}
+{{- end }}
+
 {{/* What the specs of all pods have in common. */}}
 {{- define "barnabas.pod" -}}
 automountServiceAccountToken: false
@@ -62,7 +112,8 @@ imagePullSecrets:
 
 {{/* What all containers have in common. It ends within the list env. */}}
 {{- define "barnabas.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+image: {{ list $image .Values.image.digest | compact | join "@" | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
@@ -88,6 +139,9 @@ containers:
   - name: {{ $script }}
     {{- include "barnabas.container" $ | nindent 4 }}
       - {name: NODES, value: "{{ $.Values.nodes }}"}
+      {{- if eq $script "configure" }}
+      - {name: CLUSTER_SETTINGS, value: {{ include "barnabas.clusterSettings" $ | quote }}}
+      {{- end }}
     command:
       - bash
       - -euc
@@ -132,4 +186,8 @@ app.kubernetes.io/component: hook
 {{- with .Values.podLabels }}
 {{ toYaml . }}
 {{- end }}
+{{- end }}
+
+{{- define "barnabas.hookAnnotations" -}}
+{{ mergeOverwrite (deepCopy .Values.podAnnotations) (.Values.hooks | default dict | dig "podAnnotations" dict) | toYaml }}
 {{- end }}

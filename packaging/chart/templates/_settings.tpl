@@ -47,11 +47,43 @@ remote.storage.s3.{{ $name }}={{ $value }}
 {{- end }}
 {{- end }}
 {{- range $name, $value := .Values.settings }}
-{{- if kindIs "string" $value }}
-{{ $name }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
-{{- else }}
-{{- /* Helm would print a large number with an exponent. */}}
-{{ $name }}={{ toJson $value }}
+{{- if not (include "barnabas.isSecretSetting" $name) }}
+{{ $name }}={{ include "barnabas.settingValue" $value }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* A value as it stands in a properties file. Without toJson, Helm would print a large number with an exponent. */}}
+{{- define "barnabas.settingValue" -}}
+{{- if kindIs "string" . -}}
+{{ . | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
+{{- else -}}
+{{ toJson . }}
+{{- end -}}
+{{- end }}
+
+{{/* Not empty for the name of a setting of the type password, with or without a prefix such as that of a listener. */}}
+{{- define "barnabas.isSecretSetting" -}}
+{{ regexFind "(password|passphrase|secret|\\.key|jaas\\.config|user\\.info|scram\\.users|certificates|certificate\\.chain)$" . }}
+{{- end }}
+
+{{/* The data of a Secret that gives a node its secret settings as the image's environment variables. */}}
+{{- define "barnabas.secretSettings" -}}
+{{- $data := dict -}}
+{{- range $name, $value := .Values.settings -}}
+{{- if include "barnabas.isSecretSetting" $name -}}
+{{- $variable := $name | replace "_" "__" | replace "-" "___" | replace "." "_" | upper | print "KAFKA_CFG_" -}}
+{{- $_ := set $data $variable (include "barnabas.settingValue" $value | b64enc) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $data -}}
+{{- end }}
+
+{{/* The given settings that only a new cluster takes from the nodes' file, as NAME=VALUE with spaces between them. */}}
+{{- define "barnabas.clusterSettings" -}}
+{{- $given := list -}}
+{{- range $name, $value := pick .Values.settings "min.insync.replicas" "unclean.leader.election.enable" -}}
+{{- $given = append $given (printf "%s=%s" $name (include "barnabas.settingValue" $value | trim)) -}}
+{{- end -}}
+{{- join " " $given -}}
 {{- end }}

@@ -3,6 +3,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ include "barnabas.name" . }}
+  namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "barnabas.labels" . | nindent 4 }}
 spec:
   podSelector:
@@ -14,6 +15,8 @@ spec:
             matchLabels: {{- include "barnabas.releaseSelector" . | nindent 14 }}
     - ports:
         - port: 9092
+        # Istio's ambient mode delivers all connections through this port.
+        - port: 15008
         {{- if .Values.schemaRegistry.enabled }}
         - port: 8081
         {{- end }}

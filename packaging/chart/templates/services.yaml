@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "barnabas.labels" . | nindent 4 }}
 spec:
   selector: {{- include "barnabas.nodeSelector" . | nindent 4 }}
@@ -18,6 +19,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-pods
+  namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "barnabas.labels" . | nindent 4 }}
 spec:
   clusterIP: None
@@ -32,6 +34,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-{{ . }}
+  namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "barnabas.labels" $ | nindent 4 }}
 spec:
   publishNotReadyAddresses: true

@@ -3,16 +3,16 @@
 {{- include "barnabas.checkValues" . }}
 {{- /* The pods' files are annotations. A ConfigMap would also change for the old pods, which may restart before an update has proved good. */}}
 {{- $files := dict "server.properties" (include "barnabas.settings" .) }}
-{{- range list "common.sh" "start.sh" "stop.sh" }}
-{{- $_ := set $files . ($.Files.Get (print "scripts/" .)) }}
+{{- /* Log shippers copy annotations into each record. So they have no secret settings, and the scripts have no comments there. */}}
+{{- range list "common.sh" "start.sh" "stop.sh" "stop-fallback.sh" }}
+{{- $_ := set $files . (regexReplaceAll "(?m)^ *(#.*)?\n" ($.Files.Get (print "scripts/" .)) "") }}
 {{- end }}
-{{- range $id, $rack := .Values.racks.byNode }}
-{{- $_ := set $files (print "rack-" $id) $rack }}
-{{- end }}
+{{- $secretSettings := include "barnabas.secretSettings" . | fromJson }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "barnabas.labels" . | nindent 4 }}
   annotations:
     barnabas/internal: {{ include "barnabas.internalValues" . | quote }}
@@ -32,6 +32,7 @@ spec:
         {{- range $file, $text := $files }}
         files.barnabas/{{ $file }}: {{ toJson $text }}
         {{- end }}
+        {{- include "barnabas.rackAnnotations" . | nindent 8 }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "barnabas.pod" . | nindent 6 }}
@@ -62,11 +63,21 @@ spec:
             - {name: EXTERNAL_HOST, value: {{ quote .Values.external.host }}}
             - {name: EXTERNAL_PORT, value: "{{ .Values.external.port }}"}
             {{- end }}
+            {{- if and $tlsSecret (dig "awaitNames" true .Values.tls) }}
+            - {name: TLS_NAMES, value: {{ include "barnabas.tlsNames" . | quote }}}
+            {{- end }}
+            {{- with $secretSettings }}
+            # Restarts the pods when a secret setting changes.
+            - {name: SECRET_SETTINGS_DIGEST, value: {{ toJson . | sha256sum | quote }}}
+            {{- end }}
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}
-          {{- with .Values.tieredStorage.secretName }}
-          envFrom: [{secretRef: {name: {{ quote . }}}}]
+          {{- with list (empty $secretSettings | ternary "" (print $name "-settings")) .Values.tieredStorage.secretName | compact }}
+          envFrom:
+            {{- range . }}
+            - secretRef: {name: {{ quote . }}}
+            {{- end }}
           {{- end }}
           command: [bash, /mnt/shared/config/start.sh]
           lifecycle:
@@ -91,8 +102,12 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: configuration, mountPath: /mnt/shared/config}
             - {name: internal, mountPath: /etc/barnabas/internal}
+            - {name: racks, mountPath: /etc/barnabas/racks}
             {{- if $tlsSecret }}
             - {name: tls, mountPath: /etc/barnabas/tls}
+            {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
             {{- end }}
       volumes:
         # It holds the password and the private key.
@@ -104,8 +119,13 @@ spec:
               - {path: {{ $file }}, fieldRef: {fieldPath: "metadata.annotations['files.barnabas/{{ $file }}']"}}
               {{- end }}
         - {name: internal, secret: {secretName: {{ include "barnabas.internalSecret" . | quote }}}}
+        # A rollback to a chart without this ConfigMap deletes it while these pods still exist.
+        - {name: racks, configMap: {name: {{ $name }}-racks, optional: true}}
         {{- if $tlsSecret }}
         - {name: tls, secret: {secretName: {{ quote $tlsSecret }}}}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

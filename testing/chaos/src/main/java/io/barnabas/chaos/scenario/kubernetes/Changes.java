@@ -28,8 +28,16 @@ record Changes(Release release, Certificates certificates, Admin admin, Report r
   }
 
   void changeSetting() throws Exception {
-    release.upgrade("--set settings.num\\.partitions=7").output();
+    String unclean = "unclean.leader.election.enable";
+    release.exec("barnabas cluster config set --yes %s=true".formatted(unclean)).output();
+    release
+        .upgrade(
+            "--set settings.num\\.partitions=7 --set settings.%s=false"
+                .formatted(unclean.replace(".", "\\.")))
+        .output();
     release.awaitRollout();
+    String shown = release.exec("barnabas cluster config get " + unclean).output();
+    expect(shown.contains("false"), "the hook has not applied the setting: " + shown);
     for (Node broker : brokers()) {
       var node = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
       String value =
@@ -73,6 +81,18 @@ record Changes(Release release, Certificates certificates, Admin admin, Report r
     awaitSuccessors(before.subList(1, 3));
   }
 
+  /** The machine's volumes have the default size, so the new size is a smaller one. */
+  void changeVolumeSize() throws Exception {
+    List<String> before = release.ofPods(UID);
+    String command = "kubectl delete statefulset --namespace secured barnabas --cascade=orphan";
+    String refusal = release.upgrade("--set storage.size=10Gi").refusal();
+    expect(refusal.contains(command), "the refusal lacks the command: " + refusal);
+    release.run(command);
+    release.upgrade("--set storage.size=10Gi").output();
+    release.awaitRollout();
+    expect(release.ofPods(UID).equals(before), "the new StatefulSet has replaced a pod");
+  }
+
   /** A quota keeps the node away until an upgrade has been tried. */
   void deleteVolume() throws Exception {
     String volume = "kubectl get pvc data-barnabas-1 --output jsonpath={.spec.volumeName}";
@@ -87,6 +107,8 @@ record Changes(Release release, Certificates certificates, Admin admin, Report r
     release.run("kubectl delete quota no-new-volume");
     awaitSuccessors(pods.subList(1, 2));
     expect(!release.run(volume).equals(before), "the pod has its old volume");
+    String size = release.run(volume.replace("volumeName", "resources.requests.storage"));
+    expect(size.equals("10Gi"), "the new volume has " + size);
     release.awaitSuccess("barnabas cluster status");
   }
 

@@ -63,10 +63,16 @@ public final class KubernetesRun {
     release.exec(anonymous + "barnabas-1.plain.svc:9094").refusal();
     release.exec("barnabas topics create kept").output();
     uninstall(release);
-    release.install("");
+    release.run(
+        "helm install barnabas %s --timeout 10m --wait".formatted(directory.resolve("released")));
     release.awaitSuccess("barnabas topics describe kept");
-    uninstall(release);
     report.tell("- helm test passed, and a second installation found the topic of the first.");
+    beganNanos = System.nanoTime();
+    release.upgrade("").output();
+    release.awaitRollout();
+    release.awaitSuccess("barnabas topics describe kept");
+    report.tell("- The upgrade from the released chart took %s s.", secondsSince(beganNanos));
+    uninstall(release);
   }
 
   private static void uninstall(Release release) throws IOException, InterruptedException {
@@ -144,6 +150,7 @@ public final class KubernetesRun {
         new Step("no change", changes::look),
         new Step("3 to 5 nodes", changes::grow),
         new Step("5 to 3 nodes", changes::shrink),
+        new Step("another size of volumes", changes::changeVolumeSize),
         new Step("a deleted volume", changes::deleteVolume),
         new Step("a renewed certificate", changes::renewCertificate),
         new Step("a change of settings", changes::changeSetting),

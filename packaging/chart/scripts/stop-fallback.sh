@@ -1,0 +1,52 @@
+# shellcheck shell=bash disable=SC2154 # stop.sh has set id.
+# Sourced by stop.sh for an image that lacks `barnabas pod await-stop`. It does the same, except that it takes the sidecar of a service mesh
+# for a pod that is stopping.
+
+# A busy node may miss a request, or be fenced for some seconds.
+serves() {
+  for _ in 1 2 3 4 5; do
+    ! responds 127.0.0.1 /ready || return 0
+    sleep 2
+  done
+  return 1
+}
+
+# Two pods that are deleted together would each count on the other. So a pod opens port 9096 before it checks the cluster, and keeps it
+# open until its container ends. It gives way if it finds that port open at another pod.
+claim() {
+  nc -dkl "$POD_IP" 9096 >/dev/null 2>&1 &
+  listener=$!
+  until nc -z -w 1 "$POD_IP" 9096 2>/dev/null; do
+    kill -0 "$listener" || return
+    sleep 0.1
+  done
+}
+
+is_only_claim() {
+  local pods address
+  pods=$(getent ahosts "$NAME-pods.$DOMAIN") || return
+  for address in $(cut -d ' ' -f 1 <<<"$pods" | sort -u); do
+    if [ "$address" != "$POD_IP" ] && nc -z -w 1 "$address" 9096 2>/dev/null; then
+      echo "The pod at $address is stopping too."
+      return 1
+    fi
+  done
+}
+
+# A node without a Service has been drained, or the release has been uninstalled.
+until has_no_service "$id"; do
+  if ! serves; then
+    echo "Node $id stops now, because it serves no clients."
+    exit 0
+  fi
+  if claim && is_only_claim && barnabas cluster ready-to-stop "$id" --avoidable; then
+    exit 0
+  fi
+  kill "$listener"
+  wait "$listener"
+  if [ "$SECONDS" -ge "$STOP_WAIT_SECONDS" ]; then
+    echo "Node $id stops although the cluster needs it, because stopWaitSeconds have passed."
+    exit 1
+  fi
+  sleep "$((2 + RANDOM % 4)).$((RANDOM % 10))"
+done
