@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The script {@code ./barnabas} in a clone, with a Maven and a JVM that only say what they get. */
+/**
+ * The script {@code ./barnabas} in a clone. Maven and the JVMs are scripts that report their
+ * arguments; only {@link AotTraining} really runs.
+ */
 @Timeout(300)
 @Tag("slow")
 class LauncherTest {
@@ -46,6 +48,10 @@ class LauncherTest {
       here=${0%/jdk*}
       echo "$*" >>"$here/jvms"
       case "$*" in
+        *AotTraining*)
+          until [ "$1" = io.barnabas.cli.AotTraining ]; do shift; done
+          exec "$REAL_JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"
+          ;;
         *Main\\ start*) echo "$*" >"$here/options" ;;
       esac
       case "$*" in
@@ -54,12 +60,12 @@ class LauncherTest {
           kind=${all##* rehearse }
           echo "${kind%% *}" >>"$here/rehearsed"
           if [ -p "$here/prepares" ]; then
-            echo "$PPID" >"$here/prepares"
+            echo held >"$here/prepares"
             cat "$here/goes-on" >/dev/null
           fi
           [ -e "$here/works" ] && [ -d "$(pwd -P)" ] || exit 1
           cache=${all##*AOTCacheOutput=}
-          echo classes >"${cache%% -cp *}"
+          echo classes >"${cache%% io.barnabas.*}"
           exit
           ;;
         *AOTMode=on*) exit ;;
@@ -85,12 +91,10 @@ class LauncherTest {
     Files.createDirectories(directory.resolve("apps/cli/src/main"));
   }
 
-  /** No job may write to the directory while it is removed. */
+  /** Waits for all trainings, which inherit the launcher's shared lock on the directory. */
   @AfterEach
   void awaitPreparation() throws Exception {
-    if (Files.exists(caches())) {
-      execute("flock", caches().toString(), "true");
-    }
+    execute("flock", directory.toString(), "true");
   }
 
   private Path caches() {
@@ -120,11 +124,15 @@ class LauncherTest {
   }
 
   private ProcessBuilder launcher(Map<String, String> environment, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(directory.resolve("barnabas").toString()));
+    List<String> command =
+        new ArrayList<>(List.of("flock", "--shared", "--no-fork", directory.toString()));
+    command.add(directory.resolve("barnabas").toString());
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("BARNABAS_"));
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
+    builder.environment().put("REAL_JAVA", System.getProperty("java.home") + "/bin/java");
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     builder.environment().merge("PATH", directory.resolve("path") + ":", (old, own) -> own + old);
     builder.environment().putAll(environment);
     return builder;
@@ -244,11 +252,9 @@ class LauncherTest {
     execute("mkfifo", directory + "/prepares", directory + "/goes-on");
   }
 
-  /** Waits until the preparation is held, and returns the shell that runs it. */
-  private ProcessHandle heldPreparation() throws IOException {
-    long id = Long.parseLong(Files.readString(directory.resolve("prepares")).trim());
+  private void awaitHeldPreparation() throws IOException {
+    assertThat(Files.readString(directory.resolve("prepares"))).isEqualTo("held\n");
     Files.delete(directory.resolve("prepares"));
-    return ProcessHandle.of(id).orElseThrow();
   }
 
   private void letGoOn() throws Exception {
@@ -270,9 +276,10 @@ class LauncherTest {
     }
     holdPreparation();
     Process first = launcher(Map.of(), command).start();
-    heldPreparation();
+    awaitHeldPreparation();
     try {
       assertThat(first.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(first.getErrorStream()).asString(StandardCharsets.UTF_8).doesNotContain("AOT");
       assertThat(first.getInputStream()).asString(StandardCharsets.UTF_8).startsWith(" " + command);
       assertThat(run(Map.of(), command).output()).startsWith(" " + command);
     } finally {
@@ -311,7 +318,7 @@ class LauncherTest {
     ProcessBuilder builder = launcher(Map.of(), "consume").directory(working.toFile());
     builder.command().addFirst("setsid");
     Process command = builder.start();
-    heldPreparation();
+    awaitHeldPreparation();
     execute("bash", "-c", "kill -TERM -- -" + command.pid());
     command.waitFor();
     Files.delete(working);
@@ -320,35 +327,36 @@ class LauncherTest {
     assertThat(rehearsed()).containsExactly("commands", "node");
   }
 
-  /** The JVM that prepares may outlive its script, and uses the folder for as long. */
   @Test
-  void whatAKilledPreparationLeftIsRemovedOnceNothingUsesIt() throws Exception {
-    holdPreparation();
-    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
-    heldPreparation().destroyForcibly();
-    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
-    assertThat(foldersIn(caches())).hasSize(1);
-    letGoOn();
-    assertThat(rehearsed()).containsExactly("several");
+  void theDirectoryOfAKilledTrainingIsDeletedEvenIfTheCacheExists() throws Exception {
+    Files.writeString(directory.resolve("works"), "");
+    assertThat(run(Map.of("BARNABAS_CACHE_WAIT", "true"), "topics").output()).startsWith("cached");
+    Path unfinished = Files.createDirectory(caches().resolve("preparing-1"));
 
-    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
-    assertThat(rehearsed()).containsExactly("several", "several");
-    assertThat(foldersIn(caches())).isEmpty();
+    assertThat(run(Map.of(), "topics").output()).startsWith("cached");
+
+    assertThat(rehearsed()).containsExactly("commands", "node");
+    assertThat(unfinished).doesNotExist();
   }
 
   @Test
-  void aFailedPreparationIsTriedThreeTimesAndThenOnceADay() throws Exception {
-    for (int i = 0; i < 4; i++) {
-      assertThat(run(Map.of(), "dev", "--nodes", "3").output()).startsWith(" dev");
-      awaitPreparation();
-    }
-    assertThat(rehearsed()).hasSize(3);
-    assertThat(caches().resolve("several.log")).exists();
-
+  void aCommandWhoseCacheExistsStartsOnlyOneJvm() throws Exception {
     Files.writeString(directory.resolve("works"), "");
-    execute("sh", "-c", "touch -t 202001010000 \"$0\"/*.tries", caches().toString());
-    assertThat(run(Map.of("BARNABAS_CACHE_WAIT", "true"), "dev", "--nodes", "3").output())
-        .startsWith("cached dev");
+    Map<String, String> waiting = Map.of("BARNABAS_CACHE_WAIT", "true");
+    assertThat(run(waiting, "start").exitCode()).isZero();
+    Files.delete(directory.resolve("jvms"));
+
+    assertThat(run(Map.of(), "start").output()).startsWith("cached");
+    assertThat(run(waiting, "topics").output()).startsWith("cached");
+
+    awaitPreparation();
+    assertThat(Files.readAllLines(directory.resolve("jvms"))).hasSize(2);
+  }
+
+  @Test
+  void aCommandRunsEvenIfItsCacheCannotBeMade() throws Exception {
+    assertThat(run(Map.of("BARNABAS_CACHE_WAIT", "true"), "topics").output()).startsWith(" topics");
+    assertThat(caches().resolve("commands.log")).exists();
   }
 
   @ParameterizedTest
@@ -366,12 +374,6 @@ class LauncherTest {
 
   private static void execute(String... command) throws Exception {
     assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
-  }
-
-  private static List<Path> foldersIn(Path caches) throws IOException {
-    try (Stream<Path> files = Files.list(caches)) {
-      return files.filter(Files::isDirectory).toList();
-    }
   }
 
   @Test
