@@ -9,7 +9,7 @@
   <name>Barnabas</name>
   <description>A distributed, replicated message log that speaks the Apache Kafka wire protocol.</description>
 
-  <!-- The product and its simulator; the profiles below add the other modules. ARCHITECTURE.md says what each owns. -->
+  <!-- The product and its simulator; the profile "tools" adds the other modules. ARCHITECTURE.md says what each owns. -->
   <modules>
     <module>core/world</module>
     <module>testing/simulator/world</module>
@@ -432,7 +432,7 @@
   </dependencies>
 
   <profiles>
-    <!-- The other modules, for scripts that build one of them. -->
+    <!-- The modules that do not ship in a node: packaging, the testkit, benchmarks, and tests from outside. -->
     <profile>
       <id>tools</id>
       <modules>
@@ -453,49 +453,19 @@
         <analysis.phase>process-test-classes</analysis.phase>
       </properties>
     </profile>
-    <!-- The full tier: all modules, static checks, slow tests and all seeds. -->
+    <!-- The full tier, as -Ptools,full: also slow tests and all seeds. -->
     <profile>
       <id>full</id>
-      <modules>
-        <module>packaging</module>
-        <module>testing/conformance/frameworks</module>
-        <module>testing/harness</module>
-        <module>testing/conformance</module>
-        <module>testing/chaos</module>
-        <module>bench/system</module>
-        <module>bench/jmh</module>
-        <module>testkit</module>
-        <module>testkit/node</module>
-        <module>testkit/runtime</module>
-        <module>testkit/library</module>
-        <module>testing/tidy</module>
-      </modules>
       <properties>
-        <analysis.phase>process-test-classes</analysis.phase>
         <excludedGroups>soak</excludedGroups>
         <seeds.scale>1</seeds.scale>
         <test.jit>${test.jit.optimizing}</test.jit>
       </properties>
     </profile>
-    <!-- The tests of the soak tier: all, with ten times the seeds and new ones each minute. The pom of conformance adds Kafka. -->
+    <!-- The soak tier, as -Ptools,soak: all tests, with ten times the seeds and new ones each minute. The pom of conformance adds Kafka. -->
     <profile>
       <id>soak</id>
-      <modules>
-        <module>packaging</module>
-        <module>testing/conformance/frameworks</module>
-        <module>testing/harness</module>
-        <module>testing/conformance</module>
-        <module>testing/chaos</module>
-        <module>bench/system</module>
-        <module>bench/jmh</module>
-        <module>testkit</module>
-        <module>testkit/node</module>
-        <module>testkit/runtime</module>
-        <module>testkit/library</module>
-        <module>testing/tidy</module>
-      </modules>
       <properties>
-        <analysis.phase>process-test-classes</analysis.phase>
         <excludedGroups/>
         <seeds.scale>10</seeds.scale>
         <maven.build.timestamp.format>yyMMddHHmm'00000'</maven.build.timestamp.format>
