@@ -1,6 +1,6 @@
 #!/bin/bash
-# Kafka's kafka-storage for programs that call it. `random-uuid` prints an id for a cluster. `format` has no directory to prepare: it
-# adds the id and the first users of a new cluster to a node's settings.
+# Replaces Kafka's kafka-storage for scripts that call it. `random-uuid` prints a cluster ID. `format` does not touch the data directory:
+# it adds the ID and the first users of a new cluster to a node's settings.
 set -o nounset -o errexit
 . "$(dirname "$(readlink -f "$0")")/../../../etc/kafka/docker/properties"
 
@@ -9,7 +9,7 @@ fail() {
   exit 1
 }
 
-# NAME=PASSWORD for initial.scram.users, from text like SCRAM-SHA-512=[name=NAME,password=PASSWORD]. As in Kafka, quotes around a name
+# Prints NAME=PASSWORD for initial.scram.users, from text like SCRAM-SHA-512=[name=NAME,password=PASSWORD]. As in Kafka, quotes around a name
 # or password are not part of it, and a comma always ends it.
 scram_user() {
   local name='' password='' part value
@@ -26,7 +26,7 @@ scram_user() {
   [ -n "$name" ] && [ -n "$password" ] || fail_scram
   [[ $name != *[=\;]* && $password != *\;* ]] ||
     fail "--add-scram does not support = or ; in a name, or ; in a password. Create this user once the cluster is running."
-  # With the last semicolon, blanks at the end of the password are part of it.
+  # The final semicolon preserves spaces at the end of the password.
   printf ';%s=%s;' "$name" "$password"
 }
 
@@ -36,7 +36,7 @@ fail_scram() {
 
 random_uuid() {
   local id=-
-  while [[ $id == -* ]]; do # It would look like an option.
+  while [[ $id == -* ]]; do # An ID that begins with a hyphen would look like an option.
     id=$(head -c 16 /dev/urandom | base64 | tr '+/' '-_' | tr -d '=')
   done
   echo "$id"
