@@ -39,9 +39,16 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +80,8 @@ class TransactionCommandsTest {
         Map.of(
             "listeners", "PLAINTEXT://127.0.0.1:0",
             "log.dirs", directory.toString(),
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found", "true",
             "transaction.state.log.num.partitions", "1");
     node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
     assertThat(node.awaitReady()).isTrue();
@@ -161,6 +170,19 @@ class TransactionCommandsTest {
       assertThat(abort(admin, "--hanging", "t:0"))
           .isEqualTo("Aborted the transaction of producer %s in t-0.\n".formatted(producerId));
       assertThat(list(admin)).containsExactly("Ongoing[t-1: 1 record]");
+    }
+  }
+
+  @Test
+  void aTransactionThatAnAclHidesIsNotAbortedAsHanging() throws Exception {
+    try (var _ = open(0)) {
+      var id = new ResourcePattern(ResourceType.TRANSACTIONAL_ID, ID, PatternType.LITERAL);
+      var denial =
+          new AccessControlEntry("User:*", "*", AclOperation.DESCRIBE, AclPermissionType.DENY);
+      admin.createAcls(List.of(new AclBinding(id, denial))).all().get();
+      assertThatThrownBy(() -> abort(admin, "--hanging", "t:0"))
+          .hasMessageContaining("t-0 does not hang");
+      assertThat(list(admin)).singleElement().asString().endsWith("[t-0: 1 record]");
     }
   }
 
