@@ -62,7 +62,7 @@ final class ForegroundNode {
     }
     if (node.awaitReady()) {
       warnOfOfflinePartitions(node);
-      KafkaBeans.registerIfRead(world, watch);
+      KafkaBeans.registerIfRead(world, node.nodeId(), watch);
       System.out.println(readyLine(node, all));
       System.out.flush();
     }

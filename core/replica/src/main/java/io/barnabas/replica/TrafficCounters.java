@@ -18,6 +18,8 @@ public final class TrafficCounters {
     RECORDS_IN,
     /** The bytes of their batches. */
     BYTES_IN,
+    /** The bytes of batches that were refused as too large or corrupt. */
+    BYTES_REJECTED,
     /** The bytes of batches that were sent to consumers. */
     BYTES_OUT,
     /** The partitions in requests to write. */
@@ -82,6 +84,12 @@ public final class TrafficCounters {
   /** The number for all topics since the node's start, including deleted topics. */
   public long total(Kind kind) {
     return all[kind.index()].sum();
+  }
+
+  /** The number for one topic; 0 if it has had no traffic here. */
+  public long ofTopic(String topic, Kind kind) {
+    LongAdder[] counters = byTopic.get(topic);
+    return counters == null ? 0 : counters[kind.index()].sum();
   }
 
   /**

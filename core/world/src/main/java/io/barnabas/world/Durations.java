@@ -77,6 +77,23 @@ public final class Durations {
     return now;
   }
 
+  /** The standard deviation, as if each duration were at the upper bound of its bucket. */
+  public static double standardDeviationNanos(long[] buckets) {
+    long count = count(buckets);
+    if (count < 2) {
+      return 0;
+    }
+    double mean = 0;
+    for (int i = 0; i < buckets.length; i++) {
+      mean += (double) buckets[i] * (double) endNanos(i) / (double) count;
+    }
+    double squares = 0;
+    for (int i = 0; i < buckets.length; i++) {
+      squares += (double) buckets[i] * Math.pow((double) endNanos(i) - mean, 2);
+    }
+    return Math.sqrt(squares / (double) (count - 1));
+  }
+
   /**
    * The duration that a share of the durations did not exceed; 0 if there are none.
    *

@@ -8,7 +8,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.management.MBeanAttributeInfo;
@@ -58,11 +57,19 @@ final class BrokerBeans implements Closeable {
     return number(type, name, "Value");
   }
 
-  /** The MBeans of single metrics, without {@code kafka.} before their names. */
-  Set<String> names() throws Exception {
-    return server.queryNames(new ObjectName("kafka.*:type=*,name=*"), null).stream()
-        .map(name -> name.toString().substring("kafka.".length()))
-        .collect(Collectors.toSet());
+  /** Whether an MBean matches a name or a pattern, given without {@code kafka.} before it. */
+  boolean has(String pattern) throws Exception {
+    return !server.queryNames(new ObjectName("kafka." + pattern), null).isEmpty();
+  }
+
+  void await(String pattern) throws Exception {
+    Await.until(pattern + " is registered", 60_000, () -> has(pattern));
+  }
+
+  /** An attribute of the MBean, once that is registered. */
+  Object attribute(String name, String attribute) throws Exception {
+    await(name);
+    return server.getAttribute(new ObjectName("kafka." + name), attribute);
   }
 
   /**
@@ -84,6 +91,10 @@ final class BrokerBeans implements Closeable {
       all.add(each.getName() + " " + each.getType().replaceFirst(".*\\.", "") + about);
     }
     for (MBeanOperationInfo each : info.getOperations()) {
+      if (each.getName().equals("values")) {
+        // Kafka's histograms return their samples here. Barnabas keeps buckets, and no samples.
+        continue;
+      }
       assertThat(server.invoke(bean, each.getName(), null, null)).isEqualTo(bean);
       all.add(each.getName() + "()");
     }

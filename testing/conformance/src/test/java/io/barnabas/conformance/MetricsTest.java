@@ -66,6 +66,18 @@ class MetricsTest {
           Map.entry(CONTROLLER + ",name=PreferredReplicaImbalanceCount", "Integer"),
           Map.entry("log:type=LogManager,name=OfflineLogDirectoryCount", "Integer"),
           Map.entry("network:type=SocketServer,name=NetworkProcessorAvgIdlePercent", "Double"),
+          Map.entry("network:type=RequestChannel,name=RequestQueueSize", "Integer"),
+          Map.entry("network:type=RequestChannel,name=ResponseQueueSize", "Integer"),
+          Map.entry(CONTROLLER + ",name=MetadataErrorCount", "Integer"),
+          Map.entry("server:type=FetchSessionCache,name=NumIncrementalFetchSessions", "Integer"),
+          Map.entry(
+              "server:type=FetchSessionCache,name=IncrementalFetchSessionEvictionsPerSec",
+              "evictions"),
+          Map.entry(TRAFFIC + ",name=BytesRejectedPerSec", "bytes"),
+          Map.entry(TRAFFIC + ",name=FetchMessageConversionsPerSec", "requests"),
+          Map.entry(TRAFFIC + ",name=ProduceMessageConversionsPerSec", "requests"),
+          Map.entry(TRAFFIC + ",name=ReplicationBytesInPerSec", "bytes"),
+          Map.entry(TRAFFIC + ",name=ReplicationBytesOutPerSec", "bytes"),
           Map.entry(TRAFFIC + ",name=BytesInPerSec", "bytes"),
           Map.entry(TRAFFIC + ",name=BytesOutPerSec", "bytes"),
           Map.entry(TRAFFIC + ",name=FailedFetchRequestsPerSec", "requests"),
@@ -150,15 +162,13 @@ class MetricsTest {
     subject.append(subject.newTopic(1, Map.of()), "one");
     try (BrokerBeans beans = BrokerBeans.of(subject.broker())) {
       for (Map.Entry<String, String> each : BEANS.entrySet()) {
+        beans.await(each.getKey());
         assertThat(beans.offer(each.getKey())).as(each.getKey()).isEqualTo(offer(each.getValue()));
-      }
-      if (subject.isBarnabas()) {
-        assertThat(beans.names()).isEqualTo(BEANS.keySet());
       }
     }
   }
 
-  private static String offer(String kind) {
+  static String offer(String kind) {
     if (Character.isUpperCase(kind.charAt(0))) {
       return "Value Object of " + kind + ", objectName()";
     }

@@ -4,85 +4,82 @@ import io.barnabas.console.metrics.BeanKind;
 import io.barnabas.console.metrics.EarlyMetrics;
 import io.barnabas.console.metrics.NodeMetric;
 import io.barnabas.console.metrics.NodeMetrics;
+import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
+import io.barnabas.world.Clock;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import javax.management.JMException;
-import javax.management.ObjectName;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import javax.management.MBeanServer;
 
 /**
  * Registers Kafka's MBeans if the JVM was started with an agent that can read them. Other nodes
- * save the memory and the time that the JVM's management takes.
+ * save the memory and the time that the JVM's management takes. The MBeans read the node's own
+ * counters, so no request updates them. A thread follows the topics, partitions and APIs in use.
  */
-public final class KafkaBeans implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(KafkaBeans.class);
-
+public final class KafkaBeans {
   /** The options of the JVM that begin with one of these start such an agent. */
   private static final List<String> AGENTS =
       List.of("-Dcom.sun.management.jmxremote", "-javaagent:");
 
-  private final List<Meter> meters = new ArrayList<>();
-  private final World world;
-  private final Signal signal;
+  private KafkaBeans() {}
 
-  private KafkaBeans(World world) {
-    this.world = world;
-    signal = new Signal(world);
-  }
-
-  /** Registers the MBeans of a node that serves, if there is an agent. */
-  public static void registerIfRead(World world, NodeWatch watch) {
+  /**
+   * Registers the MBeans of a node that serves, if there is an agent. They last as long as the
+   * process.
+   */
+  public static void registerIfRead(World world, int nodeId, NodeWatch watch) {
     boolean isRead =
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .anyMatch(option -> AGENTS.stream().anyMatch(option::startsWith));
     if (isRead) {
-      var _ = register(world, watch);
+      watch.parts().ifPresent(parts -> register(world, nodeId, watch, parts));
     }
   }
 
-  static KafkaBeans register(World world, NodeWatch watch) {
+  private static void register(World world, int nodeId, NodeWatch watch, NodeParts parts) {
     List<NodeMetric> metrics = new ArrayList<>(EarlyMetrics.of(world, watch));
-    watch.parts().ifPresent(parts -> metrics.addAll(NodeMetrics.of(parts, world.counters())));
-    KafkaBeans beans = new KafkaBeans(world);
-    metrics.forEach(beans::register);
-    world.threads().startVirtual("barnabas-mbeans", beans::measure);
-    return beans;
+    metrics.addAll(NodeMetrics.of(parts, world.counters()));
+    MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    BeanRegistry totals = new BeanRegistry(server, Optional.empty());
+    totals.update(
+        metrics.stream()
+            .map(it -> new BeanSet(it.name(), () -> List.of(bean(it, world.clock()))))
+            .toList());
+    Runnable follow =
+        () -> {
+          NodeBeans node = new NodeBeans(world, nodeId, parts);
+          TopicBeans topics = new TopicBeans(parts, metrics, world.clock());
+          BeanRegistry ofNode = new BeanRegistry(server, Optional.empty());
+          BeanRegistry ofTopics =
+              new BeanRegistry(server, Optional.of(world.heap().of(HeapShare.MBEANS)));
+          Signal pause = new Signal(world);
+          long tickNanos = world.clock().nanoTime();
+          while (true) {
+            ofNode.update(node.current());
+            ofTopics.update(topics.current());
+            ofNode.tick();
+            ofTopics.tick();
+            // The rates assume evenly spaced ticks, however long the update has taken.
+            tickNanos += TimeUnit.SECONDS.toNanos(Meter.TICK_SECONDS);
+            pause.pause(Math.max(0, tickNanos - world.clock().nanoTime()));
+            totals.tick();
+          }
+        };
+    // Registering many MBeans takes long, and must not occupy a carrier of virtual threads.
+    world.threads().startPlatform("barnabas-mbeans", follow);
   }
 
-  private void register(NodeMetric metric) {
-    try {
-      ObjectName name = new ObjectName(metric.name().ofBean());
-      ManagementFactory.getPlatformMBeanServer().registerMBean(bean(name, metric), name);
-    } catch (JMException e) {
-      LOG.warn("The MBean {} cannot be registered", metric.name().ofBean(), e);
-    }
-  }
-
-  private Object bean(ObjectName name, NodeMetric metric) {
+  private static Bean bean(NodeMetric metric, Clock clock) {
+    String name = metric.name().ofBean();
     return switch (metric.kind()) {
       case BeanKind.Gauge type -> new Gauge(name, type, metric.value());
-      case BeanKind.Meter kind -> {
-        Meter meter = new Meter(name, kind, world.clock());
-        meters.add(meter);
-        yield meter;
-      }
+      case BeanKind.Meter kind -> new Meter(Bean.named(name), kind, clock);
     };
-  }
-
-  private void measure() {
-    while (signal.goesOnAfter(TimeUnit.SECONDS.toNanos(Meter.TICK_SECONDS))) {
-      meters.forEach(Meter::tick);
-    }
-  }
-
-  @Override
-  public void close() {
-    signal.close();
   }
 }

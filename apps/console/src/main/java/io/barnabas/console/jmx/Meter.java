@@ -3,10 +3,11 @@ package io.barnabas.console.jmx;
 import io.barnabas.console.metrics.BeanKind;
 import io.barnabas.world.Clock;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import javax.management.ObjectName;
 
 /** The MBean of a count and its rates. One thread ticks, others may read. */
-final class Meter implements MeterMBean {
+final class Meter implements MeterMBean, Bean {
   /** The time between two calls of {@link #tick}. */
   static final int TICK_SECONDS = 5;
 
@@ -21,19 +22,32 @@ final class Meter implements MeterMBean {
   private final MovingRate fiveMinutes;
   private final MovingRate fifteenMinutes;
 
+  /** A meter whose rates leave out what has been counted so far. */
   Meter(ObjectName objectName, BeanKind.Meter kind, Clock clock) {
+    this(objectName, kind, clock, clock.nanoTime(), kind.count().getAsDouble());
+  }
+
+  /** A meter for a count that was still 0 one tick ago. Its rates include the first events. */
+  static Meter ofNewCount(String name, String eventType, DoubleSupplier count, Clock clock) {
+    var kind = new BeanKind.Meter(eventType, TimeUnit.SECONDS, count);
+    long lastTickNanos = clock.nanoTime() - TimeUnit.SECONDS.toNanos(TICK_SECONDS);
+    return new Meter(Bean.named(name), kind, clock, lastTickNanos, 0);
+  }
+
+  private Meter(
+      ObjectName objectName, BeanKind.Meter kind, Clock clock, long beganNanos, double beganWith) {
     this.objectName = objectName;
     this.kind = kind;
     this.clock = clock;
-    beganNanos = clock.nanoTime();
-    beganWith = kind.count().getAsDouble();
+    this.beganNanos = beganNanos;
+    this.beganWith = beganWith;
     oneMinute = new MovingRate(1, beganWith);
     fiveMinutes = new MovingRate(5, beganWith);
     fifteenMinutes = new MovingRate(15, beganWith);
   }
 
-  /** Must be called every {@link #TICK_SECONDS}. */
-  void tick() {
+  @Override
+  public void tick() {
     double count = kind.count().getAsDouble();
     oneMinute.tick(count);
     fiveMinutes.tick(count);

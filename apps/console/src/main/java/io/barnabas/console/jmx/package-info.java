@@ -1,4 +1,7 @@
-/** Kafka's MBeans, for tools that read them over JMX. */
+/**
+ * Kafka's MBeans, for tools that read them over JMX. Start at {@link
+ * io.barnabas.console.jmx.KafkaBeans}.
+ */
 @NullMarked
 package io.barnabas.console.jmx;
 

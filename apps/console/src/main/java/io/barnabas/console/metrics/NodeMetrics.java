@@ -27,26 +27,29 @@ public final class NodeMetrics {
   /** The metrics of a node that has its parts. Each reading of a value counts anew. */
   public static List<NodeMetric> of(NodeParts parts, Counters counters) {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
-    metrics.traffic();
-    metrics.replicas(() -> ReplicaCounts.of(parts.replicas().all()));
-    metrics.cluster(() -> ClusterCounts.of(parts.controller()));
+    metrics.addAll(
+        () -> ReplicaCounts.of(parts.replicas().all()), () -> ClusterCounts.of(parts.controller()));
     metrics.all.addAll(QueueMetrics.beans(parts.queues()));
     parts.tiering().map(TieringMetrics::beans).ifPresent(metrics.all::addAll);
     return List.copyOf(metrics.all);
   }
 
-  /** The metrics for one page, which counts once for all. Some of these have no MBeans. */
+  /** The metrics for one page, which counts once for all. */
   static List<NodeMetric> ofPage(
       NodeParts parts, Counters counters, ReplicaCounts replicas, ClusterCounts cluster) {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
-    metrics.traffic();
-    metrics.replicas(() -> replicas);
-    metrics.cluster(() -> cluster);
-    metrics.replication();
-    metrics.conversions();
-    metrics.fetchSessions();
-    metrics.defects();
+    metrics.addAll(() -> replicas, () -> cluster);
     return List.copyOf(metrics.all);
+  }
+
+  private void addAll(Supplier<ReplicaCounts> replicas, Supplier<ClusterCounts> cluster) {
+    traffic();
+    replicas(replicas);
+    cluster(cluster);
+    replication();
+    conversions();
+    fetchSessions();
+    defects();
   }
 
   private void add(String domain, String type, String name, String meaning, DoubleSupplier value) {
@@ -71,6 +74,11 @@ public final class NodeMetrics {
         "bytes",
         "Bytes of batches that clients wrote.",
         TrafficCounters.Kind.BYTES_IN);
+    traffic(
+        "BytesRejectedPerSec",
+        "bytes",
+        "Bytes of batches that were too large or corrupt.",
+        TrafficCounters.Kind.BYTES_REJECTED);
     traffic(
         "BytesOutPerSec",
         "bytes",

@@ -23,12 +23,12 @@ public final class ProcessFiles {
   }
 
   /** The bytes that the process has caused to be read from disks. */
-  OptionalLong diskReadBytes() {
+  public OptionalLong diskReadBytes() {
     return find(IO, "read_bytes:");
   }
 
   /** The bytes that the process has caused to be written to disks. */
-  OptionalLong diskWriteBytes() {
+  public OptionalLong diskWriteBytes() {
     return find(IO, "write_bytes:");
   }
 

@@ -289,7 +289,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
           .setLogStartOffset(replica.logStartOffset(ticket.appended()));
       pending.await(replica, response, ticket);
     } catch (RefusedRecordsException e) {
-      refuse(response, e.error(), e, replica);
+      refuse(data, response, e.error(), e, replica);
       note(pending.call(), topic, response, e);
       for (RefusedRecordsException.RecordError record : e.records()) {
         response
@@ -301,7 +301,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       }
     } catch (ApiException e) {
       refused.note(topic, data, e);
-      refuse(response, Errors.forException(e), e, replica);
+      refuse(data, response, Errors.forException(e), e, replica);
       note(pending.call(), topic, response, e);
     }
   }
@@ -357,6 +357,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    * offset, as in Kafka.
    */
   private void refuse(
+      PartitionProduceData data,
       PartitionProduceResponse response,
       Errors error,
       ApiException reason,
@@ -369,11 +370,14 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       case UNKNOWN_TOPIC_OR_PARTITION,
           UNKNOWN_TOPIC_ID,
           NOT_LEADER_OR_FOLLOWER,
-          MESSAGE_TOO_LARGE,
-          RECORD_LIST_TOO_LARGE,
-          CORRUPT_MESSAGE,
           INVALID_TOPIC_EXCEPTION,
           KAFKA_STORAGE_ERROR -> {}
+      case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE -> {
+        if (replica != null && data.records() != null) {
+          int bytes = data.records().sizeInBytes();
+          replicas.traffic().add(replica.id().topic(), TrafficCounters.Kind.BYTES_REJECTED, bytes);
+        }
+      }
       default -> {
         if (replica != null) {
           replicas.traffic().add(replica.id().topic(), TrafficCounters.Kind.FAILED_WRITES, 1);

@@ -2,6 +2,7 @@ package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.settings.JournalOptions;
+import io.barnabas.world.Durations;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -41,6 +42,7 @@ public final class Journal {
   private final JournalSpaceManager keeper;
   private final Consumer<IOException> onFailure;
   private final long id;
+  private final Durations writeTimes;
 
   private final WriteTurns turns;
 
@@ -84,6 +86,7 @@ public final class Journal {
       throws IOException {
     this.world = world;
     this.disk = disk;
+    writeTimes = world.counters().durations("journal-write-time");
     this.options = options.onDisk(disk.totalBytes(directory));
     this.onFailure = onFailure;
     id = world.randomness().nextLong();
@@ -284,9 +287,11 @@ public final class Journal {
 
   private void write(JournalRound round, JournalRing.Place place) throws IOException {
     long sequence = newestRound + 1;
+    long beganNanos = world.clock().nanoTime();
     place
         .file()
         .write(round.finish(id, sequence, newestRound, place.oldestRound()), place.position());
+    writeTimes.add(world.clock().nanoTime() - beganNanos);
     newestRound = sequence;
     ring.written(round, sequence);
     if (place.position() == 0) {

@@ -248,7 +248,11 @@ final class ClientConnection {
 
   /** The number of responses that are ready and wait for their turn. */
   int waitingResponses() {
-    return responses.count(state -> state == PendingCall.State.DONE);
+    return responses.count(call -> call.state() == PendingCall.State.DONE);
+  }
+
+  int openRequests(ApiKeys api) {
+    return responses.count(call -> call.state() == PendingCall.State.OPEN && call.api() == api);
   }
 
   /** Whether the client waits for this node's response. */

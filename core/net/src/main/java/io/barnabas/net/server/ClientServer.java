@@ -262,6 +262,11 @@ public final class ClientServer implements Closeable {
     return open().stream().mapToInt(ClientConnection::waitingResponses).sum();
   }
 
+  /** The requests of an API that wait for their response, such as fetches that wait for records. */
+  public int openRequests(ApiKeys api) {
+    return open().stream().mapToInt(each -> each.openRequests(api)).sum();
+  }
+
   public long usedBufferBytes() {
     return pool.usedBytes();
   }

@@ -204,10 +204,10 @@ final class ResponseQueue {
   }
 
   /** The number of calls in the queue that are in one of some states. */
-  int count(Predicate<State> which) {
+  int count(Predicate<PendingCall> which) {
     monitor.lock();
     try {
-      return (int) queue.stream().filter(call -> which.test(call.state())).count();
+      return (int) queue.stream().filter(which).count();
     } finally {
       monitor.unlock();
     }

@@ -188,6 +188,12 @@ public enum HeapShare {
       0,
       "metrics that clients push, up to 16 MiB",
       "Pushes are dropped, and the oldest client is evicted."),
+  MBEANS(
+      0.1,
+      10,
+      0,
+      "the MBeans of topics and partitions, if the JVM has a JMX agent",
+      "Further topics and partitions have no MBeans."),
   EVENT_LOG(
       1, 1, 0, "events that wait to be logged, up to 8 MiB", "A line says how many were skipped."),
   SCHEMAS(
@@ -304,6 +310,7 @@ public enum HeapShare {
           FOLLOWER_SESSIONS,
           CLIENTS,
           CLIENT_METRICS,
+          MBEANS,
           EVENT_LOG ->
           false;
     };
