@@ -28,6 +28,13 @@ class AlertRulesTest {
   private static final String MIRRORED = "barnabas_mirror_%s{mirror=\"m\",topic=\"t\"} %s";
   private static final String HEAP_REFUSALS =
       "barnabas_heap_share_refusals_total{share=\"%s\"} 0+1";
+  private static final String STARTING = "kafka_server_kafkaserver_brokerstate 1";
+  private static final String VOTERS = "kafka_server_raftmetrics_number_of_voters ";
+
+  /** The time of promtool's tests begins at 0. */
+  private static final String CERTIFICATE =
+      "barnabas_certificate_expiry_timestamp_seconds{listener=\"TLS\"} ";
+
   private static final String QUEUE =
       "barnabas_queue_%s{group=\"g\",topic=\"t\",partition=\"0\"} %s";
 
@@ -35,7 +42,17 @@ class AlertRulesTest {
   private static final List<Alerts.Case> CASES =
       List.of(
           fires("NodeDown", "up 0"),
-          fires("NodeDoesNotServe", "kafka_server_kafkaserver_brokerstate 1"),
+          fires("ClusterMissing", "up " + Alerts.VANISHES),
+          fires("VoterMissing", VOTERS + 2),
+          fires(
+              "VoterMissing",
+              VOTERS + 1,
+              "kafka_server_raftmetrics_current_state{current_state=\"observer\"} 1",
+              "up 1"),
+          fires("NodeDoesNotServe", STARTING, CONTROLLER + "activecontrollercount 1"),
+          fires("NodeDoesNotServe NoActiveController", STARTING),
+          fires("CertificateExpiresSoon", CERTIFICATE + 1_000_000),
+          fires("CertificateExpires", CERTIFICATE + 1),
           fires("NoActiveController", CONTROLLER + "activecontrollercount 0"),
           fires("PartitionsWithoutLeader", CONTROLLER + "offlinepartitionscount 1"),
           fires(
@@ -84,9 +101,9 @@ class AlertRulesTest {
           fires("ManyOpenFiles", "process_open_fds 90", "process_max_fds 100"),
           fires("Busy", "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.05"));
 
-  /** A node without queues or stuck groups, and with nothing to heal, has no samples of these. */
+  /** A node without queues, stuck groups, TLS or anything to heal has no samples of these. */
   private static final Pattern ONLY_DECLARED =
-      Pattern.compile("barnabas_(queue|balancer|group_stuck)_.*");
+      Pattern.compile("barnabas_(queue|balancer|group_stuck|certificate)_.*");
 
   @TempDir private Path directory = Path.of("target");
 
@@ -110,6 +127,46 @@ class AlertRulesTest {
     Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
     Alerts.promtool("check", Alerts.RULES);
     Alerts.evaluate(directory, CASES);
+  }
+
+  @Test
+  void eachCaseFiresForItsOwnClusterAlone() throws Exception {
+    Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
+    Alerts.evaluateAmongHealthy(directory, CASES);
+  }
+
+  @Test
+  void aJobThatHasNeverHadATargetIsMissing() throws Exception {
+    Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
+    Alerts.evaluate(directory, List.of(fires("ClusterMissing", "up " + Alerts.NEVER)));
+  }
+
+  @Test
+  void aShortLivedCertificateThatIsRenewedFiresNothing() throws Exception {
+    Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
+    Alerts.evaluate(
+        directory, List.of(new Alerts.Case(List.of(CERTIFICATE + "86400+60"), List.of())));
+  }
+
+  @Test
+  void alertsAboutGroupsCanBeRoutedApart() throws IOException {
+    assertThat(Files.readString(Alerts.RULES).split("- alert: ", -1))
+        .filteredOn(rule -> rule.startsWith("Barnabas"))
+        .isNotEmpty()
+        .allSatisfy(rule ->
+            assertThat(rule)
+                .contains(
+                    rule.matches("(?s).*labels[.](consumer)?group\\b.*")
+                        ? "scope: application"
+                        : "scope: cluster"));
+  }
+
+  @Test
+  void theDashboardShowsOneCluster() throws IOException {
+    assertThat(Files.readAllLines(Alerts.RULES.resolveSibling("dashboard.json")))
+        .filteredOn(line -> line.contains("\"expr\""))
+        .isNotEmpty()
+        .allMatch(line -> line.contains("$namespace") && line.contains("$cluster"));
   }
 
   @Test

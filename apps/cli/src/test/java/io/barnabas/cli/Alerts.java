@@ -21,11 +21,28 @@ final class Alerts {
   /** A line of a scrape. Its value may change with each minute, as in {@code 10+5}. */
   static final Pattern SAMPLE = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\S+)");
 
+  /** The value of a sample whose target is removed after a few minutes. */
+  static final String VANISHES = "vanishes";
+
+  /** The value of a sample that is never scraped. */
+  static final String NEVER = "never";
+
   /** Longer than any rule waits. */
   private static final int MINUTES = 70;
 
-  /** These are about the machine that runs the tests. */
-  private static final Pattern OF_MACHINE = Pattern.compile("_free_bytes|avgidle_percent");
+  /** These are about the machine that runs the tests, or about nodes that are not scraped. */
+  private static final Pattern LEFT_OUT =
+      Pattern.compile("_free_bytes|avgidle_percent|number_of_voters");
+
+  /** The samples of a healthy cluster that could hide another's fault, or add up to a false one. */
+  private static final List<String> HEALTHY =
+      List.of(
+          "up 1",
+          "kafka_server_kafkaserver_brokerstate 3",
+          "kafka_server_raftmetrics_number_of_voters 1",
+          "kafka_controller_kafkacontroller_activecontrollercount 1",
+          "barnabas_balancer_stalled{cause=\"any\"} 1",
+          "barnabas_task_success_age_seconds{task=\"BACKUPS\"} 1");
 
   /** Samples that last, and all alerts that they fire. */
   record Case(List<String> samples, List<String> alerts) {}
@@ -44,48 +61,75 @@ final class Alerts {
     if (canBeEvaluated()) {
       String rules = Files.readString(RULES);
       List<String> samples =
-          Stream.concat(Stream.of("up 1"), node.get("/metrics").lines())
-              .filter(line -> !line.startsWith("#") && !OF_MACHINE.matcher(line).find())
+          node.get("/metrics")
+              .lines()
+              .filter(line -> !line.startsWith("#") && !LEFT_OUT.matcher(line).find())
               .filter(line -> rules.contains(line.split("[{ ]", -1)[0]))
               .toList();
       evaluate(directory, List.of(new Case(samples, List.of(alerts))));
     }
   }
 
+  /** Evaluates cases as those of the only cluster, whose targets have no further labels. */
   static void evaluate(Path directory, List<Case> cases) throws Exception {
-    String tests =
-        "rule_files: ['%s']\ntests:\n%s"
-            .formatted(RULES, cases.stream().map(Alerts::yaml).collect(Collectors.joining()));
-    promtool("test", Files.writeString(directory.resolve("alerts-test.yml"), tests));
+    run(directory, cases.stream().map(each -> yaml(each, "", Stream.empty())));
   }
 
-  private static String yaml(Case test) {
+  /** Evaluates cases as those of one release, beside healthy ones that share one of its labels. */
+  static void evaluateAmongHealthy(Path directory, List<Case> cases) throws Exception {
+    List<String> others =
+        Stream.of(labels("a", "other"), labels("other", "x"))
+            .flatMap(labels -> HEALTHY.stream().map(sample -> series(sample, labels)))
+            .toList();
+    run(directory, cases.stream().map(each -> yaml(each, labels("a", "x"), others.stream())));
+  }
+
+  private static String labels(String namespace, String cluster) {
+    return "namespace=\"%s\",cluster=\"%s\",".formatted(namespace, cluster);
+  }
+
+  private static void run(Path directory, Stream<String> tests) throws Exception {
+    String file =
+        "rule_files: ['%s']\ntests:\n%s".formatted(RULES, tests.collect(Collectors.joining()));
+    promtool("test", Files.writeString(directory.resolve("alerts-test.yml"), file));
+  }
+
+  private static String yaml(Case test, String labels, Stream<String> others) {
+    boolean hasUp = test.samples().stream().anyMatch(sample -> sample.startsWith("up "));
+    Stream<String> own =
+        Stream.concat(test.samples().stream(), hasUp ? Stream.empty() : Stream.of("up 1"));
     return """
     - interval: 1m
       input_series: [%s]
       promql_expr_test:
-      - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
+      - expr: 'group by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})'
         eval_time: %sm
         exp_samples: [%s]
     """
         .formatted(
-            test.samples().stream().map(Alerts::series).collect(Collectors.joining(", ")),
+            Stream.concat(own.map(sample -> series(sample, labels)), others)
+                .collect(Collectors.joining(", ")),
             MINUTES,
             test.alerts().stream()
-                .map(name -> "{labels: '{alertname=\"%s\"}', value: 1}".formatted(name))
+                .map(name -> "{labels: '{%salertname=\"%s\"}', value: 1}".formatted(labels, name))
                 .collect(Collectors.joining(", ")));
   }
 
-  private static String series(String line) {
+  private static String series(String line, String labels) {
     Matcher sample = SAMPLE.matcher(line);
     assertThat(sample.matches()).as(line).isTrue();
     String value = sample.group(3);
-    return "{series: '%s{job=\"barnabas\",instance=\"node\",%s}', values: '%sx%s'}"
+    String lasting = (value.matches("\\d+[+-]\\d+") ? value : value + "+0") + "x" + MINUTES;
+    return "{series: '%s{job=\"barnabas\",instance=\"node\",%s%s}', values: '%s'}"
         .formatted(
             sample.group(1),
+            labels,
             Objects.requireNonNullElse(sample.group(2), "").replace("'", "''"),
-            value.matches("\\d+[+-]\\d+") ? value : value + "+0",
-            MINUTES);
+            switch (value) {
+              case VANISHES -> "1x5 stale";
+              case NEVER -> "_";
+              default -> lasting;
+            });
   }
 
   static void promtool(String command, Path file) throws IOException, InterruptedException {

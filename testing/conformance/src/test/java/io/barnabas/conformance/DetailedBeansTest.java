@@ -167,7 +167,9 @@ class DetailedBeansTest {
   void strimzisDashboardsFindTheQuorumTheListenersAndTheFetchers() throws Exception {
     try (BrokerBeans beans = BrokerBeans.of(subject.broker())) {
       assertThat(beans.attribute("server:type=raft-metrics", "current-state")).isEqualTo("leader");
-      assertThat(((Number) beans.attribute("server:type=raft-metrics", "current-leader")).intValue()).isOne();
+      assertThat(
+              ((Number) beans.attribute("server:type=raft-metrics", "current-leader")).intValue())
+          .isOne();
       for (String name :
           List.of(
               "current-vote",
