@@ -87,8 +87,7 @@ record NodeFeatures(
     int nodeId = settings.nodeId();
     Supplier<ClusterImage> images = controller::image;
     replicas.useReadBarrier(controller::readBarrier);
-    MetadataWriter writer =
-        new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
+    MetadataWriter writer = writer();
     TransactionCoordinators coordinators = new TransactionCoordinators(images, client);
     lifecycle.add("The connections to coordinators", coordinators);
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
@@ -151,6 +150,10 @@ record NodeFeatures(
             tiering.stats(),
             schemas.stats()));
     return new Started(features, queues);
+  }
+
+  private MetadataWriter writer() {
+    return new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
   }
 
   private Optional<ReplicaEndOffsets> replicaEnds() {
