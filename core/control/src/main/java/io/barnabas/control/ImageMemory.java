@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,28 @@ final class ImageMemory {
   private static final long INTERNAL_TOPIC_BYTES = 1 << 20;
 
   private static final List<HeapShare> SHARES = List.of(PARTITIONS, CONFIGS, DELEGATION_TOKENS);
+
+  /** How much of a share a change may use. */
+  private enum Claim {
+    ORDINARY,
+    /** Never refused. */
+    INTERNAL_TOPIC,
+    /** Settings of topics and groups, which any team can add. They leave a tenth of the share. */
+    RESOURCE_CONFIG,
+    /**
+     * ACLs, quotas, users and the brokers' settings, with which an administrator stops a team. They
+     * may use the declared limit even if teams have made the other shares borrow all free heap.
+     */
+    CLUSTER_CONFIG;
+
+    long limitBytes(HeapAllowance allowance) {
+      return switch (this) {
+        case ORDINARY, INTERNAL_TOPIC -> allowance.limitBytes();
+        case RESOURCE_CONFIG -> Math.min(allowance.limitBytes(), allowance.maxBytes() / 10 * 9);
+        case CLUSTER_CONFIG -> allowance.maxBytes();
+      };
+    }
+  }
 
   private final Function<HeapShare, HeapAllowance> heap;
   private final ToLongBiFunction<HeapShare, ClusterImage> count;
@@ -81,11 +104,10 @@ final class ImageMemory {
       usedBytes.clear();
     }
     checkQueue(before, records, after);
-    boolean isInternal = createsInternalTopicsOnly(records);
     ImageBytes.growth(before, records, after)
         .forEach((share, bytes) -> {
           if (bytes > 0) {
-            take(share, bytes, before, isInternal && bytes <= INTERNAL_TOPIC_BYTES);
+            take(share, bytes, before, claim(share, records, bytes));
           }
         });
     refusedAt.clear();
@@ -112,18 +134,36 @@ final class ImageMemory {
         && changed.move().filter(ManagedMove::isRequested).isPresent();
   }
 
-  private void take(HeapShare share, long bytes, ClusterImage before, boolean isNeeded) {
+  private static Claim claim(HeapShare share, List<MetadataRecord> records, long bytes) {
+    if (bytes <= INTERNAL_TOPIC_BYTES && createsInternalTopicsOnly(records)) {
+      return Claim.INTERNAL_TOPIC;
+    }
+    if (share != CONFIGS) {
+      return Claim.ORDINARY;
+    }
+    return records.stream().anyMatch(ImageMemory::setsTopicOrGroupConfig)
+        ? Claim.RESOURCE_CONFIG
+        : Claim.CLUSTER_CONFIG;
+  }
+
+  private static boolean setsTopicOrGroupConfig(MetadataRecord record) {
+    return record instanceof MetadataRecord.ConfigChanged changed
+        && (changed.resource().type() == ConfigResource.Type.TOPIC
+            || changed.resource().type() == ConfigResource.Type.GROUP);
+  }
+
+  private void take(HeapShare share, long bytes, ClusterImage before, Claim claim) {
     HeapAllowance allowance = heap.apply(share);
     if (!usedBytes.containsKey(share)
-        || (usedBytes.get(share) + bytes > allowance.limitBytes()
+        || (usedBytes.get(share) + bytes > claim.limitBytes(allowance)
             && !refusedAt.containsKey(share))) {
       long counted = count.applyAsLong(share, before);
       usedBytes.put(share, counted);
       allowance.set(counted);
     }
-    long limit = allowance.limitBytes();
+    long limit = claim.limitBytes(allowance);
     long used = usedBytes.getOrDefault(share, 0L);
-    if (used + bytes > limit && !isNeeded) {
+    if (used + bytes > limit && claim != Claim.INTERNAL_TOPIC) {
       refusedAt.put(share, before);
       allowance.refused();
       String reason =

@@ -25,9 +25,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
 /** The bounds on the heap for the metadata image. */
@@ -174,5 +182,20 @@ class ImageMemoryTest {
     image = image.apply(topic("b", 100, CONTROLLER));
     image = image.apply(List.of(new MetadataRecord.ControllerActivated(CONTROLLER, 3)));
     assertRefused(topic("c", 1, CONTROLLER), "topics, partitions");
+  }
+
+  @Test
+  void settingsOfGroupsLeaveSpaceForTheMeansToStopTheirUser() {
+    assertThatThrownBy(() -> IntStream.range(0, 1_000).forEach(i -> change(config("g" + i, "1"))))
+        .isInstanceOf(PolicyViolationException.class);
+
+    var everyGroup = new ResourcePattern(ResourceType.GROUP, "*", PatternType.LITERAL);
+    var denial = new AccessControlEntry("User:a", "*", AclOperation.ALL, AclPermissionType.DENY);
+    var user = new ClientQuotaEntity(Map.of("user", "a"));
+    change(List.of(new MetadataRecord.AclAdded(id("acl"), new AclBinding(everyGroup, denial))));
+    change(List.of(new MetadataRecord.QuotaChanged(user, "request_percentage", Optional.of(1.0))));
+    var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+    change(List.of(new MetadataRecord.ConfigChanged(brokers, "c", Optional.of("1"))));
+    assertRefused(config("another", "1"), "configs");
   }
 }

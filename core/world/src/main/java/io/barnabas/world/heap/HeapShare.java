@@ -20,7 +20,8 @@ public enum HeapShare {
       3,
       0,
       "configs, ACLs, SCRAM credentials and quotas",
-      "New entries get POLICY_VIOLATION. Existing ones can be changed and deleted."),
+      "New entries get POLICY_VIOLATION, settings of topics and groups already at 90 %. Existing"
+          + " ones can be changed and deleted."),
   DELEGATION_TOKENS(0.2, 1, 0, "delegation tokens", "New tokens get POLICY_VIOLATION."),
   GROUPS(
       3,
@@ -201,7 +202,8 @@ public enum HeapShare {
       20,
       0,
       "the schema registry's subjects and schemas",
-      "At 90 %, new schemas get HTTP status 422. At the limit, the node stops reading _schemas."),
+      "From 80 %, each user may add 2 %. At 90 %, all new schemas get HTTP status 422. At the"
+          + " limit, the node stops reading _schemas."),
   SCHEMA_REQUESTS(
       0.1,
       4,
