@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
@@ -106,7 +107,7 @@ public record QueueRedrive(
       return Redriver.run(
           means.admin(),
           group,
-          new Redriver.Scope(compacted, "allow compacted topics", ranges, means.isOver()),
+          new Redriver.Scope(compacted, "allow compacted topics", Set.of(), ranges, means.isOver()),
           new Redriver.Lookups(
               lookup.apply(IsolationLevel.READ_UNCOMMITTED),
               lookup.apply(IsolationLevel.READ_UNCOMMITTED),

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -42,12 +43,14 @@ public final class Redriver {
    *
    * @param allowsCompacted whether records may go to compacted topics
    * @param howToAllowCompacted ends a sentence for the user
+   * @param trustedTopics source topics whose dead letters are sent even if they could be forged
    * @param ranges empty for all dead letters that no earlier redrive has passed
    * @param isOver asked after each dead letter
    */
   public record Scope(
       boolean allowsCompacted,
       String howToAllowCompacted,
+      Set<String> trustedTopics,
       Optional<List<Range>> ranges,
       BooleanSupplier isOver) {}
 
@@ -71,6 +74,10 @@ public final class Redriver {
   private final Scope scope;
   private final List<Range> passed = new ArrayList<>();
   private final List<Range> left = new ArrayList<>();
+
+  /** The progress that this redrive has last read or saved, for each partition that it began. */
+  private final Map<TopicPartition, Long> saved = new HashMap<>();
+
   private boolean isOver;
   private long records;
   private long unchecked;
@@ -89,6 +96,7 @@ public final class Redriver {
    * Redrives the dead letters that exist now, and that no earlier redrive has passed.
    *
    * @param allowsCompacted whether records may go to compacted topics
+   * @param trustedTopics as in {@link Scope}
    * @param consumers makes a consumer with the given settings
    * @param producer empty for a preview, which changes nothing
    */
@@ -96,6 +104,7 @@ public final class Redriver {
       Admin admin,
       String group,
       boolean allowsCompacted,
+      Set<String> trustedTopics,
       Function<Map<String, String>, Consumer<byte[], byte[]>> consumers,
       Optional<Producer<byte[], byte[]>> producer) {
     Map<String, String> readCommitted = new HashMap<>(OffsetReader.SETTINGS);
@@ -103,7 +112,9 @@ public final class Redriver {
     try (OffsetReader letters = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
         OffsetReader sources = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
         OffsetReader committed = new OffsetReader(consumers.apply(readCommitted))) {
-      Scope all = new Scope(allowsCompacted, "add --compacted", Optional.empty(), () -> false);
+      Scope all =
+          new Scope(
+              allowsCompacted, "add --compacted", trustedTopics, Optional.empty(), () -> false);
       return run(admin, group, all, new Lookups(letters, sources, committed), producer).redrive();
     }
   }
@@ -123,8 +134,7 @@ public final class Redriver {
     String topic = DeadLetterTopic.require(admin, group);
     Redriver redriver = new Redriver(admin, group, scope, producer);
     List<Range> ranges = redriver.ranges(topic, lookups.letters());
-    SourceRecords sources =
-        new SourceRecords(admin, lookups.sources(), lookups.committed(), group, scope);
+    SourceRecords sources = new SourceRecords(admin, lookups, group, topic, scope);
     for (Range range : ranges) {
       if (redriver.isOver) {
         redriver.left.add(range);
@@ -203,6 +213,7 @@ public final class Redriver {
   private void redrive(
       TopicPartition id, Range range, RecordLookup letters, SourceRecords sources) {
     long next = range.from();
+    saved.put(id, next);
     // If the progress cannot be saved, this fails before a record is sent.
     save(id, next);
     try {
@@ -256,7 +267,9 @@ public final class Redriver {
       return;
     }
     try {
+      requireUnmoved(id);
       Blocking.await(admin.alterShareGroupOffsets(progressGroup, Map.of(id, next)).all());
+      saved.put(id, next);
     } catch (KafkaException e) {
       String earlier =
           stops.stream()
@@ -266,6 +279,21 @@ public final class Redriver {
           "The redrive has reached offset %s of %s, but cannot save that in the share group %s. %s"
               .formatted(next, id, progressGroup, ErrorMessages.of(e) + earlier),
           e);
+    }
+  }
+
+  /**
+   * Kafka's protocol has no lock for this, so two redrives can begin together. The one that saves
+   * later stops, which limits the duplicates as after a killed run.
+   */
+  private void requireUnmoved(TopicPartition id) {
+    ShareOffsets progress = ShareOffsets.read(admin, progressGroup, Set.of(id));
+    long stored = progress.starts().getOrDefault(id, 0L);
+    if (progress.partitions().contains(id) && stored != saved.getOrDefault(id, 0L)) {
+      throw new AdminException(
+          ("Another redrive or a reset has moved the progress in %s to offset %s, so this redrive"
+                  + " stops. Up to %s records may have been sent twice.")
+              .formatted(id, stored, MAX_UNSAVED_RECORDS));
     }
   }
 }

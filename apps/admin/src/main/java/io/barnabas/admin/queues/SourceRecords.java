@@ -2,9 +2,11 @@ package io.barnabas.admin.queues;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.queues.SourceTransactions.Verdict;
 import io.barnabas.admin.records.RecordLookup;
 import io.barnabas.admin.topics.LedPartitions;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
 
 /** Restores the records that dead letters stand for. Not thread-safe. */
@@ -31,28 +34,35 @@ final class SourceRecords {
 
   record Lost(String reason) implements Outcome {}
 
+  /** Replaces the header of a dead letter that may be forged, so that the source is checked. */
+  private static final Optional<String> UNKNOWN_TRANSACTION = Optional.of("unknown");
+
   private final Admin admin;
   private final RecordLookup reader;
   private final SourceTransactions transactions;
   private final Redriver.Scope scope;
+  private final String group;
+  private final DeadLetterWriters writers;
+  private final ShareOffsets offsets;
   private final Set<String> groupsTopics;
   private final Map<String, TopicDescription> topics = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
   SourceRecords(
       Admin admin,
-      RecordLookup reader,
-      RecordLookup committed,
+      Redriver.Lookups lookups,
       String group,
+      String deadLetterTopic,
       Redriver.Scope scope) {
     this.admin = admin;
-    this.reader = reader;
-    transactions = new SourceTransactions(reader, committed);
+    this.group = group;
+    reader = lookups.sources();
+    transactions = new SourceTransactions(reader, lookups.committed());
+    writers = new DeadLetterWriters(admin, deadLetterTopic);
+    offsets = ShareOffsets.read(admin, group);
     this.scope = scope;
     groupsTopics =
-        ShareOffsets.read(admin, group).partitions().stream()
-            .map(TopicPartition::topic)
-            .collect(Collectors.toSet());
+        offsets.partitions().stream().map(TopicPartition::topic).collect(Collectors.toSet());
   }
 
   Outcome restore(DeadLetter letter) {
@@ -76,29 +86,75 @@ final class SourceRecords {
     }
     boolean isSameTopic =
         source.topicId().stream().allMatch(topic.get().topicId().toString()::equals);
+    boolean isTrusted =
+        scope.trustedTopics().contains(id.topic()) || writers.allMayWriteTo(id.topic());
+    // A subscription needs only Describe. A start offset shows that a member was allowed to read.
+    if (!isTrusted && !offsets.starts().containsKey(id)) {
+      throw unverified(id, "the group has no start offset for " + id);
+    }
     if (letter.isCopy()) {
-      return checked(letter, source, isSameTopic, resent(id, letter.record(), letter.ownHeaders()));
+      return isTrusted
+          ? checked(
+              letter.transaction(),
+              source,
+              isSameTopic,
+              resent(id, letter.record(), letter.ownHeaders()))
+          : verified(letter, source);
     }
     String notCopied = "Its key and value were not copied, and ";
     if (!isSameTopic) {
       return new Lost(notCopied + id.topic() + " was deleted and created again.");
     }
-    long end = Math.min(source.offset() + 1, ends.computeIfAbsent(id, reader::endOffset));
-    return reader
-        .first(id, source.offset(), end)
-        .map(record -> checked(letter, source, true, resent(id, record, record.headers())))
+    Optional<String> transaction = isTrusted ? letter.transaction() : UNKNOWN_TRANSACTION;
+    return read(source)
+        .map(record -> checked(transaction, source, true, resent(id, record, record.headers())))
         .orElseGet(() ->
             new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
   }
 
+  private Optional<ConsumerRecord<byte[], byte[]>> read(DeadLetter.Source source) {
+    long end = Math.min(source.offset() + 1, ends.computeIfAbsent(source.id(), reader::endOffset));
+    return reader.first(source.id(), source.offset(), end);
+  }
+
+  /** Takes nothing from a copy that may be forged: the source must have the same key and value. */
+  private Outcome verified(DeadLetter letter, DeadLetter.Source source) {
+    TopicPartition id = source.id();
+    ConsumerRecord<byte[], byte[]> record;
+    try {
+      record =
+          read(source)
+              .orElseThrow(() ->
+                  unverified(id, "%s does not have offset %s".formatted(id, source.offset())));
+    } catch (TopicAuthorizationException _) {
+      throw unverified(id, "comparing it with its source needs Read on " + id.topic());
+    }
+    if (!Arrays.equals(record.key(), letter.record().key())
+        || !Arrays.equals(record.value(), letter.record().value())) {
+      throw unverified(id, "it differs from offset %s of %s".formatted(source.offset(), id));
+    }
+    return checked(UNKNOWN_TRANSACTION, source, true, resent(id, record, record.headers()));
+  }
+
+  private AdminException unverified(TopicPartition id, String why) {
+    return new AdminException(
+        ("The dead letter could be forged: %s, and the ACLs that you can see do not rule out a"
+                + " writer that may not write to %s. If you trust all writers of the dead letter"
+                + " topic, preview with: %s.")
+            .formatted(
+                why,
+                id.topic(),
+                ShellCommand.of("groups redrive", group).option("--trust", id.topic())));
+  }
+
   /** A record is sent outside any transaction, so an aborted one would count as committed. */
   private Outcome checked(
-      DeadLetter letter,
+      Optional<String> transaction,
       DeadLetter.Source source,
       boolean isSameTopic,
       ProducerRecord<byte[], byte[]> record) {
     Verdict verdict =
-        switch (letter.transaction().orElse("unknown")) {
+        switch (transaction.orElse("unknown")) {
           case "none", "committed" -> Verdict.COMMITTED;
           case "aborted" -> Verdict.ABORTED;
           default -> isSameTopic ? transactions.of(source.id(), source.offset()) : Verdict.UNKNOWN;
@@ -108,7 +164,7 @@ final class SourceRecords {
       case ABORTED -> new Lost("Its transaction was aborted.");
       case UNKNOWN ->
           // Without the header, nothing says that the record was in a transaction at all.
-          letter.transaction().isEmpty()
+          transaction.isEmpty()
               ? new Restored(record, false)
               : new Lost(
                   "Its transaction may have been aborted: offset %s of %s is gone, or needs Read."

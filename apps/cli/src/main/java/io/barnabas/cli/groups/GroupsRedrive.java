@@ -8,9 +8,12 @@ import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
@@ -51,12 +54,24 @@ final class GroupsRedrive extends ClientCommand {
           "Also send to compacted topics, where a record replaces newer values of its key.")
   private boolean compacted;
 
+  @Option(
+      names = "--trust",
+      paramLabel = "TOPIC",
+      description = "Send dead letters to this topic even if they could be forged. Repeatable.")
+  private List<String> trusted = new ArrayList<>();
+
   @Override
   protected void run(ClientFactory cluster, Output out) {
     try (Admin admin = cluster.admin();
         Producer<byte[], byte[]> producer = execute ? cluster.producer(PRODUCER_SETTINGS) : null) {
       Redrive redrive =
-          Redriver.run(admin, group, compacted, cluster::consumer, Optional.ofNullable(producer));
+          Redriver.run(
+              admin,
+              group,
+              compacted,
+              Set.copyOf(trusted),
+              cluster::consumer,
+              Optional.ofNullable(producer));
       out.show(redrive, () -> print(cluster, out, redrive));
       if (!redrive.stops().isEmpty()) {
         throw new AdminException(

@@ -91,7 +91,7 @@ final class Redrives {
               lookup.apply(IsolationLevel.READ_UNCOMMITTED),
               lookup.apply(IsolationLevel.READ_UNCOMMITTED),
               lookup.apply(IsolationLevel.READ_COMMITTED));
-      var scope = new Redriver.Scope(true, "", Optional.empty(), isOver);
+      var scope = new Redriver.Scope(true, "", Set.of(), Optional.empty(), isOver);
       return Redriver.run(tools.admin(), QueueCluster.GROUP, scope, lookups, sender).redrive();
     }
   }
