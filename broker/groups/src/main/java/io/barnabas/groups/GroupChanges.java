@@ -3,6 +3,7 @@ package io.barnabas.groups;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.audit.Change;
 import io.barnabas.api.audit.Change.Deed;
+import io.barnabas.groups.offset.ResetResponse;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
@@ -20,11 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Lists deleted groups, and offsets that tools have deleted or reset, for the audit. */
 final class GroupChanges implements Auditor {
-  /** The commits of consumers are their ordinary work, and no change. */
+  /** The commits of a group's members are their ordinary work, and no change. */
   @Override
   public boolean covers(ApiMessage request, Call call) {
-    return !(request instanceof OffsetCommitRequestData commit)
-        || (commit.memberId().isEmpty() && Groups.client(call).isAdmin());
+    return !(request instanceof OffsetCommitRequestData commit) || commit.memberId().isEmpty();
   }
 
   @Override
@@ -34,7 +34,7 @@ final class GroupChanges implements Auditor {
           it.results().stream()
               .map(each -> new Change(Deed.DELETE, "group " + each.groupId(), each.errorCode()));
       case OffsetDeleteResponseData it -> offsets((OffsetDeleteRequestData) request, it);
-      case OffsetCommitResponseData it -> resets(before, (OffsetCommitRequestData) request, it);
+      case ResetResponse it -> resets(before, (OffsetCommitRequestData) request, it);
       default -> Stream.empty();
     };
   }

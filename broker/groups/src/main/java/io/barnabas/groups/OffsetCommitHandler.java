@@ -1,6 +1,7 @@
 package io.barnabas.groups;
 
 import io.barnabas.api.Handler;
+import io.barnabas.groups.offset.ResetResponse;
 import io.barnabas.net.Call;
 import java.util.Optional;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -30,6 +31,13 @@ final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {
 
   @Override
   public void handle(OffsetCommitRequestData request, Call call) {
-    commits.commit(call, request, call.version(), Optional.empty(), response -> response);
+    // An admin client's commit is a reset even if it is refused or times out.
+    boolean isOfAdmin = request.memberId().isEmpty() && Groups.client(call).isAdmin();
+    commits.commit(
+        call,
+        request,
+        call.version(),
+        Optional.empty(),
+        response -> isOfAdmin ? new ResetResponse(response) : response);
   }
 }

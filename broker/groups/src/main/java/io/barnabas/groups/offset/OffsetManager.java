@@ -87,10 +87,10 @@ public final class OffsetManager {
       }
       response.topics().add(topicResponse);
     }
-    if (command.outsider().isPresent()) {
-      OffsetResets.record(step, before, request, command.outsider().get());
-    }
-    step.respond(waiter, response);
+    boolean isReset =
+        command.outsider().isPresent()
+            && OffsetResets.record(step, before, request, command.outsider().get());
+    step.respond(waiter, isReset ? new ResetResponse(response) : response);
   }
 
   /** The error of a commit for each partition, or NONE. */

@@ -32,21 +32,28 @@ final class OffsetResets {
    * Looks at a commit that the step has decided.
    *
    * @param before the state before that commit
+   * @return whether it has moved an offset back, or is recorded for another reason
    */
-  static void record(
+  static boolean record(
       GroupStep step, GroupsState before, OffsetCommitRequestData request, GroupCommand.Client by) {
     String id = request.groupId();
     List<GroupEvent.Offset> moved = moved(before, step.state(), request);
-    if (!moved.isEmpty()) {
-      (by.isAdmin() ? Optional.of(GroupCause.OFFSETS_RESET) : cause(step, id, moved))
-          .ifPresent(
-              cause -> step.history(id).offsetsChanged(GroupTrigger.of(cause, by.name()), moved));
+    if (moved.isEmpty()) {
+      return false;
     }
+    Optional<GroupCause> cause =
+        by.isAdmin() ? Optional.of(GroupCause.OFFSETS_RESET) : cause(step, id, moved);
+    cause.ifPresent(it -> step.history(id).offsetsChanged(GroupTrigger.of(it, by.name()), moved));
+    return cause.isPresent() || goesBack(moved);
+  }
+
+  private static boolean goesBack(List<GroupEvent.Offset> moved) {
+    return moved.stream().anyMatch(it -> it.after().orElse(0) < it.before().orElse(0));
   }
 
   private static Optional<GroupCause> cause(
       GroupStep step, String id, List<GroupEvent.Offset> moved) {
-    boolean goesBack = moved.stream().anyMatch(it -> it.after().orElse(0) < it.before().orElse(0));
+    boolean goesBack = goesBack(moved);
     Group group = step.state().groups().get(id);
     if (!goesBack && (group == null || group.purpose().isEmpty())) {
       return Optional.empty();

@@ -239,6 +239,22 @@ class AuditedApisTest {
     });
   }
 
+  @Test
+  void aCommitThatMovesAnOffsetBackIsAResetWhateverItsClientId() {
+    run(cluster -> {
+      try (TestClient client = cluster.peer(cluster.other())) {
+        var _ = Requests.createTopicOn(client, "t", List.of(cluster.other()));
+        send(client, new FindCoordinatorRequestData().setCoordinatorKeys(List.of("app")));
+      }
+      for (long offset : List.of(5L, 9L, 3L)) {
+        cluster.await("a commit", 60_000, () -> commits(cluster, "my-tool", offset));
+      }
+
+      awaitRecord(cluster, "DONE\",\"detail\":\"for the partition t-0 to 3");
+      assertThat(records(cluster)).filteredOn(each -> each.contains("api:OffsetCommit")).hasSize(1);
+    });
+  }
+
   /** Asks both nodes. Returns whether one of them took the offset. */
   private static boolean commits(SimulatedCluster cluster, String clientId, long offset) {
     var topic =
