@@ -78,7 +78,7 @@ public final class SchemaRegistry implements AutoCloseable {
 
   Operation forwardedWrites() {
     return Operation.async(
-        SchemaWrite.class, OperationAcl.NODES, (write, _) -> writer.submit(write.request()));
+        SchemaWrite.class, OperationAcl.NODES, (write, _) -> writer.submit(write));
   }
 
   CompletableFuture<SchemaResponse> serve(SchemaRequest request, Call call) {

@@ -25,6 +25,11 @@ public interface Access {
     return allows(operation, type, name);
   }
 
+  /** Whether an ACL denies the operation, as opposed to none allowing it. Nothing is logged. */
+  default boolean denies(AclOperation operation, ResourceType type, String name) {
+    return false;
+  }
+
   /** Whether there may be a resource of the type on which the client may do the operation. */
   default boolean allowsSome(AclOperation operation, ResourceType type) {
     return allows(operation, type, ResourcePattern.WILDCARD_RESOURCE);

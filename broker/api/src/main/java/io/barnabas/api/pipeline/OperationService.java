@@ -18,11 +18,12 @@ import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -39,19 +40,29 @@ final class OperationService {
   /** The requests that have no response yet. A connection has at most one. */
   static final int MAX_OPEN_REQUESTS = 64;
 
+  /** The last places are for users with few open requests, so that one user cannot take all. */
+  private static final int RESERVED_PLACES = 16;
+
+  private static final int RESERVED_PLACES_PER_USER = 4;
+
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_NAME_LENGTH = 100;
 
   private final World world;
   private final Quotas quotas;
   private final int maxRequestBytes;
-  private final AtomicInteger openRequests = new AtomicInteger();
+
   private final Monitor lock;
 
   /** Guarded by {@link #lock}, as is {@link #threads}. */
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
   private int threads;
+
+  /** The open requests of each user that has some. Guarded by {@link #lock}, as is their sum. */
+  private final Map<String, Integer> openByUser = new HashMap<>();
+
+  private int openRequests;
 
   OperationService(World world, Quotas quotas, int maxRequestBytes) {
     this.maxRequestBytes = maxRequestBytes;
@@ -98,8 +109,8 @@ final class OperationService {
       return refusal(
           Errors.INVALID_REQUEST, "A query may have at most %s bytes.".formatted(maxRequestBytes));
     }
-    if (openRequests.incrementAndGet() > MAX_OPEN_REQUESTS) {
-      openRequests.decrementAndGet();
+    String user = call.client().user();
+    if (!lock.locked(() -> takePlace(user))) {
       return refusal(
           Errors.THROTTLING_QUOTA_EXCEEDED, "This node is busy with other queries. Try again.");
     }
@@ -107,7 +118,22 @@ final class OperationService {
     return Futures.within(
         world,
         LIMIT_MS,
-        serve(operation, json, call).whenComplete((_, _) -> openRequests.decrementAndGet()));
+        serve(operation, json, call).whenComplete((_, _) -> lock.runLocked(() -> freePlace(user))));
+  }
+
+  private boolean takePlace(String user) {
+    boolean hasFew = openByUser.getOrDefault(user, 0) < RESERVED_PLACES_PER_USER;
+    if (openRequests >= MAX_OPEN_REQUESTS - (hasFew ? 0 : RESERVED_PLACES)) {
+      return false;
+    }
+    openRequests++;
+    openByUser.merge(user, 1, Integer::sum);
+    return true;
+  }
+
+  private void freePlace(String user) {
+    openRequests--;
+    openByUser.computeIfPresent(user, (_, open) -> open == 1 ? null : open - 1);
   }
 
   private static CompletableFuture<byte[]> refusal(Errors error, String sentence) {

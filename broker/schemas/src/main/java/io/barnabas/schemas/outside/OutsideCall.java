@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -77,6 +78,7 @@ record OutsideCall(
   String respond(SchemaRequest request) {
     String line = request.method() + " " + request.path();
     if (line.equals("GET /config")) {
+      requireAnyTopic();
       return get("/config");
     }
     return match(SUBJECTS, line)
@@ -99,6 +101,9 @@ record OutsideCall(
 
   /** Not all registries take an offset, and one would count the hidden subjects, too. */
   private String subjects(int offset, int limit) {
+    if (!showsAnyTopic()) {
+      return "[]";
+    }
     return Json.of(
         read("/subjects", Names.class).body().stream()
             .filter(this::shows)
@@ -120,12 +125,17 @@ record OutsideCall(
             + Objects.requireNonNullElse(parts.group(4), "");
     if (start[1].equals("/subjects") && versions.startsWith("/versions/")) {
       String version = versions.substring("/versions/".length());
-      String readable = known.referrer(user, subject, version).filter(this::shows).orElse(subject);
+      String readable =
+          known
+              .referrer(user, subject, version)
+              .filter(this::shows)
+              .filter(_ -> !new SubjectAcls(access).denies(subject))
+              .orElse(subject);
       require(readable);
       return withReferences(get(path), subject, readable);
     }
     require(subject);
-    return start[0].equals("GET") ? get(path) : client.send(path, trial(body), deadlineNanos);
+    return start[0].equals("GET") ? get(path) : send(path, trial(body));
   }
 
   /**
@@ -200,6 +210,7 @@ record OutsideCall(
     if (access.equals(Access.UNLIMITED)) {
       return get(path);
     }
+    requireAnyTopic();
     String readable =
         versionPaths.get().stream()
             .flatMap(each -> read(each, Uses.class).body().stream())
@@ -243,7 +254,41 @@ record OutsideCall(
   }
 
   private String get(String path) {
-    return client.send(path, "", deadlineNanos);
+    return send(path, "");
+  }
+
+  /** The failures of the registry itself name its address. */
+  private String send(String path, String body) {
+    try {
+      return client.send(path, body, deadlineNanos);
+    } catch (Refusal e) {
+      int status = e.response().status();
+      if (status < 500 || AccessChecks.showsCluster(access)) {
+        throw e;
+      }
+      throw new Refusal(
+          status,
+          "The node cannot use the registry of schema.registry.url. The reason needs DESCRIBE"
+              + " on the cluster.");
+    }
+  }
+
+  /** Each of these operations includes DESCRIBE. */
+  private boolean showsAnyTopic() {
+    return Stream.of(
+            AclOperation.DESCRIBE,
+            AclOperation.READ,
+            AclOperation.WRITE,
+            AclOperation.DELETE,
+            AclOperation.ALTER)
+        .anyMatch(operation -> access.allowsSome(operation, ResourceType.TOPIC));
+  }
+
+  /** A user that can read no schema must not make the node send requests. */
+  private void requireAnyTopic() {
+    if (!showsAnyTopic()) {
+      throw new Refusal(DENIED, "This request needs an ACL that allows DESCRIBE on a topic.");
+    }
   }
 
   /** The type is a record whose component {@code body} takes the response. */

@@ -89,7 +89,7 @@ final class Registration {
           : ErrorCode.NOT_PERMITTED.because(
               "Only the mode IMPORT takes an id. Leave it out, or set that mode with PUT /mode.");
     }
-    given.references().forEach(each -> call.requireKnownToAllNodes(each.target(context).subject()));
+    given.references().forEach(each -> requireMayReferTo(each.target(context)));
     SchemaVersion added =
         imports ? imported(id.orElseThrow(), version.orElseGet(this::nextVersion)) : added(version);
     List<SchemaRecord> records = new ArrayList<>();
@@ -101,6 +101,17 @@ final class Registration {
     records.add(SchemaRecord.of(added));
     return response(added)
         .after(records, Change.Deed.CREATE, described(added), " with the ID " + added.id());
+  }
+
+  /**
+   * A reference keeps its target's owner from deleting it, so DESCRIBE is not enough. A version
+   * that the client's subjects already include stays available for their new versions.
+   */
+  private void requireMayReferTo(VersionKey target) {
+    call.requireKnownToAllNodes(target.subject());
+    if (!call.acls().uses(target.subject()) && !call.index().isPartOf(target, call.acls()::uses)) {
+      call.acls().require(AclOperation.READ, target.subject());
+    }
   }
 
   private void refuseTagEdits() {

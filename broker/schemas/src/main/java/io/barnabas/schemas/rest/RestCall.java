@@ -11,9 +11,13 @@ import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.state.SchemaVersion;
 import io.barnabas.schemas.state.Subject;
 import io.barnabas.schemas.state.VersionKey;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Function;
@@ -114,7 +118,30 @@ public record RestCall(
 
   /** A client that may read a schema may read its references too, or it could decode nothing. */
   boolean mayRead(VersionKey version) {
-    return acls.shows(version.subject()) || index().isPartOf(version, acls::shows);
+    return acls.shows(version.subject())
+        || (!acls.denies(version.subject()) && index().isPartOf(version, acls::shows));
+  }
+
+  /** Refuses a result that inlines a schema's references if a deny ACL hides one of them. */
+  private void requireNoneDenied(String context, SchemaContent content) {
+    Set<VersionKey> seen = new HashSet<>();
+    Deque<VersionKey> open = new ArrayDeque<>();
+    content.references().forEach(each -> open.add(each.target(context)));
+    while (!open.isEmpty()) {
+      VersionKey key = open.remove();
+      if (acls.denies(key.subject())) {
+        acls.require(AclOperation.DESCRIBE, key.subject());
+      }
+      if (seen.add(key)) {
+        index()
+            .version(key)
+            .ifPresent(version ->
+                version
+                    .content()
+                    .references()
+                    .forEach(each -> open.add(each.target(version.context()))));
+      }
+    }
   }
 
   /** The path's version, or {@link #LATEST}, which also stands for none. */
@@ -236,10 +263,12 @@ public record RestCall(
     if (content.type() == SchemaType.PROTOBUF && format.equals("serialized")) {
       return SchemaParser.valid(parser.stored(context, content)::serialized);
     }
-    return content.type() == SchemaType.AVRO
-            && format.equals("resolved")
-            && !content.references().isEmpty()
-        ? SchemaParser.valid(parser.stored(context, content)::resolved)
-        : content.text();
+    if (content.type() == SchemaType.AVRO
+        && format.equals("resolved")
+        && !content.references().isEmpty()) {
+      requireNoneDenied(context, content);
+      return SchemaParser.valid(parser.stored(context, content)::resolved);
+    }
+    return content.text();
   }
 }

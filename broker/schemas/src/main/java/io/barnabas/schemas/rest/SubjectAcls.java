@@ -47,6 +47,17 @@ public record SubjectAcls(Access access) {
     return AccessChecks.showsTopic(access, topicOf(subject));
   }
 
+  /** Whether a deny ACL hides the subject. That goes before the right to read references. */
+  public boolean denies(String subject) {
+    return access.denies(AclOperation.DESCRIBE, ResourceType.TOPIC, topicOf(subject));
+  }
+
+  /** Whether the client may consume or produce with the subject's schemas. */
+  boolean uses(String subject) {
+    return access.shows(AclOperation.READ, ResourceType.TOPIC, topicOf(subject))
+        || access.shows(AclOperation.WRITE, ResourceType.TOPIC, topicOf(subject));
+  }
+
   boolean shows(Identified schema) {
     return schema.usedBy().stream().map(VersionKey::subject).anyMatch(this::shows);
   }

@@ -14,6 +14,7 @@ import io.barnabas.schemas.rest.Target;
 import io.barnabas.schemas.topic.Decider;
 import io.barnabas.schemas.topic.Lane;
 import io.barnabas.schemas.topic.RegistryNode;
+import io.barnabas.schemas.topic.SchemaWrite;
 import io.barnabas.schemas.topic.Snapshot;
 import io.barnabas.schemas.topic.TopicFollower;
 import io.barnabas.schemas.topic.WriteForwarder;
@@ -137,7 +138,8 @@ public final class RestService {
       throw ErrorCode.UNAVAILABLE.because("The request has waited for too long. Try again.");
     }
     try {
-      Outcome written = forwarder.write(decision.request());
+      Outcome written =
+          forwarder.write(new SchemaWrite(decision.request(), Optional.of(client.user())));
       written.change().ifPresent(change -> audit(client, change, Errors.NONE));
       // So that this node's next response has the change, even if the leader fails now.
       var _ = follower.caughtUp();

@@ -2,6 +2,7 @@ package io.barnabas.schemas.topic;
 
 import io.barnabas.api.audit.Change;
 import io.barnabas.reports.OperationRequest;
+import io.barnabas.reports.json.Json;
 import io.barnabas.reports.schemas.SchemaResponse;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.rest.Outcome;
@@ -11,8 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A change that a node sends to the leader of {@code _schemas}. The node has checked its ACLs. */
-public record SchemaWrite(RestRequest request) implements OperationRequest<SchemaWrite.Result> {
+/**
+ * A change that a node sends to the leader of {@code _schemas}. The node has checked its ACLs.
+ *
+ * @param user the client, for its ration of the heap; empty from a node of an earlier release
+ */
+public record SchemaWrite(RestRequest request, @Json.OmitEmpty Optional<String> user)
+    implements OperationRequest<SchemaWrite.Result> {
   /**
    * The leader's decision.
    *

@@ -11,10 +11,10 @@ import io.barnabas.replica.Replica;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.rest.Outcome;
 import io.barnabas.schemas.rest.RestException;
-import io.barnabas.schemas.rest.RestRequest;
 import io.barnabas.schemas.rest.Routes;
 import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +44,7 @@ public final class TopicWriter {
   private final WriteGuard guard;
   private final Decider decider;
   private final Lane lane;
+  private final HeapRations rations;
 
   public TopicWriter(RegistryNode node, TopicFollower follower, WriteGuard guard, Decider decider) {
     this.node = node;
@@ -51,21 +52,22 @@ public final class TopicWriter {
     this.guard = guard;
     this.decider = decider;
     lane = new Lane(node.world(), "barnabas-schemas-write", 1);
+    rations = new HeapRations(node.world().heap().of(HeapShare.SCHEMAS));
   }
 
   /** Fails only after a defect. */
-  public CompletableFuture<SchemaWrite.Result> submit(RestRequest request) {
+  public CompletableFuture<SchemaWrite.Result> submit(SchemaWrite change) {
     long deadlineNanos = node.nanoTime() + LIMIT_NANOS;
     return lane.submit(() -> {
       try {
-        return SchemaWrite.Result.of(write(request, deadlineNanos));
+        return SchemaWrite.Result.of(write(change, deadlineNanos));
       } catch (RestException e) {
         return SchemaWrite.Result.of(e);
       }
     });
   }
 
-  private Outcome write(RestRequest request, long deadlineNanos) {
+  private Outcome write(SchemaWrite change, long deadlineNanos) {
     if (node.nanoTime() - deadlineNanos >= 0) {
       throw TopicClient.unavailable("too many changes wait");
     }
@@ -78,10 +80,10 @@ public final class TopicWriter {
     Registration wakeUps = replica.onHighWatermark(follower::wake);
     try {
       Snapshot state = follower.await(topic, replica.view().logEndOffset(), deadlineNanos);
-      Outcome outcome = decider.decide(Routes.find(request), state, Access.UNLIMITED);
+      Outcome outcome = decider.decide(Routes.find(change.request()), state, Access.UNLIMITED);
       if (!outcome.records().isEmpty()) {
         guard.check(topic, state, outcome.takesOver());
-        MemoryRecords batch = batch(state, outcome);
+        MemoryRecords batch = batch(state, outcome, change.user());
         long endOffset = append(replica, topic, state, batch);
         awaitReplication(topic, endOffset, node.nanoTime() + LIMIT_NANOS);
       }
@@ -91,7 +93,7 @@ public final class TopicWriter {
     }
   }
 
-  private MemoryRecords batch(Snapshot state, Outcome outcome) {
+  private MemoryRecords batch(Snapshot state, Outcome outcome, Optional<String> user) {
     List<SchemaRecord> records = new ArrayList<>(state.registry().withOtherKeys(outcome.records()));
     Registry after = guard.registryOf(state);
     for (SchemaRecord each : records) {
@@ -103,6 +105,12 @@ public final class TopicWriter {
           "The registry's share of the heap is full. Delete subjects permanently, or give the"
               + " brokers a larger heap.");
     }
+    if (growthBytes > 0 && !outcome.takesOver() && !user.map(rations::allows).orElse(true)) {
+      throw ErrorCode.NOT_PERMITTED.because(
+          "The registry's share of the heap is full for this user: the rest is kept for others."
+              + " Delete subjects permanently, or give the brokers a larger heap.");
+    }
+    user.ifPresent(each -> rations.count(each, growthBytes));
     records.add(
         SchemaRecord.signature(
             node.image().clusterId(), state.offset() + records.size(), after.highestId()));

@@ -8,7 +8,6 @@ import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.schemas.rest.Outcome;
 import io.barnabas.schemas.rest.RestException;
-import io.barnabas.schemas.rest.RestRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -38,7 +37,7 @@ public final class WriteForwarder implements AutoCloseable {
   /**
    * Makes one attempt, and waits for it. Throws a {@link RestException} if it is not carried out.
    */
-  public Outcome write(RestRequest request) {
+  public Outcome write(SchemaWrite write) {
     Optional<SchemasTopic> topic = SchemasTopic.in(node.image());
     if (topic.isEmpty()) {
       creator.begin(SchemasTopic.NAME);
@@ -49,8 +48,8 @@ public final class WriteForwarder implements AutoCloseable {
       throw TopicClient.unavailable("it has no leader");
     }
     return (leader == node.live().atStart().nodeId()
-            ? local.submit(request).join()
-            : send(leader, new SchemaWrite(request)))
+            ? local.submit(write).join()
+            : send(leader, write))
         .outcome();
   }
 

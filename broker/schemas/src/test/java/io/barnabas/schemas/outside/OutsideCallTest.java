@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.Access;
 import io.barnabas.reports.schemas.SchemaRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +34,7 @@ class OutsideCallTest {
   private final KnownReferences known = new KnownReferences();
 
   private String getWithAclForOrders(String path) {
-    Access access = (_, _, topic) -> topic.equals("orders");
+    Access access = describing("orders");
     OutsideCall.Sender registry =
         (sent, _, _) -> Objects.requireNonNull(RESPONSES.get(sent), sent).replace('\'', '"');
     return new OutsideCall(registry, known, KafkaPrincipal.ANONYMOUS, access, 0)
@@ -47,5 +50,50 @@ class OutsideCallTest {
     assertThatThrownBy(() -> getWithAclForOrders("/subjects/money/versions/1"))
         .isInstanceOf(Refusal.class);
     assertThat(getWithAclForOrders(GUID)).contains("money");
+  }
+
+  private static Access describing(String topic) {
+    return new Access() {
+      @Override
+      public boolean allows(AclOperation operation, ResourceType type, String name) {
+        return name.equals(topic);
+      }
+
+      @Override
+      public boolean allowsSome(AclOperation operation, ResourceType type) {
+        return true;
+      }
+    };
+  }
+
+  private String get(OutsideCall.Sender registry, Access access, String path) {
+    return new OutsideCall(registry, known, KafkaPrincipal.ANONYMOUS, access, 0)
+        .respond(new SchemaRequest("GET", path, ""));
+  }
+
+  @Test
+  void aUserWithoutAnyAclCausesNoRequest() {
+    OutsideCall.Sender registry =
+        (path, _, _) -> {
+          throw new AssertionError(path);
+        };
+    Access none = (_, _, _) -> false;
+    assertThat(get(registry, none, "/subjects?offset=0&limit=9")).isEqualTo("[]");
+    for (String path : List.of("/config", "/schemas/ids/1", GUID)) {
+      assertThatThrownBy(() -> get(registry, none, path)).hasMessageContaining("needs an ACL");
+    }
+  }
+
+  @Test
+  void theRegistrysAddressIsShownOnlyWithDescribeOnTheCluster() {
+    OutsideCall.Sender down =
+        (_, _, _) -> {
+          throw new Refusal(503, "http://inner: down");
+        };
+    assertThatThrownBy(() -> get(down, describing("orders"), "/config"))
+        .isInstanceOf(Refusal.class)
+        .hasMessageNotContaining("inner");
+    assertThatThrownBy(() -> get(down, describing("kafka-cluster"), "/config"))
+        .hasMessageContaining("inner");
   }
 }

@@ -224,6 +224,12 @@ public final class AclAdmission implements Admission {
     }
 
     @Override
+    public boolean denies(AclOperation operation, ResourceType type, String name) {
+      Verdict verdict = verdict(operation, type, name);
+      return enforces && !verdict.isAllowed() && verdict.rule().isPresent();
+    }
+
+    @Override
     public boolean allowsSome(AclOperation operation, ResourceType type) {
       return !enforces || authorizer.allowsSome(security, subject(), operation, type);
     }

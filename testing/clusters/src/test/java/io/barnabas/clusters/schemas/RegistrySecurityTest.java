@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
@@ -52,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster's users, ACLs and audit at the registry. */
 class RegistrySecurityTest {
-  private static final Map<String, String> SECURED =
+  static final Map<String, String> SECURED =
       Rest.on(
           Map.of(
               "barnabas.audit.topic", "audit",
@@ -68,23 +69,30 @@ class RegistrySecurityTest {
                   "org.apache.kafka.common.security.plain.PlainLoginModule required"
                       + " user_bob=\"b\";"));
 
-  private static Rest as(Rest rest, String pair) {
+  static Rest as(Rest rest, String pair) {
     return rest.with(
         "Authorization: Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8)));
   }
 
-  private static void allowBob(SimulatedCluster cluster, AclOperation operation) throws Exception {
+  static void allowBob(SimulatedCluster cluster, AclOperation operation) throws Exception {
     allowBob(cluster, operation, "orders");
   }
 
   private static void allowBob(SimulatedCluster cluster, AclOperation operation, String topic)
+      throws Exception {
+    addAcl(cluster, AclPermissionType.ALLOW, operation, topic);
+  }
+
+  private static void addAcl(
+      SimulatedCluster cluster, AclPermissionType permission, AclOperation operation, String topic)
       throws Exception {
     CreateAclsRequestData request = Requests.allowing("User:bob", operation);
     request
         .creations()
         .getFirst()
         .setResourceType(ResourceType.TOPIC.code())
-        .setResourceName(topic);
+        .setResourceName(topic)
+        .setPermissionType(permission.code());
     try (TestClient admin = cluster.peer(1)) {
       assertThat(
               admin
@@ -206,6 +214,54 @@ class RegistrySecurityTest {
         });
   }
 
+  @Test
+  void aNewReferenceNeedsMoreThanDescribe() {
+    String reference = "'references':[{'name':'R','subject':'money','version':1}]";
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SECURED,
+        cluster -> {
+          Rest ann = as(new Rest(cluster, 1), "ann:a");
+          Rest bob = as(new Rest(cluster, 1), "bob:b");
+          ann.register("money", record("x"));
+          allowBob(cluster, AclOperation.WRITE);
+          allowBob(cluster, AclOperation.DESCRIBE, "money");
+          assertThat(
+                  bob.refused(40301, "POST /subjects/orders/versions", schema("'int'", reference)))
+              .contains("READ", "'money'");
+
+          // A subject that has the reference already can still get new versions.
+          ann.register("orders", "['R']", reference);
+          bob.register("orders", "['R','null']", reference);
+        });
+  }
+
+  @Test
+  void aDenyAclEndsReadsThroughReferences() {
+    String reference = "'references':[{'name':'R','subject':'money','version':1}]";
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SECURED,
+        cluster -> {
+          Rest ann = as(new Rest(cluster, 1), "ann:a");
+          Rest bob = as(new Rest(cluster, 1), "bob:b");
+          ann.register("money", record("x"));
+          allowBob(cluster, AclOperation.WRITE);
+          allowBob(cluster, AclOperation.READ, "money");
+          bob.register("orders", "['R']", reference);
+          bob.ok("GET /subjects/orders/versions/1?format=resolved");
+
+          addAcl(cluster, AclPermissionType.DENY, AclOperation.ALL, "money");
+          bob.refused(40301, "GET /subjects/money/versions/1");
+          bob.refused(40301, "GET /subjects/orders/versions/1?format=resolved");
+          bob.ok("GET /subjects/orders/versions/1");
+        });
+  }
+
   private static List<String> audit(SimulatedCluster cluster) throws Exception {
     try (TestClient client = cluster.peer(1)) {
       Uuid topic = cluster.newest().topicByName("audit").orElseThrow().id();
@@ -293,7 +349,8 @@ class RegistrySecurityTest {
                     new SaslAuthenticateRequestData().setAuthBytes("\0bob\0b".getBytes(UTF_8)),
                     SaslAuthenticateResponseData.class);
             assertThat(ask(bob, register).orElseThrow().status()).isEqualTo(403);
-            assertThat(ask(bob, new SchemaWrite(new RestRequest(register, true)))).isEmpty();
+            assertThat(ask(bob, new SchemaWrite(new RestRequest(register, true), Optional.empty())))
+                .isEmpty();
             assertThat(ask(admin, register).orElseThrow().body())
                 .startsWith("{\"id\":1,\"version\":1,");
           }
