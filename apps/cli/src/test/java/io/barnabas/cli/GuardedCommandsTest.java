@@ -1,6 +1,7 @@
 package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
@@ -9,7 +10,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +50,9 @@ class GuardedCommandsTest {
             "sasl.enabled.mechanisms", "SCRAM-SHA-256",
             "sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-256",
             "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config", JAAS.formatted("nodes"),
-            "initial.scram.users", "nodes=secret;root=secret;ann=secret;bob=secret;eve=secret",
+            "initial.scram.users",
+                "nodes=secret;root=secret;ann=secret;bob=secret;eve=secret"
+                    + ";gone=secret;self=secret",
             "super.users", "User:root;User:ann",
             "offsets.topic.num.partitions", "1");
     node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
@@ -94,5 +103,38 @@ class GuardedCommandsTest {
     assertThat(bob.errors(1, "topics delete t __consumer_offsets")).contains("--force");
     assertThat(bob.output("topics delete t __consumer_offsets --force"))
         .isEqualTo("Deleted t.\nDeleted __consumer_offsets.\n");
+  }
+
+  @Test
+  void otherToolsCannotDeleteThePasswordThatTheNodesUse() throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            "127.0.0.1:" + node.addresses().getFirst().getPort(),
+            "security.protocol",
+            "SASL_PLAINTEXT",
+            "sasl.mechanism",
+            "SCRAM-SHA-256",
+            "sasl.jaas.config",
+            JAAS.formatted("bob"));
+    try (Admin admin = Admin.create(settings)) {
+      var results =
+          admin
+              .alterUserScramCredentials(
+                  List.of(
+                      new UserScramCredentialDeletion("nodes", ScramMechanism.SCRAM_SHA_256),
+                      new UserScramCredentialDeletion("gone", ScramMechanism.SCRAM_SHA_256)))
+              .values();
+      assertThatThrownBy(() -> Objects.requireNonNull(results.get("nodes")).get())
+          .hasCauseInstanceOf(PolicyViolationException.class)
+          .hasMessageContaining("--force");
+      Objects.requireNonNull(results.get("gone")).get();
+    }
+  }
+
+  @Test
+  void aUserCanDeleteItselfWithForce() throws Exception {
+    assertThat(as("self").output("users delete self --force")).startsWith("Deleted self.");
+    assertThat(as("bob").output("users list")).doesNotContain("self");
   }
 }

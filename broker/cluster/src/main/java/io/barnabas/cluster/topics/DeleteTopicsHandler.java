@@ -5,7 +5,9 @@ import io.barnabas.api.Handler;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.topic.DeleteTopics;
 import io.barnabas.metadata.topic.DeleteTopics.Named;
 import io.barnabas.net.Access;
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
@@ -35,6 +38,9 @@ import org.apache.kafka.common.resource.ResourceType;
 final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   private static final int DISABLED_SINCE = 3;
   private static final int STRICT_SINCE = 5;
+
+  /** The client ID of {@code barnabas topics delete}, which needs --force for an internal topic. */
+  private static final String OWN_TOOL = "barnabas-cli";
 
   /** What the client's permissions make of a topic that it has named. */
   private enum Verdict {
@@ -81,7 +87,13 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     ClusterImage image = images.get();
     for (Named topic : topics) {
       switch (verdict(topic, image, call.access())) {
-        case ALLOWED -> allowed.add(topic);
+        case ALLOWED -> {
+          if (holdsNeededState(topic, image) && !call.clientId().equals(OWN_TOOL)) {
+            forbidden.add(protectedState(topic, image));
+          } else {
+            allowed.add(topic);
+          }
+        }
         case UNKNOWN -> unknown.add(topic);
         case FORBIDDEN -> forbidden.add(forbidden(topic, image, true));
         case HIDDEN -> forbidden.add(forbidden(topic, image, false));
@@ -141,6 +153,24 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     }
     boolean mayDelete = access.allows(AclOperation.DELETE, ResourceType.TOPIC, name.get());
     return mayDelete ? Verdict.ALLOWED : Verdict.FORBIDDEN;
+  }
+
+  /** A node replaces such a topic if an earlier release has created it like a client's. */
+  private static boolean holdsNeededState(Named topic, ClusterImage image) {
+    return switch (name(topic, image).filter(image.topicIds()::containsKey).orElse("")) {
+      case Topic.TRANSACTION_STATE_TOPIC_NAME -> !TransactionTopic.isInTheWay(image);
+      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> !ShareStateTopic.isInTheWay(image);
+      default -> false;
+    };
+  }
+
+  private static DeletableTopicResult protectedState(Named topic, ClusterImage image) {
+    return forbidden(topic, image, true)
+        .setErrorCode(Errors.POLICY_VIOLATION.code())
+        .setErrorMessage(
+            "Deleting this topic splits open transactions or loses the progress of share groups."
+                + " To do it anyway, use 'barnabas topics delete --force' with its default"
+                + " client.id.");
   }
 
   private static Optional<String> name(Named topic, ClusterImage image) {

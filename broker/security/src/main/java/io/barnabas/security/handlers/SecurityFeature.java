@@ -44,7 +44,9 @@ public record SecurityFeature(
         Route.local(
             new DescribeUserScramCredentialsHandler(
                 controller::image, SecuritySettings.of(settings))),
-        Route.forwarded(new AlterUserScramCredentialsHandler(writer)).audited(auditor),
+        Route.forwarded(new AlterUserScramCredentialsHandler(writer))
+            .audited(auditor)
+            .onArrival(next -> new NodeUserInterceptor(SecuritySettings.of(settings), next)),
         gated(new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
         gated(
             new CreateDelegationTokenHandler(writer, world.randomness(), tokens),

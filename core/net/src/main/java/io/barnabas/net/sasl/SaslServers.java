@@ -70,6 +70,15 @@ public final class SaslServers {
         || !(mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512));
   }
 
+  /** Whether a user that has authenticated with SCRAM has no SCRAM credential left. */
+  public boolean isDeleted(String mechanism, String user) {
+    return (mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512))
+        && credentials.find(mechanism, user).isEmpty()
+        && credentials
+            .find(mechanism.equals(SCRAM_SHA_256) ? SCRAM_SHA_512 : SCRAM_SHA_256, user)
+            .isEmpty();
+  }
+
   /** Begins an authentication; empty if the mechanism is not enabled. */
   public Optional<SaslExchange> begin(String mechanism) {
     return settings.mechanisms().stream()

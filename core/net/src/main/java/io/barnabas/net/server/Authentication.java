@@ -125,6 +125,10 @@ final class Authentication {
       throw new MalformedRequestException(
           Cause.AUTHENTICATION_FAILED, "its delegation token has ended");
     }
+    KafkaPrincipal user = principal;
+    if (user != null && delegation.isEmpty() && servers.isDeleted(mechanism, user.getName())) {
+      throw new MalformedRequestException(Cause.AUTHENTICATION_FAILED, "its user was deleted");
+    }
   }
 
   /** Responds to a request of the authentication; false if this is another request. */

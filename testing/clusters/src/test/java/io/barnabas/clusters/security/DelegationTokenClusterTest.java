@@ -22,6 +22,8 @@ import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
 import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
@@ -403,6 +405,38 @@ class DelegationTokenClusterTest {
             assertThat(describe(alice).errorCode()).isZero();
             assertThat(Errors.forCode(create(alice).errorCode()))
                 .isEqualTo(Errors.DELEGATION_TOKEN_AUTH_DISABLED);
+          }
+        });
+  }
+
+  @Test
+  void aDeletedUserLosesItsConnectionsAndGetsNoFurtherToken() {
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SETTINGS,
+        cluster -> {
+          try (TestClient alice = connect(cluster, 1, ALICE);
+              TestClient admin = cluster.peer(1)) {
+            assertThat(create(alice).errorCode()).isZero();
+            for (byte mechanism = 1; mechanism <= 2; mechanism++) {
+              var request = new AlterUserScramCredentialsRequestData();
+              request
+                  .deletions()
+                  .add(
+                      new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()
+                          .setName("alice")
+                          .setMechanism(mechanism));
+              var _ =
+                  admin.call(
+                      ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                      0,
+                      request,
+                      AlterUserScramCredentialsResponseData.class);
+            }
+            assertThat(cluster.newest().security().scramCredentials()).isEmpty();
+            assertThatThrownBy(() -> create(alice)).isInstanceOf(IOException.class);
           }
         });
   }
