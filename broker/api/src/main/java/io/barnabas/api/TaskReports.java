@@ -1,21 +1,33 @@
 package io.barnabas.api;
 
+import io.barnabas.net.Access;
 import io.barnabas.reports.node.TasksReport;
 import io.barnabas.world.Printable;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.tasks.TaskStatus;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
-/** Turns the outcomes of a node's background tasks into their report. */
+/**
+ * Turns the outcomes of a node's background tasks into their report. Names of groups and partitions
+ * that the client may not describe are hidden.
+ */
 public final class TaskReports {
+  private static final String HIDDEN = "(hidden)";
+
+  /** The name of a partition, which failures also quote as a part of a file's path. */
+  private static final Pattern PARTITION = Pattern.compile("(?<![\\w.-])([\\w.-]+)(-\\d+)\\b");
+
   private TaskReports() {}
 
-  public static TasksReport of(TaskBoard board, boolean keepsKafkaFiles) {
+  public static TasksReport of(TaskBoard board, boolean keepsKafkaFiles, Access access) {
     return new TasksReport(
-        board.outcomes().stream().map(TaskReports::of).toList(), keepsKafkaFiles);
+        board.outcomes().stream().map(each -> of(each, access)).toList(), keepsKafkaFiles);
   }
 
-  private static TasksReport.Task of(TaskStatus.Outcomes outcomes) {
+  private static TasksReport.Task of(TaskStatus.Outcomes outcomes, Access access) {
     BackgroundTask task = outcomes.task();
     return new TasksReport.Task(
         task.name(),
@@ -24,14 +36,28 @@ public final class TaskReports {
         task.remedy(),
         outcomes.successAgeMs(),
         outcomes.failedAttempts(),
-        outcomes.failures().stream().map(TaskReports::of).toList());
+        outcomes.failures().stream().map(each -> of(task, each, access)).toList());
   }
 
-  private static TasksReport.Failure of(TaskStatus.Failure failure) {
+  private static TasksReport.Failure of(
+      BackgroundTask task, TaskStatus.Failure failure, Access access) {
+    boolean isOfHiddenGroup =
+        task == BackgroundTask.SHARE_STATE_CHANGES
+            && !access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, failure.subject());
     return new TasksReport.Failure(
-        Printable.line(failure.subject()),
-        Printable.line(failure.reason()),
+        isOfHiddenGroup ? HIDDEN : shown(failure.subject(), access),
+        isOfHiddenGroup
+            ? "The reason needs DESCRIBE on the group."
+            : shown(failure.reason(), access),
         failure.ageMs(),
         failure.hasLasted());
+  }
+
+  private static String shown(String text, Access access) {
+    return Printable.line(
+        PARTITION
+            .matcher(text)
+            .replaceAll(
+                found -> AccessChecks.showsTopic(access, found.group(1)) ? "$0" : HIDDEN + "$2"));
   }
 }

@@ -89,10 +89,11 @@ public final class DiagnosticsFeature implements Feature {
         Operation.of(
             TasksQuery.class,
             DESCRIBE_CLUSTER,
-            (_, _) ->
+            (_, call) ->
                 TaskReports.of(
                     world.tasks(),
-                    storage.directories().all().stream().anyMatch(LogDirectory::keepsKafkaFiles))),
+                    storage.directories().all().stream().anyMatch(LogDirectory::keepsKafkaFiles),
+                    call.access())),
         Operation.of(SamplesQuery.class, DESCRIBE_CLUSTER, (query, _) -> lastHour.report(query)),
         latency.operation());
   }

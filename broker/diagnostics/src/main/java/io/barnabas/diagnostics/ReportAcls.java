@@ -1,9 +1,9 @@
 package io.barnabas.diagnostics;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.net.Access;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The ACL checks of the reports. */
@@ -17,6 +17,6 @@ final class ReportAcls {
   }
 
   static boolean showsCluster(Access access) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    return AccessChecks.showsCluster(access);
   }
 }

@@ -42,10 +42,11 @@ final class MirrorChanges implements Auditor {
     return switch (asked) {
       case MirrorRequest.Create(Mirror mirror) ->
           Stream.of(
-              " of the topics %s at %s"
+              " of the topics %s at %s, %s its ACLs and quotas"
                   .formatted(
                       Change.shortened(mirror.topics()),
-                      Change.shortened(mirror.source().bootstrapServers())));
+                      Change.shortened(mirror.source().bootstrapServers()),
+                      mirror.copiesAccess() ? "with" : "without"));
       case MirrorRequest.Update update ->
           Stream.of(
                   update.bootstrapServers().map(servers -> ": source " + Change.shortened(servers)),

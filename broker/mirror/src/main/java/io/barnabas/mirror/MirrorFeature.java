@@ -4,6 +4,7 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.Operation;
 import io.barnabas.api.OperationAcl;
+import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
 import io.barnabas.mirror.commands.MirrorRequest;
@@ -42,7 +43,8 @@ public final class MirrorFeature implements Feature {
       LiveSettings live,
       Controller controller,
       Replicas replicas,
-      InternalClient client) {
+      InternalClient client,
+      AuditLog audit) {
     this.world = world;
     this.controller = controller;
     SourceResources sources = new SourceResources(world, live.atStart());
@@ -54,6 +56,7 @@ public final class MirrorFeature implements Feature {
             live,
             controller,
             client,
+            audit,
             sources,
             query -> reports.partitions(query, Access.UNLIMITED));
   }

@@ -24,7 +24,8 @@ class MirrorChangesTest {
             "m", Optional.empty(), Optional.of(settings), Optional.empty(), Optional.empty());
 
     assertThat(audited(new MirrorRequest.Create(mirror)))
-        .containsExactly("created the mirror m of the topics .* at n1:9092");
+        .containsExactly(
+            "created the mirror m of the topics .* at n1:9092, with its ACLs and quotas");
     assertThat(audited(update))
         .containsExactly("changed settings of the mirror m: client settings");
     assertThat(update + " " + MirrorChange.of(mirror).record()).doesNotContain("secret");

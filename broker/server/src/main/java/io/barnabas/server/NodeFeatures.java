@@ -34,6 +34,7 @@ import io.barnabas.mirror.MirrorFeature;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.queues.QueuesFeature;
 import io.barnabas.queues.group.ShareGroupExtension;
+import io.barnabas.queues.group.ShareGroupTopics;
 import io.barnabas.queues.group.ShareGroups;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateFeature;
@@ -103,7 +104,7 @@ record NodeFeatures(
     TieringFeature tiering =
         new TieringFeature(
             world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
-    MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client);
+    MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client, audit);
     var schemas = new SchemasFeature(world, settings, images, registry(client, lifecycle));
     List<Feature> features =
         List.of(
@@ -113,7 +114,7 @@ record NodeFeatures(
             new PartitionsFeature(world, settings, controller, writer, replicaEnds()),
             new ElectionReports(nodeId, images, replicas, replicaEnds()),
             new LogDirsFeature(world.disk(), live, images, replicas, directories),
-            new ConfigsFeature(live, images, writer, settings::hasTlsValue),
+            configs(writer, client, lifecycle),
             new QuorumFeature(world, settings, controller, members),
             new TelemetryFeature(world, settings, images, watch.clientMetrics()),
             security.feature(controller, writer, audit),
@@ -158,6 +159,14 @@ record NodeFeatures(
 
   private Optional<ReplicaEndOffsets> replicaEnds() {
     return members.map(MembershipRequests::replicas);
+  }
+
+  private ConfigsFeature configs(
+      MetadataWriter writer, InternalClient client, Lifecycle lifecycle) {
+    ShareGroupTopics topics = new ShareGroupTopics(controller::image, client);
+    lifecycle.add("The look-ups of share groups' topics", topics);
+    return new ConfigsFeature(
+        live, controller::image, writer, live.atStart()::hasTlsValue, topics::of);
   }
 
   private Optional<SchemaRegistry> registry(InternalClient client, Lifecycle lifecycle)

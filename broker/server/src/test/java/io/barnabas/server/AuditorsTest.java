@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -107,7 +108,12 @@ class AuditorsTest {
                   node.controller(),
                   node.client(),
                   _ -> Optional.empty()),
-              new ConfigsFeature(node.settings(), node::image, node.writer(), (_, _) -> false),
+              new ConfigsFeature(
+                  node.settings(),
+                  node::image,
+                  node.writer(),
+                  (_, _) -> false,
+                  _ -> CompletableFuture.completedFuture(Set.of())),
               new GroupsFeature(
                   node.world(),
                   node.settings().atStart(),

@@ -88,11 +88,15 @@ public final class TieringFeature implements Feature {
   }
 
   private TieringReport report(TieringQuery query, Call call) {
+    // The store's errors may name its address, its bucket and the nodes' files.
+    boolean showsErrors = AccessChecks.showsCluster(call.access());
     List<TieredPartition> all =
         storage.stream()
             .flatMap(each -> each.partitions().stream())
             .filter(each -> query.topic().map(each.topic()::equals).orElse(true))
             .filter(each -> AccessChecks.showsTopic(call.access(), each.topic()))
+            .map(each ->
+                showsErrors ? each : each.withReason("The reason needs DESCRIBE on the cluster."))
             .sorted(Comparator.comparing(each -> each.failure().isEmpty()))
             .toList();
     List<TieredPartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);

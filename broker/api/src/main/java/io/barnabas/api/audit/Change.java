@@ -1,7 +1,12 @@
 package io.barnabas.api.audit;
 
 import io.barnabas.world.Printable;
+import java.util.Objects;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /**
  * One change that a client asked for, with its outcome.
@@ -93,6 +98,23 @@ public record Change(Deed deed, String what, String detail, Errors error) {
 
   public static String partition(String topic, int number) {
     return "partition " + shortened(topic) + "-" + number;
+  }
+
+  /** Such as "ACL ALLOW User:bob READ PREFIXED TOPIC orders from 10.0.0.7". */
+  public static String acl(AclBindingFilter acl) {
+    ResourcePatternFilter pattern = acl.patternFilter();
+    AccessControlEntryFilter entry = acl.entryFilter();
+    return "ACL %s %s %s %s%s %s%s"
+        .formatted(
+            entry.permissionType(),
+            Objects.requireNonNullElse(entry.principal(), "ANY"),
+            entry.operation(),
+            pattern.patternType() == PatternType.LITERAL ? "" : pattern.patternType() + " ",
+            pattern.resourceType(),
+            Objects.requireNonNullElse(pattern.name(), "ANY"),
+            "*".equals(entry.host())
+                ? ""
+                : " from " + Objects.requireNonNullElse(entry.host(), "ANY"));
   }
 
   /** Truncates a client's text that is copied for each partition. No topic has a longer name. */

@@ -6,19 +6,28 @@ import io.barnabas.cluster.configs.AlteredConfigs.Response;
 import io.barnabas.cluster.configs.alteration.AlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Call;
 import io.barnabas.settings.LiveSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Changes settings through the controller, for both APIs that do so. */
-record ConfigWriter(Supplier<ClusterImage> images, MetadataWriter writer, LiveSettings settings) {
+record ConfigWriter(
+    Supplier<ClusterImage> images,
+    MetadataWriter writer,
+    LiveSettings settings,
+    Function<String, CompletableFuture<Set<String>>> topicsOfGroup) {
   /**
    * Makes the changes that the client may make, and responds when they are in effect on this node.
    *
@@ -31,23 +40,44 @@ record ConfigWriter(Supplier<ClusterImage> images, MetadataWriter writer, LiveSe
       Call call,
       Function<List<Response>, ApiMessage> response) {
     List<Response> forbidden = new ArrayList<>();
-    List<AlteredConfigs> asked = AlteredConfigs.allowed(resources, call.access(), forbidden);
+    List<AlteredConfigs> allowed = AlteredConfigs.allowed(resources, call.access(), forbidden);
+    Futures.respond(
+        call,
+        new DeadLetterAcls(images.get(), call.access(), topicsOfGroup)
+            .refusals(allowed, replacesAll)
+            .thenCompose(refusals -> {
+              forbidden.addAll(refusals);
+              Set<String> groups =
+                  refusals.stream().map(Response::name).collect(Collectors.toSet());
+              List<AlteredConfigs> asked =
+                  allowed.stream()
+                      .filter(one ->
+                          one.resource().type() != ConfigResource.Type.GROUP
+                              || !groups.contains(one.name()))
+                      .toList();
+              return submit(asked, replacesAll, validateOnly);
+            })
+            .thenApply(others ->
+                response.apply(Stream.concat(others.stream(), forbidden.stream()).toList())));
+  }
+
+  private CompletableFuture<List<Response>> submit(
+      List<AlteredConfigs> asked, boolean replacesAll, boolean validateOnly) {
     var changes = asked.stream().map(AlteredConfigs::change).toList();
     var defaults = settings.topicDefaults(images.get());
     var ofBrokers = settings.atStart().catalog().ofBrokers();
     GroupBounds bounds = settings.atStart().part(GroupBounds.class);
-    Function<List<Response>, ApiMessage> withForbidden =
-        others -> response.apply(Stream.concat(others.stream(), forbidden.stream()).toList());
-    Futures.respond(
-        call,
-        writer.submitAndReconcile(
+    return writer
+        .submitAndReconcile(
             replacesAll
                 ? new AlterConfigs(changes, validateOnly, defaults, ofBrokers, bounds)
                 : new IncrementalAlterConfigs(changes, validateOnly, defaults, ofBrokers, bounds),
             validateOnly,
             ResourceResult::error,
-            MetadataWriter.DEFAULT_TIMEOUT_MS),
-        results -> withForbidden.apply(AlteredConfigs.responses(asked, results)),
-        error -> withForbidden.apply(AlteredConfigs.responses(asked, error)));
+            MetadataWriter.DEFAULT_TIMEOUT_MS)
+        .handle((results, failure) ->
+            failure == null
+                ? AlteredConfigs.responses(asked, results)
+                : AlteredConfigs.responses(asked, FutureFailures.error(failure)));
   }
 }

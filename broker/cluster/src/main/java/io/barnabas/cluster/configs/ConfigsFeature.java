@@ -8,7 +8,10 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.settings.LiveSettings;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 
@@ -16,17 +19,19 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
  * Describes and changes settings, the levels of loggers and client quotas.
  *
  * @param hasTlsValue whether a TLS setting of this node already has a value
+ * @param topicsOfShareGroup asks the coordinator for the topics that a share group reads
  */
 public record ConfigsFeature(
     LiveSettings settings,
     Supplier<ClusterImage> images,
     MetadataWriter writer,
-    BiPredicate<String, String> hasTlsValue)
+    BiPredicate<String, String> hasTlsValue,
+    Function<String, CompletableFuture<Set<String>>> topicsOfShareGroup)
     implements Feature {
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new SettingChanges(images, settings.atStart());
-    ConfigWriter configs = new ConfigWriter(images, writer, settings);
+    ConfigWriter configs = new ConfigWriter(images, writer, settings, topicsOfShareGroup);
     return List.of(
         Route.local(new DescribeConfigsHandler(images, settings)),
         Route.local(new ListConfigResourcesHandler(images)),

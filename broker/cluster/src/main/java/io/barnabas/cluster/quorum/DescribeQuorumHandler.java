@@ -75,7 +75,8 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
       // A node that is only a controller serves no queries.
       TaggedField.CONTROLLER_TASKS.put(
-          response, Json.bytesOf(TaskReports.of(tasks, /* keepsKafkaFiles= */ false)));
+          response,
+          Json.bytesOf(TaskReports.of(tasks, /* keepsKafkaFiles= */ false, call.access())));
     }
     call.respond(response);
   }

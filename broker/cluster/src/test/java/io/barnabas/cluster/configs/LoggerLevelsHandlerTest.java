@@ -11,7 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
@@ -52,7 +54,11 @@ class LoggerLevelsHandlerTest {
     LoggerLevelsHandler handler =
         new LoggerLevelsHandler(
             new IncrementalAlterConfigsHandler(
-                new ConfigWriter(node::image, node.writer(), node.settings())),
+                new ConfigWriter(
+                    node::image,
+                    node.writer(),
+                    node.settings(),
+                    _ -> CompletableFuture.completedFuture(Set.of()))),
             1,
             levels);
     Map<Byte, Errors> errors = new TreeMap<>();

@@ -11,6 +11,8 @@ import io.barnabas.settings.Declarations;
 import io.barnabas.settings.SettingCatalog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -54,7 +56,12 @@ class ControlHandlersTest {
                   node::image,
                   node.writer(),
                   node.quotas()),
-              new ConfigsFeature(node.settings(), node::image, node.writer(), (_, _) -> false));
+              new ConfigsFeature(
+                  node.settings(),
+                  node::image,
+                  node.writer(),
+                  (_, _) -> false,
+                  _ -> CompletableFuture.completedFuture(Set.of())));
           body.run(node);
         });
   }

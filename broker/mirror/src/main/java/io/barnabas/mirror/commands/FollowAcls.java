@@ -83,7 +83,8 @@ public record FollowAcls(
     return owner.hash();
   }
 
-  private static Note note(AclBinding acl, String why) {
+  /** Tells the operator why an ACL of the source is not copied. */
+  public static Note note(AclBinding acl, String why) {
     String subject =
         "%s %s %s on %s %s"
             .formatted(

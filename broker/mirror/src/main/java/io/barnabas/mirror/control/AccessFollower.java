@@ -7,11 +7,16 @@ import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.mirror.commands.FollowAcls;
 import io.barnabas.mirror.commands.FollowQuotas;
+import io.barnabas.mirror.commands.MirrorRules;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -80,13 +85,57 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
     } catch (IllegalArgumentException e) {
       throw new IOException("The source lists an invalid ACL.", e);
     }
-    List<AclBinding> wanted = acls.stream().filter(acl -> isWanted(acl.pattern())).toList();
+    List<AclBinding> wanted =
+        new ArrayList<>(acls.stream().filter(acl -> isWanted(acl.pattern())).toList());
+    if (followsAll) {
+      removeOverreaching(wanted, notes);
+    }
     Set<String> readOnly = readOnlyTopics();
     Predicate<ResourcePattern> scope =
         pattern -> followsAll || (namesOneTopic(pattern) && readOnly.contains(pattern.name()));
     target
         .decide(new FollowAcls(target.mirror().name(), wanted, scope, target::newId))
         .forEach(notes);
+  }
+
+  /**
+   * Leaves out each new ACL whose prefix or wildcard would grant access to a topic that the mirror
+   * does not select. An ACL that this cluster already has stays, so that its users keep working.
+   */
+  private void removeOverreaching(List<AclBinding> acls, Consumer<Note> notes) {
+    ClusterImage image = target.image();
+    Set<AclBinding> present = new HashSet<>(image.security().acls().values());
+    Set<Uuid> copies = target.topics().keySet();
+    NavigableSet<String> others = new TreeSet<>();
+    image
+        .topicIds()
+        .forEach((name, id) -> {
+          if (!copies.contains(id) && !source.selects(name) && !MirrorRules.isInternal(name)) {
+            others.add(name);
+          }
+        });
+    Predicate<AclBinding> overreaches = acl -> !present.contains(acl) && opensAny(acl, others);
+    acls.stream()
+        .filter(overreaches)
+        .forEach(acl ->
+            notes.accept(
+                FollowAcls.note(
+                    acl,
+                    "It also covers topics here that the mirror does not select. If that is"
+                        + " intended, create it here.")));
+    acls.removeIf(overreaches);
+  }
+
+  private static boolean opensAny(AclBinding acl, NavigableSet<String> topics) {
+    ResourcePattern pattern = acl.pattern();
+    if (acl.entry().permissionType() != AclPermissionType.ALLOW
+        || pattern.resourceType() != ResourceType.TOPIC
+        || namesOneTopic(pattern)) {
+      return false;
+    }
+    String prefix = pattern.patternType() == PatternType.PREFIXED ? pattern.name() : "";
+    String first = topics.ceiling(prefix);
+    return first != null && first.startsWith(prefix);
   }
 
   Set<String> readOnlyTopics() {

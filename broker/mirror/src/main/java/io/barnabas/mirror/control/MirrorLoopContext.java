@@ -1,5 +1,6 @@
 package io.barnabas.mirror.control;
 
+import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
 import io.barnabas.mirror.source.SourceResources;
@@ -18,6 +19,7 @@ public record MirrorLoopContext(
     LiveSettings live,
     Controller controller,
     InternalClient client,
+    AuditLog audit,
     SourceResources sources,
     Function<MirrorPartitionsQuery, MirrorPartitionsQuery.Page> led) {
   int nodeId() {

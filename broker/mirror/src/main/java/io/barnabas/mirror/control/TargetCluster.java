@@ -1,6 +1,7 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
@@ -16,10 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This cluster, as one mirror's loop reads and changes it. Calls block, and fail with a sentence
@@ -33,6 +38,7 @@ final class TargetCluster implements AutoCloseable {
   private final Mirror mirror;
   private final int term;
   private final Signal signal;
+  private final MirrorAudit audit;
   private final InternalClient.Brokers brokers;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -41,6 +47,7 @@ final class TargetCluster implements AutoCloseable {
     this.mirror = mirror;
     term = node.controller().leadership().epoch();
     signal = new Signal(node.world());
+    audit = new MirrorAudit(node.audit(), mirror.name());
     brokers = node.client().toBrokers("barnabas-mirror-", PeerLimits.forControl());
   }
 
@@ -114,14 +121,26 @@ final class TargetCluster implements AutoCloseable {
     if (trial.records().isEmpty()) {
       return trial.response();
     }
-    return await(
+    AtomicReference<Consumer<Errors>> auditing = new AtomicReference<>(_ -> {});
+    CompletableFuture<A> committed =
         node.controller()
             .submit((image, nowMs) -> {
               if (!isCurrentIn(image)) {
                 throw new NotControllerException("Another loop follows the mirror now.");
               }
-              return command.decide(image, nowMs);
-            }));
+              Decision<A> decision = command.decide(image, nowMs);
+              auditing.set(outcome -> audit.record(image, decision.records(), outcome));
+              return decision;
+            });
+    // The outcome is audited even if the loop has stopped waiting for it.
+    var _ = committed.whenComplete((_, failure) -> auditing.get().accept(outcome(failure)));
+    return await(committed);
+  }
+
+  /** A controller that has lost its role may have replicated the records before. */
+  private static Errors outcome(@Nullable Throwable failure) {
+    Errors error = failure == null ? Errors.NONE : FutureFailures.error(failure);
+    return error == Errors.NOT_CONTROLLER ? Errors.REQUEST_TIMED_OUT : error;
   }
 
   <R extends ApiMessage> R call(int broker, Class<R> response, int version, ApiMessage request)

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -23,8 +25,8 @@ import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterRe
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /** Lists changed passwords and ACLs for the audit. */
 final class SecurityChanges implements Auditor {
@@ -94,21 +96,17 @@ final class SecurityChanges implements Auditor {
             filter.permissionType()));
   }
 
-  /** Such as "ACL ALLOW User:bob READ PREFIXED TOPIC orders from 10.0.0.7". */
   private static String acl(Acls.Pattern pattern, Acls.Entry entry) {
-    PatternType kind = PatternType.fromCode(pattern.patternType());
-    return "ACL %s %s %s %s%s %s%s"
-        .formatted(
-            AclPermissionType.fromCode(entry.permissionType()),
-            any(entry.principal()),
-            AclOperation.fromCode(entry.operation()),
-            kind == PatternType.LITERAL ? "" : kind + " ",
-            ResourceType.fromCode(pattern.resourceType()),
-            any(pattern.name()),
-            "*".equals(entry.host()) ? "" : " from " + any(entry.host()));
-  }
-
-  private static String any(@Nullable String text) {
-    return text == null ? "ANY" : text;
+    return Change.acl(
+        new AclBindingFilter(
+            new ResourcePatternFilter(
+                ResourceType.fromCode(pattern.resourceType()),
+                pattern.name(),
+                PatternType.fromCode(pattern.patternType())),
+            new AccessControlEntryFilter(
+                entry.principal(),
+                entry.host(),
+                AclOperation.fromCode(entry.operation()),
+                AclPermissionType.fromCode(entry.permissionType()))));
   }
 }

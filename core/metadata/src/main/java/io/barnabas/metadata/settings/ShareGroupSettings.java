@@ -21,6 +21,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.internals.Topic;
 
 /** The names and definitions of those {@link GroupSettings} that share groups use. */
 public final class ShareGroupSettings {
@@ -69,6 +70,26 @@ public final class ShareGroupSettings {
           "The setting %s needs level %s of %s."
               .formatted(newer.get(), ReleaseLevels.SHARE_GROUPS, Features.RELEASE));
     }
+  }
+
+  /**
+   * Refuses a new dead letter topic whose name is invalid. A stored name is not checked, so that
+   * the group's other settings can still be changed.
+   *
+   * @throws InvalidConfigurationException if no topic can have the name
+   */
+  public static void checkChange(Map<String, String> before, Map<String, String> after) {
+    String topic = deadLetterTopic(after);
+    if (!topic.isEmpty() && !topic.equals(deadLetterTopic(before)) && !Topic.isValid(topic)) {
+      throw new InvalidConfigurationException(
+          "%s must have up to 249 ASCII letters, digits, '.', '_' and '-'."
+              .formatted(DEAD_LETTER_TOPIC));
+    }
+  }
+
+  /** The dead letter topic in a group's own settings; empty if the group has none. */
+  public static String deadLetterTopic(Map<String, String> own) {
+    return own.getOrDefault(DEAD_LETTER_TOPIC, "").trim();
   }
 
   /** Whether a topic with these settings has opted in to dead letters. */

@@ -38,4 +38,20 @@ public record TieredPartition(
   public static TieredPartition failing(String topic, int partition, Failure failure) {
     return new TieredPartition(topic, partition, -1, -1, -1, 0, 0, 0, 0, 0, Optional.of(failure));
   }
+
+  /** The same report with another reason for its failure, if it has one. */
+  public TieredPartition withReason(String reason) {
+    return new TieredPartition(
+        topic,
+        partition,
+        logStartOffset,
+        localStartOffset,
+        tieredEndOffset,
+        remoteBytes,
+        remoteSegments,
+        lagBytes,
+        lagSegments,
+        copyBytes,
+        failure.map(each -> new Failure(each.ageMs(), reason)));
+  }
 }

@@ -178,7 +178,12 @@ class ForwardingTest {
               new DiscoveryFeature(atStart, controller::image, replicas, client, Optional::of),
               new TopicsFeature(machine.randomness(), settings, controller::image, writer, quotas),
               new PartitionsFeature(machine, atStart, controller, writer, Optional.empty()),
-              new ConfigsFeature(settings, controller::image, writer, (_, _) -> false),
+              new ConfigsFeature(
+                  settings,
+                  controller::image,
+                  writer,
+                  (_, _) -> false,
+                  _ -> CompletableFuture.completedFuture(Set.of())),
               new QuorumFeature(machine, atStart, controller, Optional.empty()),
               new Stamping(id, auditedAt),
               new TransactionsFeature(

@@ -103,7 +103,7 @@ class AuditTopicTest {
             .errorCode());
   }
 
-  private static Errors delete(TestClient client, String topic) throws Exception {
+  static Errors delete(TestClient client, String topic) throws Exception {
     DeleteTopicsRequestData request =
         new DeleteTopicsRequestData()
             .setTimeoutMs(10_000)

@@ -96,6 +96,7 @@ final class ConfigAlteration {
     }
     target.validate(after, changed(before, after));
     ShareGroupSettings.checkLevel(image, after);
+    ShareGroupSettings.checkChange(before, after);
     if (change.resource().type() == ConfigResource.Type.TOPIC) {
       TieredTopicSettings.checkChange(
           image, change.resource().name(), before, after, targets.topicDefaults());

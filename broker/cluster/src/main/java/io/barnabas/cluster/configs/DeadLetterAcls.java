@@ -1,0 +1,138 @@
+package io.barnabas.cluster.configs;
+
+import io.barnabas.cluster.configs.AlteredConfigs.Response;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.settings.ShareGroupSettings;
+import io.barnabas.net.Access;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Checks the changes of a group's settings that make brokers copy its records. Brokers write dead
+ * letters with their own permissions, so the client must be allowed to do the same by itself. A
+ * setting that keeps its value, or that exposes fewer records, needs no further ACL.
+ *
+ * @param topicsOfGroup asks a share group's coordinator for the topics that the group reads
+ */
+record DeadLetterAcls(
+    ClusterImage image,
+    Access access,
+    Function<String, CompletableFuture<Set<String>>> topicsOfGroup) {
+
+  /**
+   * The refusals of the changes that the client may not make. Never fails.
+   *
+   * @param replacesAll whether a setting that is not named returns to its default
+   */
+  CompletableFuture<List<Response>> refusals(List<AlteredConfigs> asked, boolean replacesAll) {
+    List<Response> refusals = new ArrayList<>();
+    // The groups are checked one after the other, so one request cannot flood the coordinators.
+    CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
+    for (AlteredConfigs one : asked) {
+      if (one.resource().type() == ConfigResource.Type.GROUP) {
+        checked =
+            checked
+                .thenCompose(_ -> check(one, replacesAll))
+                .thenAccept(refusal -> refusal.ifPresent(refusals::add));
+      }
+    }
+    return checked.thenApply(_ -> refusals);
+  }
+
+  private CompletableFuture<Optional<Response>> check(AlteredConfigs group, boolean replacesAll) {
+    Map<String, String> before = image.configsOf(group.resource());
+    Map<String, String> after = new HashMap<>(replacesAll ? Map.of() : before);
+    // None of these settings is a list, so the controller refuses to append to them.
+    for (var op : group.ops()) {
+      if (op.type() == OpType.DELETE.id()) {
+        after.remove(op.name());
+      } else {
+        op.value().ifPresent(value -> after.put(op.name(), value));
+      }
+    }
+    String target = ShareGroupSettings.deadLetterTopic(after);
+    boolean isNewTarget = !target.equals(ShareGroupSettings.deadLetterTopic(before));
+    if (target.isEmpty() || !(isNewTarget || exposesMore(before, after))) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    if (!access.allows(AclOperation.READ, ResourceType.GROUP, group.name())) {
+      return CompletableFuture.completedFuture(
+          refusal(
+              group,
+              Errors.GROUP_AUTHORIZATION_FAILED,
+              "Dead letters expose the group's records, so this change needs READ on the group."));
+    }
+    if (isNewTarget && !access.allows(AclOperation.WRITE, ResourceType.TOPIC, target)) {
+      return CompletableFuture.completedFuture(
+          refusal(
+              group,
+              Errors.TOPIC_AUTHORIZATION_FAILED,
+              "Naming a dead letter topic needs WRITE on that topic."));
+    }
+    return checkSources(group);
+  }
+
+  private CompletableFuture<Optional<Response>> checkSources(AlteredConfigs group) {
+    if (image.topicIds().keySet().stream()
+        .allMatch(topic -> access.shows(AclOperation.READ, ResourceType.TOPIC, topic))) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return topicsOfGroup
+        .apply(group.name())
+        .handle((topics, failure) -> {
+          if (failure != null) {
+            return refusal(
+                group,
+                Errors.COORDINATOR_NOT_AVAILABLE,
+                "The group's topics, on which this change needs READ, cannot be listed now. Try"
+                    + " again.");
+          }
+          return topics.stream()
+                  .allMatch(it -> access.allows(AclOperation.READ, ResourceType.TOPIC, it))
+              ? Optional.empty()
+              : refusal(
+                  group,
+                  Errors.TOPIC_AUTHORIZATION_FAILED,
+                  "Dead letters expose the group's records, so this change needs READ on all"
+                      + " topics that the group reads.");
+        });
+  }
+
+  /** A time to live turns records into dead letters that no consumer has refused. */
+  private static boolean exposesMore(Map<String, String> before, Map<String, String> after) {
+    return (copies(after) && !copies(before))
+        || (!ttl(after).equals(ttl(before)) && !isLonger(ttl(after), ttl(before)));
+  }
+
+  private static boolean copies(Map<String, String> own) {
+    return Boolean.parseBoolean(own.getOrDefault(ShareGroupSettings.COPY_RECORD, "").trim());
+  }
+
+  private static String ttl(Map<String, String> own) {
+    return own.getOrDefault(ShareGroupSettings.TTL_MS, "0").trim();
+  }
+
+  /** Zero means that records never expire. Any spelling but plain digits counts as shorter. */
+  private static boolean isLonger(String ttlMs, String thanMs) {
+    String positive = "[1-9][0-9]{0,17}";
+    return ttlMs.equals("0")
+        || (ttlMs.matches(positive)
+            && thanMs.matches(positive)
+            && Long.parseLong(ttlMs) > Long.parseLong(thanMs));
+  }
+
+  private static Optional<Response> refusal(AlteredConfigs group, Errors error, String message) {
+    return Optional.of(new Response(group.type(), group.name(), error, message));
+  }
+}
