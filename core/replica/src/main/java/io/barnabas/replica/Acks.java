@@ -2,7 +2,7 @@ package io.barnabas.replica;
 
 /** The condition under which a producer's request is acknowledged. */
 public enum Acks {
-  /** No condition (acks=0). */
+  /** The producer expects no response (acks=0). */
   NONE,
   /** The records are on the leader's disk (acks=1). */
   LEADER,

@@ -3,7 +3,10 @@ package io.barnabas.replica;
 import io.barnabas.log.partition.Appended;
 import org.apache.kafka.common.protocol.Errors;
 
-/** An append that is in the leader's log, with which a caller can wait for the acknowledgement. */
+/**
+ * A handle for an append that is in the leader's log but may not be durable yet. The caller uses it
+ * to wait for the acknowledgement.
+ */
 public final class AppendTicket {
   private final ReplicationState replication;
   private final Acks acks;
@@ -17,24 +20,27 @@ public final class AppendTicket {
     this.appended = appended;
   }
 
-  /** The position of the records in the log. */
+  /** Returns the offsets that the log has assigned to the appended records. */
   public Appended appended() {
     return appended;
   }
 
   /**
-   * Has other threads bring the records to the disk, and the followers fetch them. Only for a
-   * ticket from {@link Replica#appendPart}.
+   * Starts the flush of the appended records, and wakes the followers' waiting fetches. It does not
+   * wait for either. Only appends that were made without starting a flush need this, such as those
+   * of {@link Replica#appendPart}.
    */
   public void makeSafe() {
     replication.makeSafe();
   }
 
   /**
-   * Calls back once, when the append's condition ({@link Acks}) is met or never will be. The result
-   * is NONE, KAFKA_STORAGE_ERROR, NOT_LEADER_OR_FOLLOWER or NOT_ENOUGH_REPLICAS_AFTER_APPEND. The
-   * call comes at once on this thread, or later on another one in the order of offsets. The
-   * callback must not block.
+   * Calls the callback once, when the append has met its {@link Acks} condition or can no longer
+   * meet it. The result is NONE, KAFKA_STORAGE_ERROR, NOT_LEADER_OR_FOLLOWER or
+   * NOT_ENOUGH_REPLICAS_AFTER_APPEND.
+   *
+   * <p>The callback runs immediately on this thread, or later on another thread in the order of the
+   * offsets. It must not block.
    */
   public void whenAcknowledged(AppendListener callback) {
     switch (acks) {
@@ -44,7 +50,10 @@ public final class AppendTicket {
     }
   }
 
-  /** As {@link #whenAcknowledged} with acks=1: calls back when the leader's own disk is done. */
+  /**
+   * Calls the callback once, when the appended records are durable on the leader's own disk or when
+   * that has failed. It does not wait for followers, whatever the append's acks.
+   */
   public void whenFlushed(AppendListener callback) {
     replication.whenFlushed(appended.lastOffset() + 1, leaderEpoch, callback);
   }

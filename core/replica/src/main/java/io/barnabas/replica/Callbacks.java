@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Callbacks, collected under the replica's lock and run after its release. */
+/** Collects callbacks while the replica's lock is held, so that they can run after its release. */
 final class Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
@@ -35,7 +35,10 @@ final class Callbacks {
     collected.forEach(each -> run(id, each));
   }
 
-  /** Runs a callback. Its failure must not stop the others, or the thread that fsyncs files. */
+  /**
+   * Runs a callback and logs its exception. A failing callback must not stop the other callbacks,
+   * or the fsync thread that runs them.
+   */
   static void run(TopicIdPartition id, Runnable callback) {
     try {
       callback.run();

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * removed. Thread-safe.
  */
 public final class CompactedEnds {
-  /** Stands for a missing report. */
+  /** The value of an offset that a replica has not reported. */
   public static final long NONE = -1;
 
   private record Report(int leaderEpoch, long offset) {
@@ -41,19 +41,26 @@ public final class CompactedEnds {
     this.role = role;
   }
 
-  /** Takes the report of a follower whose log does not diverge from this leader's. */
+  /**
+   * Records the offset below which a follower has compacted its log. Call it only if the follower's
+   * log does not diverge from this leader's.
+   */
   public void takeFromFollower(int broker, int leaderEpoch, long offset) {
     ofFollowers.put(broker, new Report(leaderEpoch, offset));
   }
 
-  /** Takes the leader's {@link #ofOthers} for this node. */
+  /**
+   * Records, on a follower, the offset below which the leader says that all other replicas have
+   * compacted their logs.
+   */
   public void takeFromLeader(int leaderEpoch, long offset) {
     ofLeader = offset == NONE ? Report.MISSING : new Report(leaderEpoch, offset);
   }
 
   /**
-   * The offset below which all assigned replicas but one are known to be compacted, in the ISR or
-   * not. A follower knows that only for itself.
+   * Returns the offset below which all assigned replicas except the given broker's are known to be
+   * compacted, whether they are in the ISR or not. A follower knows this only if the broker is its
+   * own node, and otherwise returns 0.
    */
   public long ofOthers(int broker) {
     Role now = role.get();

@@ -3,15 +3,16 @@ package io.barnabas.replica;
 import java.util.OptionalInt;
 
 /**
- * A request for the records of one partition.
+ * The parameters for reading the records of one partition.
  *
  * @param fetchOffset the first offset to return
- * @param maxBytes the limit, which only a first batch may exceed, if {@code atLeastOneBatch}
- * @param currentLeaderEpoch the leader epoch that the reader knows, if it states one
- * @param lastFetchedEpoch the epoch of the reader's last record, if it states one
- * @param upTo the end of the readable range
- * @param leaderOnly whether only the leader may respond, not an in-sync follower
- * @param readerStart the start offset of the reader's own log; -1 if it has none
+ * @param maxBytes the size limit of the result
+ * @param atLeastOneBatch whether the first batch is returned even if it exceeds {@code maxBytes}
+ * @param currentLeaderEpoch the leader epoch that the reader knows, if it has sent one
+ * @param lastFetchedEpoch the leader epoch of the reader's last record, if it has sent one
+ * @param upTo the end of the range that the reader may read
+ * @param leaderOnly whether only the leader may respond, and not an in-sync follower
+ * @param readerStart the log start offset of a reader that is a follower; -1 for other readers
  */
 public record FetchSpec(
     long fetchOffset,

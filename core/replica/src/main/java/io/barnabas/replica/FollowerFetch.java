@@ -1,14 +1,14 @@
 package io.barnabas.replica;
 
 /**
- * The follower that sends a fetch.
+ * Identifies the follower that has sent a fetch request.
  *
- * @param broker the id of its node
- * @param brokerEpoch the broker epoch that it states, or {@link #NO_PROOF}
- * @param isNew whether the follower has just sent the request, so that all records below its offset
- *     are on its disk. Otherwise the leader repeats the read for a request that waits
+ * @param broker the follower's broker ID
+ * @param brokerEpoch the broker epoch in the request, or {@link #NO_PROOF}
+ * @param isNew true for the first read of a request, which proves that the follower has all records
+ *     below the fetch offset on disk; false when the leader repeats the read for a waiting request
  */
 public record FollowerFetch(int broker, long brokerEpoch, boolean isNew) {
-  /** Stands for the epoch of a follower that states none. */
+  /** The broker epoch of a follower whose request does not contain one. */
   public static final long NO_PROOF = -1;
 }

@@ -17,7 +17,10 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownLeaderEpochException;
 
-/** A leader's reads for its followers. They see only its local log. Thread-safe. */
+/**
+ * Serves the fetches of a leader's followers, and records their progress. Followers read only the
+ * local log, never tiered storage. Thread-safe.
+ */
 record FollowerReads(
     PartitionLog log,
     ReplicaContext context,
@@ -26,7 +29,10 @@ record FollowerReads(
     RemotePrefix prefix,
     ReplicaThrottle sending,
     RetentionHold retentionHold) {
-  /** As {@link Replica#read(FetchSpec, FollowerFetch)}. */
+  /**
+   * Reads records for a follower up to the log end offset, and records the follower's progress. The
+   * result has no records while a replication throttle applies to the follower.
+   */
   ReplicaRead read(Role.Leader leader, FetchSpec spec, FollowerFetch follower) {
     if (!leader.replicas().contains(follower.broker()) || follower.broker() == context.nodeId()) {
       String message = "The reader is not a replica of " + log.id().topicPartition();
@@ -47,8 +53,7 @@ record FollowerReads(
         LogBounds bounds = new LogBounds(spec.readerStart(), spec.fetchOffset());
         boolean sends = !held && read.records().sizeBytes() > 0;
         if (replication.fetched(follower, bounds, leader.leaderEpoch(), sends) && sends) {
-          // The follower did not accept the records that it was sent, perhaps because they are
-          // corrupt.
+          // The follower is fetching the same records again, perhaps because they are corrupt here.
           reads.verify(spec, read);
         }
       }
@@ -64,11 +69,14 @@ record FollowerReads(
   }
 
   /**
-   * A cleanly elected leader that lacks acknowledged records has lost them, although its own files
-   * may not show that: all of them may be an older copy. It gives way as long as that loses
-   * nothing, and the controller then elects a replica that has the records. If it has committed
-   * other records at those offsets since, the follower sets its own aside, and the status reports
-   * the loss.
+   * Reports this leader's log as corrupt if a follower proves that it lacks acknowledged records.
+   * The proof is a follower's high watermark above the offset at which the two logs diverge,
+   * without an unclean election that would explain it. The leader's own files may look intact,
+   * because all of them may be an older copy.
+   *
+   * <p>The controller then elects a replica that has the records. If this leader has already
+   * committed other records at those offsets, it stays the leader: the follower sets its own
+   * records aside, and the status reports the loss.
    */
   void checkAgainst(int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
     ClusterImage image = context.image().get();
@@ -89,7 +97,10 @@ record FollowerReads(
     }
   }
 
-  /** In-sync followers are never held back, because producers with acks=all wait for them. */
+  /**
+   * Whether a replication throttle withholds the records of this read from the follower. Followers
+   * in the ISR are never throttled, because producers with acks=all wait for them.
+   */
   private boolean isHeldBack(Role.Leader leader, FollowerFetch follower, ReplicaRead read) {
     if (sending.isExceeded() && !leader.isr().contains(follower.broker())) {
       return true;

@@ -3,25 +3,28 @@ package io.barnabas.replica;
 import java.util.Collection;
 
 /**
- * Whether this node refuses clients of all partitions that other in-sync replicas can lead, because
- * its disk is hung. The cluster elects other leaders then. But if the cluster metadata is on the
- * hung disk, this node only learns that when the disk responds, and until then its clients would
- * wait. Thread-safe.
+ * Makes a node with a hung disk refuse the clients of all partitions that another in-sync replica
+ * could lead. The controller elects other leaders for those partitions. If the metadata log is on
+ * the hung disk too, this node does not learn of the elections, and without the refusals its
+ * clients would keep waiting here. Thread-safe.
  */
 public final class HungDiskGuard {
   private final Collection<Replica> replicas;
   private volatile boolean asked;
 
   /**
-   * Refuses no clients at first.
+   * Creates a guard that refuses no clients yet.
    *
-   * @param replicas a live view of the open replicas
+   * @param replicas a live view of the node's open replicas
    */
   public HungDiskGuard(Collection<Replica> replicas) {
     this.replicas = replicas;
   }
 
-  /** Whether this node must refuse clients. */
+  /**
+   * Whether the node's disk is hung, so that its leaders must refuse clients where another replica
+   * could lead.
+   */
   boolean isAsked() {
     return asked;
   }
@@ -31,8 +34,9 @@ public final class HungDiskGuard {
   }
 
   /**
-   * Begins or ends the refusals. Refuses waiting clients at once. A replica that itself waits for
-   * the disk is skipped until the next call.
+   * Begins or ends refusing clients. When it begins, requests that are already waiting are refused
+   * immediately. A replica whose lock is held is skipped until the next call, because the holder
+   * may be waiting for the disk.
    */
   public void ask(boolean aside) {
     asked = aside;

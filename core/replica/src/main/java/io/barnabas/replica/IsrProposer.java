@@ -21,17 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes changes of in-sync replicas to the controller, and checks at intervals for lagging
- * followers. One request at a time carries all proposals that have come up meanwhile. The thread
- * starts with the first led partition that has followers. Thread-safe.
+ * Sends the ISR changes that this node's leaders propose to the active controller, and periodically
+ * checks for lagging followers. One request is in flight at a time, and the next one carries all
+ * proposals that were made meanwhile. The thread starts when the node first leads a partition that
+ * has followers. Thread-safe.
  */
 public final class IsrProposer {
   private static final Logger LOG = LoggerFactory.getLogger(IsrProposer.class);
 
-  /** The counter of partitions that got more in-sync replicas. */
+  /** The name of the counter of accepted proposals that have enlarged an ISR. */
   private static final String EXPANSIONS = "isr-expansions";
 
-  /** The counter of partitions that got fewer. */
+  /** The name of the counter of accepted proposals that have shrunk an ISR. */
   private static final String SHRINKS = "isr-shrinks";
 
   private static final int MAX_BATCH = 5_000;
@@ -47,15 +48,18 @@ public final class IsrProposer {
   private final Monitor monitor;
   private final Set<ReplicationState> watched = new LinkedHashSet<>();
 
-  /** The proposals to send, at most one for each watched replica. */
+  /** The proposals that wait to be sent, each with its replica. A replica has at most one. */
   private final Map<IsrProposal, ReplicationState> waiting = new LinkedHashMap<>();
 
   private boolean stopped;
   private @Nullable WorldThread thread;
 
-  // Only the thread uses these.
+  // Only the proposer's thread uses the following fields.
 
-  /** Replicas with a failed proposal or one of unknown outcome. They are checked again sooner. */
+  /**
+   * The replicas whose last proposal was refused or has an unknown outcome. They are checked again
+   * after a short pause, instead of at the next regular check.
+   */
   private final Set<ReplicationState> unsettled = new LinkedHashSet<>();
 
   private long unsettledNanos;
@@ -68,7 +72,7 @@ public final class IsrProposer {
     monitor = world.threads().newMonitor();
   }
 
-  /** Watches a replica that leads and has followers. */
+  /** Includes a leader with followers in the periodic checks for lagging followers. */
   void watch(ReplicationState replica) {
     monitor.lock();
     try {
@@ -87,7 +91,10 @@ public final class IsrProposer {
     monitor.runLocked(() -> watched.remove(replica));
   }
 
-  /** Queues a proposal. The replica gets the outcome. */
+  /**
+   * Queues a proposal for the next request to the controller. The replica is notified of the
+   * outcome.
+   */
   void submit(ReplicationState replica, IsrProposal proposal) {
     monitor.update(() -> waiting.put(proposal, replica));
   }
@@ -113,7 +120,10 @@ public final class IsrProposer {
     }
   }
 
-  /** Makes replicas propose what is due. Those in doubt are checked again soon. */
+  /**
+   * Lets each replica propose the ISR change that is due, if any. Replicas with an earlier proposal
+   * of unknown outcome are checked again after a short pause.
+   */
   private void look(List<ReplicationState> replicas) {
     unsettled.clear();
     for (ReplicationState replica : replicas) {
@@ -138,7 +148,10 @@ public final class IsrProposer {
     return monitor.locked(() -> List.copyOf(watched));
   }
 
-  /** The next proposals, or none when a check is due; null at the end. */
+  /**
+   * Waits for proposals and removes a batch of them from the queue. Returns an empty map when the
+   * given time of the next check has come, and null when the proposer is stopped.
+   */
   private @Nullable Map<IsrProposal, ReplicationState> next(long lookNanos) {
     monitor.lock();
     try {
@@ -179,7 +192,7 @@ public final class IsrProposer {
     }
   }
 
-  /** The number of in-sync replicas, as far as this node knows; 0 if it does not lead. */
+  /** Returns the size of the replica's ISR, or 0 if this node does not lead the partition. */
   private static int inSync(ReplicationState replica) {
     return replica.role() instanceof Role.Leader leader ? leader.isr().size() : 0;
   }
@@ -190,7 +203,10 @@ public final class IsrProposer {
     }
   }
 
-  /** Waits for the responses. Returns none if the outcome is unknown or the node stops. */
+  /**
+   * Waits for the controller's responses to a batch of proposals. Returns an empty list if the
+   * request has failed, so that the outcome is unknown, or if the node is stopping.
+   */
   private List<IsrResponse> await(CompletableFuture<List<IsrResponse>> future) {
     CompletableFuture<List<IsrResponse>> known =
         future.handle((responses, failure) -> {
@@ -227,7 +243,7 @@ public final class IsrProposer {
     }
   }
 
-  /** Stops proposing, without waiting for the response to the present request. */
+  /** Stops the proposer's thread. It does not wait for the response to a request in flight. */
   public void stop() {
     WorldThread started;
     monitor.lock();

@@ -21,8 +21,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * A replica as the target of a mirror. Its changes throw an {@link ApiException} unless this node
- * leads in the given epoch. One platform thread at a time may make them.
+ * The operations that a mirror performs on a replica of its target topic. Methods that change the
+ * log throw an {@link ApiException} unless this node leads the partition in the given leader epoch.
+ * Only one platform thread at a time may call them.
  */
 public final class MirrorReplica {
   private final Replica replica;
@@ -33,12 +34,18 @@ public final class MirrorReplica {
     log = replica.log();
   }
 
-  /** Whether the topic refuses producers, in any role of this node. */
+  /**
+   * Whether the topic is a mirror that has not been promoted, and so refuses producers. It does not
+   * matter whether this node leads.
+   */
   public boolean isMirrored() {
     return replica.replication().mode().isMirrored();
   }
 
-  /** Whether this node leads, and takes batches from neither the source nor producers. */
+  /**
+   * Whether this node leads the partition and the mirror is sealed for its promotion. A sealed
+   * partition accepts batches from neither the source nor producers.
+   */
   public boolean isSealed() {
     return replica.isLeader() && isIn(Phase.SEALED);
   }
@@ -55,17 +62,18 @@ public final class MirrorReplica {
     return leader;
   }
 
-  /** The leader epoch in the last copied batch, if the log knows one. */
+  /** Returns the source cluster's leader epoch in the last copied batch, if the log has one. */
   public OptionalInt lastSourceEpoch() {
     int epoch = log.latestEpoch().value();
     return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
   }
 
   /**
-   * Appends whole batches of the source at their own offsets. The caller then calls {@link
-   * AppendTicket#makeSafe}.
+   * Appends whole batches from the source cluster at their original offsets. The caller must then
+   * start the flush with {@link AppendTicket#makeSafe}.
    *
-   * @throws ApiException also as {@link MirroredBatches#prepare}, and as an append with acks=all
+   * @throws ApiException if {@link MirroredBatches#prepare} refuses the batches, or for any reason
+   *     for which an append with acks=all is refused
    */
   public AppendTicket append(ByteBuffer batches, int leaderEpoch) {
     return replica.write(
@@ -91,7 +99,10 @@ public final class MirrorReplica {
     return log.append(batches, context);
   }
 
-  /** Drops all records, and continues at an offset above the log end. */
+  /**
+   * Deletes all records and lets the log continue at the given offset. Does nothing unless that
+   * offset is above the log end offset.
+   */
   public void startAt(long offset, int leaderEpoch) {
     leader(leaderEpoch, Phase.COPYING);
     try {
@@ -104,23 +115,27 @@ public final class MirrorReplica {
   }
 
   private void restartAt(long offset, int leaderEpoch) throws IOException {
-    // Also noted beforehand, because the log shows its new end while it still writes to the disk.
+    // Followers' progress is updated before the truncation too, because the log shows its new end
+    // while it is still writing to the disk.
     replica.replication().appended();
     log.truncateFullyAndStartAt(offset, leaderEpoch);
     replica.replication().truncated();
-    // The log end has moved, so idle followers lag from now on, not since their last fetch.
+    // The log end offset has moved, so idle followers lag from now on, and not since their last
+    // fetch.
     replica.replication().appended();
     replica.replication().wakeListeners();
   }
 
   /**
-   * Raises the log start toward the source's, at most to the last stable offset. Does not wait, so
-   * the caller repeats it while the start is lower.
+   * Raises the log start offset toward that of the source partition, but not beyond the last stable
+   * offset. For a tiered topic the change is asynchronous, so the caller repeats the call while the
+   * start is too low.
    */
   public void raiseStart(long sourceLogStart, int leaderEpoch) {
     replica.roles().leader(OptionalInt.of(leaderEpoch));
-    // A restarted or new replica may not know a transaction below its log start. As the leader, it
-    // would not abort that at a promotion, and the others would keep it open forever.
+    // A restarted or new replica may not know of an open transaction below its log start offset. As
+    // the leader it would not abort that transaction at a promotion, and the other replicas would
+    // keep it open forever.
     long start = Math.min(sourceLogStart, replica.lastStableOffset());
     if (!isMirrored() || start <= replica.view().logStartOffset()) {
       return;
@@ -133,7 +148,10 @@ public final class MirrorReplica {
     }
   }
 
-  /** The producers with an open transaction, the oldest first. */
+  /**
+   * Returns the producers that have an open transaction in this partition, the oldest transaction
+   * first.
+   */
   public List<ActiveProducer> openTransactions() {
     return log.producers().stream()
         .filter(producer -> producer.currentTxnStartOffset() >= 0)
@@ -141,7 +159,10 @@ public final class MirrorReplica {
         .toList();
   }
 
-  /** Aborts the open transactions of a sealed partition, and returns them. */
+  /**
+   * Writes abort markers for all open transactions of a sealed partition, and returns their
+   * producers.
+   */
   public List<ActiveProducer> abortOpenTransactions(int leaderEpoch) {
     Role.Leader leader = leader(leaderEpoch, Phase.SEALED);
     List<ActiveProducer> open = openTransactions();
@@ -159,14 +180,15 @@ public final class MirrorReplica {
   }
 
   /**
-   * The offset behind the copied records, once this sealed leader's whole log is replicated and has
-   * no open transaction.
+   * Returns the offset after the last record that was copied from the source, not counting the
+   * promotion's abort markers. It is empty unless this node leads the sealed partition, the whole
+   * log is replicated, and no transaction is open.
    */
   public OptionalLong sealedEnd() {
     if (!isSealed()) {
       return OptionalLong.empty();
     }
-    // The change of role fences the last append of the copying epoch.
+    // Waiting for a role change in progress ensures that no append of the copying epoch can follow.
     int leaderEpoch = replica.replication().roleAfterChange().leaderEpoch();
     long end = log.view().logEndOffset();
     if (replica.highWatermark() < end || !openTransactions().isEmpty()) {

@@ -9,22 +9,31 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Notices that a follower may never get the marker of a transaction that is open in its log.
+ * Detects that a follower may never receive the marker of a transaction that is open in its log.
  * Compaction removes a marker {@code delete.retention.ms} after the transaction's records. It waits
  * for the assigned replicas ({@link CompactedEnds}), but older releases do not, and a replica may
- * have been unassigned for a while. Such a replica would take aborted records for committed ones,
- * or hold consumers up for ever. So it must copy the log anew. A truncation at the transaction's
- * start would not do: it would remove the markers of earlier transactions, too.
+ * have been unassigned for a while.
  *
- * <p>One fetcher uses it at a time. A change of the leader does not restart a long copy.
+ * <p>Such a follower would treat aborted records as committed, or block read_committed consumers
+ * forever, so it must fetch the whole log again. Truncating at the transaction's first offset would
+ * not be enough, because that also removes the markers of earlier transactions.
+ *
+ * <p>One fetcher thread uses this at a time. The state outlasts a change of the leader, so that a
+ * long copy is not restarted.
  */
 public final class MissedMarkerCheck {
   private static final long NOT_BEGUN = Long.MAX_VALUE;
 
-  /** The log's end when the follower was first seen to be behind. */
+  /**
+   * The follower's log end offset when it was first found to be behind the leader's high watermark,
+   * or {@code NOT_BEGUN} while it is caught up.
+   */
   private volatile long fromOffset = NOT_BEGUN;
 
-  /** A copy begins again only once, or a slow one might never end. */
+  /**
+   * Whether the log was already emptied during this catch-up. That happens only once, because a
+   * slow copy might otherwise never finish.
+   */
   private volatile boolean hasBegunAgain;
 
   private volatile long deleteRetentionMs;
@@ -34,12 +43,15 @@ public final class MissedMarkerCheck {
   }
 
   /**
-   * Looks at a response before its batches are appended. Returns whether the log must be emptied.
+   * Checks a fetch response before its batches are appended. Returns true if the leader may have
+   * compacted away the marker of a transaction that is open here, so that the log must be emptied
+   * and fetched again.
    */
   public boolean mustBeginAgain(PartitionLog log, ByteBuffer batches, long highWatermark) {
     long end = log.view().logEndOffset();
     if (end >= highWatermark) {
-      // Compaction stays below the high watermark. And an in-sync replica must keep its records.
+      // The leader compacts only below its high watermark, and an in-sync replica must keep its
+      // records.
       done();
       return false;
     }
@@ -62,20 +74,25 @@ public final class MissedMarkerCheck {
     return false;
   }
 
-  /** Notes that the log was emptied. If that has failed, the next response demands it again. */
+  /**
+   * Records that the log was emptied, so that this is not demanded again during the same catch-up.
+   * If the truncation has failed, the caller omits this call, and the next response demands it
+   * again.
+   */
   public void begunAgain() {
     hasBegunAgain = true;
   }
 
-  /** Notes that the follower has all records up to the leader's high watermark. */
+  /** Resets the check, because the follower has all records up to the leader's high watermark. */
   public void done() {
     fromOffset = NOT_BEGUN;
     hasBegunAgain = false;
   }
 
   /**
-   * The producers with an open transaction that may be older than its marker's retention. A log
-   * does not know how long it was closed, so each one from before the catch-up counts.
+   * Returns the IDs of the producers whose open transaction may be old enough for the leader to
+   * have removed its marker. A log does not know how long it was closed, so every transaction from
+   * before the catch-up counts.
    */
   private Set<Long> withOldTransactions(PartitionLog log) {
     Set<Long> producers = new HashSet<>();

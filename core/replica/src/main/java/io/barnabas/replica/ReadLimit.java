@@ -1,11 +1,11 @@
 package io.barnabas.replica;
 
-/** The end of the range that a reader may read. */
+/** Names the offset up to which a reader may read. */
 public enum ReadLimit {
   /** The high watermark, for consumers. */
   HIGH_WATERMARK,
-  /** The last stable offset, for consumers that only want committed records. */
+  /** The last stable offset, for consumers with {@code read_committed}. */
   LAST_STABLE_OFFSET,
-  /** The log end, for followers. */
+  /** The log end offset, for followers. */
   LOG_END
 }

@@ -14,8 +14,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes records by raising the start offsets of logs, on the worker of their data directory.
- * Requests that arrive while it is busy share one checkpoint. Thread-safe.
+ * Serves DeleteRecords requests by raising log start offsets, on the worker thread of each log's
+ * data directory. Requests that arrive while the worker is busy share one write of the checkpoint
+ * file. Thread-safe.
  */
 public final class RecordDeletions {
   private static final int MAX_WAITING = 10_000;
@@ -26,12 +27,14 @@ public final class RecordDeletions {
 
   private record Raised(Deletion deletion, long start) {}
 
-  /** With a worker for each data directory. */
   public RecordDeletions(Map<DataDirectory, Worker> workers) {
     workers.forEach((directory, worker) -> byDirectory.put(directory, new Waiting(worker)));
   }
 
-  /** Deletes records as {@link Replica#deleteRecords} specifies. */
+  /**
+   * Queues the deletion of a replica's records below an offset. The future completes with the new
+   * log start offset when all in-sync replicas have it; see {@link Replica#deleteRecords}.
+   */
   CompletableFuture<Long> submit(Replica replica, long offset) {
     return Objects.requireNonNull(byDirectory.get(replica.log().directory()), "one of this node's")
         .submit(new Deletion(replica, offset, new CompletableFuture<>()));
@@ -41,7 +44,7 @@ public final class RecordDeletions {
     private final Worker worker;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Guarded by the lock. */
+    /** The deletions that the worker has not begun. Guarded by the lock. */
     private List<Deletion> waiting = new ArrayList<>();
 
     Waiting(Worker worker) {

@@ -1,8 +1,11 @@
 package io.barnabas.replica;
 
-/** An added listener, which can be removed. */
+/** A handle with which a listener can be removed again. */
 @FunctionalInterface
 public interface Registration {
-  /** Removes the listener. Safe to repeat. A call that has begun may still arrive. */
+  /**
+   * Removes the listener, and does nothing if it was removed before. A notification that has
+   * already begun may still reach the listener.
+   */
   void cancel();
 }

@@ -17,7 +17,6 @@ import io.barnabas.metadata.partition.Elections;
 import io.barnabas.replica.isr.RetentionHold;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
-import io.barnabas.replica.manager.Replicas;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,9 +34,10 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * One partition's replica on this node. Requests that it refuses get {@link ApiException}s with
- * Kafka's codes. Its records count as replicated up to the high watermark, which only goes back
- * when a follower has to truncate its log. Thread-safe.
+ * One partition's replica on this node, through which all requests append to and read from its log.
+ * It refuses requests with {@link ApiException}s that carry Kafka's error codes. Records below the
+ * high watermark are committed; the high watermark falls only when a follower truncates its log.
+ * Thread-safe.
  */
 public final class Replica {
   private final PartitionLog log;
@@ -52,16 +52,17 @@ public final class Replica {
   private final CompactedEnds compactedEnds;
   private volatile boolean deletable;
 
-  /** Of sending its records to followers. */
+  /** The replication throttle for sending this partition's records to followers. */
   private final ReplicaThrottle sending;
 
-  /** Of fetching its records from the leader. */
+  /** The replication throttle for fetching this partition's records from the leader. */
   private final ReplicaThrottle fetching;
 
   /**
-   * Begins with a role.
+   * Creates the replica for an open log, in its first role.
    *
-   * @param epochInDoubt as in {@link ReplicationState}
+   * @param epochInDoubt if the replica is reopened, the leader epoch in which an ISR proposal from
+   *     before the reopening may still take effect; otherwise -1
    */
   public Replica(
       PartitionLog log, ReplicaContext context, Role role, TopicConfig config, int epochInDoubt) {
@@ -78,11 +79,13 @@ public final class Replica {
     log.retentionLimits().postponeIf(() -> hold.postponesCheck(replication.role()));
     followerReads = new FollowerReads(log, context, replication, reads, tiering, sending, hold);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
-    // Before the high watermark, which lets compaction begin.
+    // This must be set before the high watermark, because compaction may begin as soon as the log
+    // has that.
     log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));
     log.watchHighWatermark(replication::highWatermark);
     tiering.watchLog();
-    // The listener comes first: a flush between the two steps would go unnoticed.
+    // The listener is added before the role is set, because a flush between the two steps would
+    // otherwise be missed.
     log.onFlushed(end -> replication.advance());
     update(role, config);
   }
@@ -91,7 +94,10 @@ public final class Replica {
     return log.id();
   }
 
-  /** The offset up to which a reader with this limit may read now. */
+  /**
+   * Returns the offset up to which a reader may read now: the log end offset, the high watermark or
+   * the last stable offset.
+   */
   public long readableEnd(ReadLimit limit) {
     return switch (limit) {
       case LOG_END -> log.view().logEndOffset();
@@ -100,7 +106,10 @@ public final class Replica {
     };
   }
 
-  /** Whether consumers may read here: from the leader or an in-sync follower. */
+  /**
+   * Whether consumers may read from this replica. It must be the leader or an in-sync follower, and
+   * must not be refusing clients because of a hung disk.
+   */
   public boolean isReadable() {
     return replication.role().isReadable() && !replication.standsAside();
   }
@@ -111,37 +120,43 @@ public final class Replica {
   }
 
   /**
-   * Whether this node may become the leader soon: it is in sync and has not led recently. A client
-   * may hear of the new leadership before this node does. {@link #onHighWatermark} reports changes.
+   * Whether this replica may be about to become the leader: it is an in-sync follower and has not
+   * led in the last two seconds. A client can learn of a new leadership before the new leader does,
+   * so its request should wait briefly. Listeners of {@link #onHighWatermark} are notified when the
+   * role changes.
    */
   public boolean mayLeadSoon() {
     return replication.mayLeadSoon();
   }
 
   /**
-   * Notes that a client has waited in vain for this node to become the leader, so that others do
-   * not wait for a while.
+   * Records that a request has waited for this replica to become the leader and has timed out.
+   * {@link #mayLeadSoon} is then false for two seconds, so that further requests do not wait.
    */
   public void doesNotLeadSoon() {
     replication.doesNotLeadSoon();
   }
 
   /**
-   * Whether this node leads the partition but refuses clients because its disk is hung and other
-   * in-sync replicas can lead ({@link Replicas#standAside}).
+   * Whether this node leads the partition but refuses its clients, because its disk is hung and
+   * another in-sync replica can lead. See {@link HungDiskGuard}.
    */
   public boolean standsAside() {
     return replication.standsAside();
   }
 
-  /** Whether this node leads the partition in this epoch, even if it stands aside. */
+  /**
+   * Whether this node leads the partition in exactly this leader epoch, even if it refuses clients
+   * because of a hung disk.
+   */
   public boolean leadsIn(int leaderEpoch) {
     return replication.role() instanceof Role.Leader leader && leader.leaderEpoch() == leaderEpoch;
   }
 
   /**
-   * Whether this node has led in this epoch and in every later one, even if it stands aside. False
-   * if it has missed an epoch, because another node may have led in that one.
+   * Whether this node has led the partition in the given leader epoch and in every later one, even
+   * if it refuses clients because of a hung disk. It is false if the node has skipped an epoch,
+   * because another node may have led in that epoch.
    */
   public boolean leadsSince(int leaderEpoch) {
     return replication.leadsSince(leaderEpoch);
@@ -151,17 +166,26 @@ public final class Replica {
     return replication.role().leaderEpoch();
   }
 
-  /** All records below this offset are on every in-sync replica and may be read. */
+  /**
+   * Returns the high watermark. All records below it are durable on every in-sync replica, and
+   * consumers may read them.
+   */
   public long highWatermark() {
     return replication.highWatermark();
   }
 
-  /** All records below this offset may be read and belong to no open transaction. */
+  /**
+   * Returns the last stable offset. All records below it are committed and belong to no open
+   * transaction.
+   */
   public long lastStableOffset() {
     return log.lastStableOffset(replication.highWatermark());
   }
 
-  /** The bounds, including tiered records. Of their start, a follower knows only a lower bound. */
+  /**
+   * Returns the partition's start and end offsets. The log start offset includes records in tiered
+   * storage; a follower knows only a lower bound for it.
+   */
   public LogView view() {
     LogView local = log.view();
     return tiering.isEnabled()
@@ -172,36 +196,45 @@ public final class Replica {
         : local;
   }
 
-  /** The log start offset for the response to an append. */
+  /**
+   * Returns the log start offset to put into the response to an append. For a tiered partition it
+   * includes the records in tiered storage.
+   */
   public long logStartOffset(Appended appended) {
     return tiering.isEnabled() ? view().logStartOffset() : appended.logStartOffset();
   }
 
-  /** The in-sync replicas in the cluster metadata; none if this node does not lead. */
+  /**
+   * Returns the broker IDs of the ISR, or an empty list if this node does not lead the partition.
+   */
   public List<Integer> inSyncReplicas() {
     return replication.role() instanceof Role.Leader leader ? leader.isr() : List.of();
   }
 
-  /** The log of this replica. Callers must not change it. */
+  /** Returns this replica's log for inspection. Callers must not change it. */
   public PartitionLog log() {
     return log;
   }
 
   /**
-   * Appends batches as the leader. Changes them in place: offsets, leader epoch, perhaps
-   * timestamps.
+   * Appends batches as the leader, and starts their flush. It writes the offsets, the leader epoch
+   * and, if the topic asks for that, the timestamps into the caller's buffer.
    *
-   * @throws ApiException with the code for the producer; nothing was appended then
+   * @throws ApiException with the error for the producer, in which case nothing was appended
    */
   public AppendTicket append(ByteBuffer batches, Origin origin, Acks acks) {
     return append(batches, origin, acks, OptionalInt.empty(), Optional.empty());
   }
 
   /**
-   * Appends batches that may begin a transaction, perhaps only within one leader epoch.
+   * Appends batches as the leader, with the further checks that transactions need, and starts their
+   * flush.
    *
-   * @param guard as {@link PartitionLog#guard} gave it
-   * @throws ApiException as above; FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH in another epoch
+   * @param currentLeaderEpoch if present, the append is refused in any other leader epoch
+   * @param guard proves that the coordinator has verified the transaction; see {@link
+   *     PartitionLog#guard}
+   * @throws ApiException with the error for the producer, which is FENCED_LEADER_EPOCH or
+   *     UNKNOWN_LEADER_EPOCH in another epoch
    */
   public AppendTicket append(
       ByteBuffer batches,
@@ -216,11 +249,11 @@ public final class Replica {
   }
 
   /**
-   * Appends a client's batches that are one part of a request. The caller then calls {@link
-   * AppendTicket#makeSafe} for all parts, so that one write to the disk and one response to a
-   * follower take them together.
+   * Appends one partition's batches of a Produce request without starting their flush. The caller
+   * appends all partitions first, and then calls {@link AppendTicket#makeSafe} for each, so that
+   * they share one disk write and one response to each follower.
    *
-   * @throws ApiException as above
+   * @throws ApiException with the error for the producer, in which case nothing was appended
    */
   public AppendTicket appendPart(
       ByteBuffer batches,
@@ -235,12 +268,12 @@ public final class Replica {
   }
 
   /**
-   * Ends a transaction in this partition, as its coordinator has decided. The end takes effect once
-   * all in-sync replicas have its marker.
+   * Appends the marker that commits or aborts a transaction in this partition. The transaction ends
+   * for consumers when all in-sync replicas have the marker.
    *
-   * @param currentLeaderEpoch the leader epoch that the caller knows, if it states one
-   * @throws ApiException as above; INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if a
-   *     newer decision exists
+   * @param currentLeaderEpoch if present, the marker is refused in any other leader epoch
+   * @throws ApiException as for an append; INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED
+   *     if the log has a newer producer epoch or coordinator epoch
    */
   public AppendTicket endTransaction(TransactionEnd end, OptionalInt currentLeaderEpoch) {
     return append(Acks.ALL, currentLeaderEpoch, epoch -> log.endTransaction(end, epoch));
@@ -272,21 +305,25 @@ public final class Replica {
   }
 
   /**
-   * Adds a listener for each change of the high watermark or of the replica's role. It must not
-   * block.
+   * Adds a listener that runs whenever the high watermark or the replica's role changes. The
+   * listener must not block.
    */
   public Registration onHighWatermark(Runnable listener) {
     return replication.addListener(listener, false);
   }
 
-  /** Like {@link #onHighWatermark}, and also for each append. */
+  /**
+   * Adds a listener that runs after each append by the leader, and whenever the high watermark or
+   * the replica's role changes. The listener must not block.
+   */
   public Registration onLogEnd(Runnable listener) {
     return replication.addListener(listener, true);
   }
 
   /**
-   * Reads records from an immutable view of the log. Waits only if the read shows corruption, until
-   * the log was checked. Tiered records may be {@link ReplicaRead#isPending pending}.
+   * Reads records for a consumer or for the node itself. It blocks only if the read finds signs of
+   * corruption, until the log has been checked. Records that must first be downloaded from tiered
+   * storage give a {@link ReplicaRead#isPending pending} result.
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
    *     OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR
@@ -294,8 +331,8 @@ public final class Replica {
   public ReplicaRead read(FetchSpec spec) {
     Role role = roles.checkReadable(spec);
     if (role instanceof Role.Follower && spec.fetchOffset() > log.view().logEndOffset()) {
-      // The epoch of the reader's last record must not be compared here: this log may only be
-      // behind.
+      // This follower may merely be behind the reader, so it must not compare leader epochs and
+      // report a divergence.
       throw new OffsetOutOfRangeException(
           "Offset %s of %s is not here yet".formatted(spec.fetchOffset(), id().topicPartition()));
     }
@@ -307,8 +344,9 @@ public final class Replica {
   }
 
   /**
-   * As {@link #read}, but fails with CORRUPT_MESSAGE at offsets whose loss is not accepted. The
-   * node's own readers skip those, or one corrupt batch would stop all groups of a coordinator.
+   * Reads records for an outside consumer. Unlike {@link #read}, it fails with CORRUPT_MESSAGE at
+   * lost offsets until an operator has accepted their loss. The node's own readers skip such
+   * offsets, because one corrupt batch would otherwise stop all groups of a coordinator.
    */
   public ReplicaRead readForConsumer(FetchSpec spec) {
     reads.checkNotLost(spec.fetchOffset());
@@ -316,8 +354,8 @@ public final class Replica {
   }
 
   /**
-   * Responds like {@link #read} but without records, at any offset, for a consumer that should read
-   * from another replica.
+   * Returns the partition's offsets without records, whatever the fetch offset is. It is the
+   * response for a consumer that is redirected to another replica.
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
@@ -327,11 +365,11 @@ public final class Replica {
   }
 
   /**
-   * The follower that a consumer should read from instead of this leader: near, in sync, with the
-   * offset in its log; of several the one with the longest log. Empty if there is none, or if this
-   * node is near itself.
+   * Chooses the follower that a consumer should read from instead of this leader (KIP-392). Of the
+   * in-sync followers that are near the consumer and have its offset, it is the one with the
+   * longest log. The result is empty if there is none, or if this node is near the consumer itself.
    *
-   * @param near the brokers that are near the consumer
+   * @param near the IDs of the brokers in the consumer's rack
    * @param offset the consumer's next offset
    */
   public OptionalInt nearerReplica(Set<Integer> near, long offset) {
@@ -341,35 +379,41 @@ public final class Replica {
   }
 
   /**
-   * Reads records for a follower, up to the log end, and notes the follower's progress. Returns no
-   * records while the copy quota holds the follower back.
+   * Reads records for a follower up to the log end offset, and records the follower's progress. The
+   * result has no records while a replication throttle applies to the follower.
    *
-   * @throws ApiException as {@link #read}; also UNKNOWN_LEADER_EPOCH or NOT_LEADER_OR_FOLLOWER if
-   *     the reader is no follower or its broker epoch is not the registered one
+   * @throws ApiException as for a consumer's read; also UNKNOWN_LEADER_EPOCH or
+   *     NOT_LEADER_OR_FOLLOWER if the reader is not an assigned replica, or if its broker epoch is
+   *     not that of its current registration
    */
   public ReplicaRead read(FetchSpec spec, FollowerFetch follower) {
     return followerReads.read(roles.leaderOfFollowers(spec.currentLeaderEpoch()), spec, follower);
   }
 
   /**
-   * Checks this leader's log against a follower's high watermark, which is above the offset where
-   * their logs diverge.
+   * Checks whether this leader has lost acknowledged records. Call it when a follower's high
+   * watermark is above the offset at which its log diverges from the leader's.
    *
-   * @throws ApiException KAFKA_STORAGE_ERROR if this replica must give way to another
+   * @throws ApiException KAFKA_STORAGE_ERROR if this replica is now reported as corrupt, so that
+   *     another one is elected
    */
   public void checkAgainstFollower(
       int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
     followerReads.checkAgainst(follower, itsLastEpoch, divergesAt, itsHighWatermark);
   }
 
-  /** The partition's state in this node's newest image. */
+  /**
+   * Returns the partition's state in this node's newest metadata image; empty if it was deleted.
+   */
   public Optional<PartitionImage> partition() {
     return context.image().get().partition(id().topicId(), id().partition());
   }
 
   /**
-   * Whether the metadata shows that the leader has all acknowledged records of a leader epoch.
-   * Below level 4 an automatic unclean election leaves no trace, so the topic must not allow one.
+   * Whether the metadata proves that no unclean election has happened since the given leader epoch,
+   * so that the leader has all records that were acknowledged in it. Below feature level 4 the
+   * metadata does not record automatic unclean elections, so the result is false for a topic that
+   * allows them.
    */
   public boolean isKnownCleanSince(int epoch) {
     ClusterImage image = context.image().get();
@@ -379,23 +423,24 @@ public final class Replica {
             || !new Elections(image).rules(image.topicById(topic).orElseThrow()).unclean());
   }
 
-  /** Counts the bytes of records in a response to a follower. */
+  /** Counts bytes that were sent to a follower against the leader's replication throttle. */
   public void sent(long bytes) {
     sending.record(bytes);
   }
 
-  /** Whether and how fetching its records from the leader is slowed down. */
+  /** Returns the replication throttle that applies when this replica fetches from its leader. */
   public ReplicaThrottle fetching() {
     return fetching;
   }
 
   /**
-   * Finds an offset by time, below a limit. Any replica responds for the log end, only the leader
-   * for the other limits. Searches only the local log.
+   * Looks up an offset in the local log for a ListOffsets request. Any replica responds if the
+   * limit is the log end offset; the other limits need the leader.
    *
-   * @param timestampMs milliseconds, or one of the special values of {@link ListOffsetsRequest}
-   * @return offset and timestamp -1 if there is none
-   * @throws ApiException as {@link #read}
+   * @param timestampMs a record timestamp, or one of the special values of {@link
+   *     ListOffsetsRequest}
+   * @return the offset and its timestamp, which are both -1 if no record matches
+   * @throws ApiException with the same errors as {@link #read}
    */
   public OffsetAndTimestamp listOffset(
       long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
@@ -410,7 +455,10 @@ public final class Replica {
     }
   }
 
-  /** As {@link #listOffset}, but a search for a consumer includes tiered storage. */
+  /**
+   * Looks up an offset for a ListOffsets request. Unlike {@link #listOffset}, a consumer's search
+   * also covers the records in tiered storage.
+   */
   public CompletableFuture<OffsetAndTimestamp> findOffset(
       long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
     OffsetAndTimestamp local = listOffset(timestampMs, limit, currentLeaderEpoch);
@@ -420,7 +468,8 @@ public final class Replica {
   }
 
   /**
-   * The end of an epoch, for OffsetForLeaderEpoch.
+   * Returns the offset at which a leader epoch ends in this leader's log, for an
+   * OffsetForLeaderEpoch request.
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
@@ -429,12 +478,12 @@ public final class Replica {
   }
 
   /**
-   * Deletes the records below an offset, on the disk's own thread, and makes the followers do the
-   * same.
+   * Deletes the records below an offset by raising the log start offset. The work runs on the data
+   * directory's thread, and followers learn the new start from their fetches.
    *
-   * @param offset the first offset to keep; -1 for the high watermark
-   * @return the new log start offset, once all in-sync replicas have it and enough for acks=all are
-   *     in sync; fails with an {@link ApiException}
+   * @param offset the first offset to keep, or -1 for the high watermark
+   * @return the new log start offset, once all in-sync replicas have it and the ISR is large enough
+   *     for acks=all; otherwise the future fails with an {@link ApiException}
    */
   public CompletableFuture<Long> deleteRecords(long offset) {
     if (!tiering.isEnabled()) {
@@ -452,7 +501,10 @@ public final class Replica {
     }
   }
 
-  /** Raises the log start on the worker's thread and returns it. It is not durable yet. */
+  /**
+   * Raises the log start offset for a DeleteRecords request, and returns the new value, which is
+   * not durable yet. Must run on the data directory's worker thread.
+   */
   long raiseStart(long offset) {
     return log.raiseStart(startAfterDeletion(offset));
   }
@@ -496,15 +548,21 @@ public final class Replica {
     return replication;
   }
 
-  /** Takes a new role and the topic's settings. Ignores an older role. */
+  /**
+   * Applies a role and the topic's settings. A role that is older than the current one is ignored.
+   */
   void update(Role changed, TopicConfig config) {
     takeSettings(config);
     replication.update(changed, config.minInsyncReplicas(), config.mode());
   }
 
-  /** Takes the topic's settings, except min.insync.replicas. Must run on a platform thread. */
+  /**
+   * Applies the topic's settings, except {@code min.insync.replicas}, which changes together with
+   * the role. Must run on a platform thread.
+   */
   public void takeSettings(TopicConfig config) {
-    // A topic may have neither policy. It then keeps all records that are not deleted explicitly.
+    // A topic may have an empty cleanup policy. It then keeps its records until a client deletes
+    // them.
     deletable = !config.log().compacted() || config.log().cleanupPolicy().contains("delete");
     sending.apply(config.throttledSenders().contains(id().partition(), context.nodeId()));
     fetching.apply(config.throttledFetchers().contains(id().partition(), context.nodeId()));
@@ -512,13 +570,13 @@ public final class Replica {
     log.updateConfig(config.log());
   }
 
-  /** Takes a new role. Ignores an older one. Does not wait for an fsync. */
+  /** Applies a new role, unless it is older than the current one. It does not wait for an fsync. */
   public void changeRole(Role changed, int minInsyncReplicas, TopicMode mode) {
     replication.update(changed, minInsyncReplicas, mode);
     tiering.askForRange();
   }
 
-  /** Refuses all requests from now on, also those that wait. */
+  /** Refuses all further requests, and fails those that are waiting. */
   public void close() {
     replication.close();
   }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 /**
  * The objects that all replicas of a node share.
  *
- * @param image returns the newest image
- * @param aside whether this node refuses clients where others can lead
+ * @param image returns the newest metadata image
+ * @param aside says whether the node refuses clients because of a hung disk
  */
 public record ReplicaContext(
     int nodeId,
@@ -25,19 +25,21 @@ public record ReplicaContext(
     ReplicationQuotas throttles,
     HungDiskGuard aside,
     Supplier<Optional<RemoteLog>> remoteLog) {
-  /** The epoch of a broker's registration, as far as this node knows; -1 if it has none. */
+  /**
+   * Returns a broker's epoch in this node's metadata image, or -1 if the broker is not registered.
+   */
   public long brokerEpoch(int broker) {
     return image.get().broker(broker).map(MetadataRecord.BrokerImage::epoch).orElse(-1L);
   }
 
-  /** Whether this is the epoch of the broker's present registration. */
+  /** Whether the given epoch is that of the broker's current registration. */
   boolean isProven(int broker, long brokerEpoch) {
     return brokerEpoch != FollowerFetch.NO_PROOF && brokerEpoch == brokerEpoch(broker);
   }
 
   /**
-   * Whether a broker may be in the ISR: it is active, and the epoch is that of its present
-   * registration.
+   * Whether a broker may join the ISR: it is neither fenced nor shutting down, and the given epoch
+   * is that of its current registration.
    */
   boolean isEligible(int broker, long brokerEpoch) {
     Optional<MetadataRecord.BrokerImage> known = image.get().broker(broker);

@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
-/** The errors that a replica responds with, in Kafka's codes. */
+/** Creates the exceptions, with Kafka's error codes, with which a replica refuses requests. */
 final class ReplicaErrors {
   private ReplicaErrors() {}
 

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The listeners of a replica. Thread-safe. */
+/**
+ * The callbacks that are notified when a replica's high watermark, role or log end offset changes.
+ * Thread-safe.
+ */
 final class ReplicaListeners {
   private record Listener(Runnable action, boolean ofAppends) {}
 
@@ -17,13 +20,16 @@ final class ReplicaListeners {
   private final Map<Long, Listener> listeners = new LinkedHashMap<>();
   private long next;
 
-  /** Null after a change. Fetch sessions keep their listeners, so most calls need no copy. */
+  /**
+   * A cached copy of the listeners, or null if they have changed since it was made. Fetch sessions
+   * keep their listeners for a long time, so most notifications need no new copy.
+   */
   private volatile @Nullable Snapshot snapshot;
 
   /**
-   * Adds a listener.
+   * Adds a listener for changes of the high watermark and the role.
    *
-   * @param appends whether to call it for appends too
+   * @param appends whether the listener also runs after each append
    */
   Registration add(Runnable action, boolean appends) {
     lock.lock();
@@ -47,7 +53,7 @@ final class ReplicaListeners {
     }
   }
 
-  /** All listeners, in the order in which they were added. */
+  /** Returns all listeners, in the order in which they were added. */
   List<Runnable> all() {
     return snapshot().all();
   }

@@ -5,12 +5,12 @@ import io.barnabas.log.segment.LogSlice;
 import java.util.Optional;
 
 /**
- * The result of a read. Closing it releases the files.
+ * The result of reading from a replica. The caller must close it to release the segment files.
  *
  * @param records whole batches, perhaps none
- * @param readableEnd the end of the range that the reader may read
- * @param divergingEpoch set, without records, if the reader must truncate its log: the end of the
- *     epoch of its last record in this log
+ * @param readableEnd the offset up to which the reader may read
+ * @param divergingEpoch present if the reader must truncate its log, in which case there are no
+ *     records; it has the offset at which the epoch of the reader's last record ends in this log
  */
 public record ReplicaRead(
     LogSlice records,
@@ -21,13 +21,14 @@ public record ReplicaRead(
     Optional<EpochEnd> divergingEpoch)
     implements AutoCloseable {
   /**
-   * Whether the records have yet to arrive from tiered storage. The replica's listeners run then.
+   * Whether the records are still being downloaded from tiered storage. The replica's listeners run
+   * when they have arrived.
    */
   public boolean isPending() {
     return records == LogSlice.PENDING;
   }
 
-  /** The same result without records. Closes this one. */
+  /** Closes this result, and returns one with the same offsets but without records. */
   ReplicaRead withoutRecords() {
     close();
     return with(LogSlice.EMPTY, divergingEpoch);
@@ -43,7 +44,10 @@ public record ReplicaRead(
         records, highWatermark, lastStableOffset, offset, readableEnd, divergingEpoch);
   }
 
-  /** Whether a producer's batch was aborted. Only a read up to the last stable offset knows. */
+  /**
+   * Whether a producer's batch at this offset belongs to an aborted transaction. Only a read up to
+   * the last stable offset has that information.
+   */
   public boolean isAborted(long producerId, long offset) {
     return records.abortedTransactions().stream()
         .anyMatch(each ->

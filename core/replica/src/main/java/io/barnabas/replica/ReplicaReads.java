@@ -15,9 +15,10 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * Reads for a request that has found the replica in a role that may be read. A change of the role
- * may truncate the log and its epochs at any time. So a response that moves a reader to another
- * offset is given only if the role is still the same afterwards. Thread-safe.
+ * Reads records and offsets from a replica's local log, after the caller has checked the replica's
+ * role. A role change can truncate the log and its leader epochs at any time. So a response that
+ * sends the reader to another offset is given only if the role is unchanged after the read.
+ * Thread-safe.
  */
 final class ReplicaReads {
   private final PartitionLog log;
@@ -30,7 +31,7 @@ final class ReplicaReads {
     this.prefix = prefix;
   }
 
-  /** Reads as if the partition began at the local start. */
+  /** Reads from the local log only, as if the partition had no records in tiered storage. */
   ReplicaRead readLocal(Role role, FetchSpec spec) throws IOException {
     if (role instanceof Role.Follower) {
       replication.noteReadAsFollower();
@@ -47,10 +48,15 @@ final class ReplicaReads {
     }
   }
 
-  /** As {@link Replica#listOffset}, for the limits that only a leader knows. */
+  /**
+   * Looks up an offset below the high watermark or the last stable offset, for a consumer's
+   * ListOffsets request. A new leader refuses while its response could be lower than one that the
+   * previous leader has given.
+   */
   OffsetAndTimestamp listOffset(Role.Leader role, long timestampMs, ReadLimit limit)
       throws IOException {
-    // Asked first, because the high watermark may settle after it was read.
+    // This is checked before the high watermark is read, because the high watermark may catch up in
+    // between.
     boolean mayLag = !replication.isSettled();
     long watermark = replication.highWatermark();
     long upTo = limit == ReadLimit.LAST_STABLE_OFFSET ? log.lastStableOffset(watermark) : watermark;
@@ -62,7 +68,10 @@ final class ReplicaReads {
     return found;
   }
 
-  /** Whether the previous leader may have given a response at or above this offset. */
+  /**
+   * Whether the previous leader may have responded to this lookup with an offset at or above {@code
+   * upTo}.
+   */
   private boolean mayHaveBeenServed(long timestampMs, long upTo, Role role) throws IOException {
     if (timestampMs < 0 && timestampMs != ListOffsetsRequest.MAX_TIMESTAMP) {
       return timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP;
@@ -71,14 +80,21 @@ final class ReplicaReads {
     return offsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo;
   }
 
-  /** As {@link Replica#endOffsetForEpoch}. */
+  /**
+   * Returns the offset at which a leader epoch ends in this log, and throws if the role has changed
+   * meanwhile.
+   */
   EpochEnd endOffsetForEpoch(Role.Leader role, int epoch) {
     EpochEnd end = endOf(epoch);
     checkStill(role);
     return end;
   }
 
-  /** A mirror's log has no epoch of its leader, so a reader may know a later one than the log. */
+  /**
+   * Returns the offset at which a leader epoch ends in this log. A mirror's log contains only the
+   * source's epochs, so a reader may ask for a later epoch than the log has; it then gets the end
+   * of the log's last epoch.
+   */
   private EpochEnd endOf(int epoch) {
     if (!replication.mode().isMirrored() || epoch < 0) {
       return log.endOffsetForEpoch(epoch);
@@ -108,7 +124,10 @@ final class ReplicaReads {
     return new ReplicaRead(slice, highWatermark, stable, view.logStartOffset(), upTo, diverging);
   }
 
-  /** Ends a read where unreadable offsets begin, so that a consumer's next fetch meets them. */
+  /**
+   * Lowers a read's end offset to the start of the next range of lost records, so that a consumer's
+   * next fetch begins there and gets an error.
+   */
   private long beforeUnreadable(FetchSpec spec, long upTo) {
     Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), spec.fetchOffset());
     return next.isPresent() && next.get().fromOffset() > spec.fetchOffset()
@@ -116,7 +135,10 @@ final class ReplicaReads {
         : upTo;
   }
 
-  /** As {@link Replica#readForConsumer}. */
+  /**
+   * Throws CORRUPT_MESSAGE if the record at this offset is lost and no operator has accepted the
+   * loss.
+   */
   void checkNotLost(long offset) {
     Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), offset);
     if (next.isPresent()
@@ -128,7 +150,7 @@ final class ReplicaReads {
     }
   }
 
-  /** As {@link Replica#readNothing}. */
+  /** Returns a result with the partition's current offsets and no records. */
   ReplicaRead nothing(FetchSpec spec, long highWatermark) {
     LogView view = log.view();
     long stable = log.lastStableOffset(highWatermark);
@@ -149,7 +171,10 @@ final class ReplicaReads {
     };
   }
 
-  /** Reads records. If the read fails or finds nothing, checks the log for corruption. */
+  /**
+   * Reads batches from the log. If the read fails, or finds nothing where records should be, it
+   * checks the log for corruption.
+   */
   private LogSlice slice(FetchSpec spec, long upTo) throws IOException {
     LogSlice slice;
     try {
@@ -167,7 +192,10 @@ final class ReplicaReads {
     return slice;
   }
 
-  /** Checks the records for corruption, and closes the read if they are corrupt. */
+  /**
+   * Checks the batches of a read for corruption. If they are corrupt, it closes the read and
+   * throws.
+   */
   void verify(FetchSpec spec, ReplicaRead read) throws IOException {
     try {
       log.verify(spec.fetchOffset(), read.records().sizeBytes());
@@ -201,7 +229,10 @@ final class ReplicaReads {
             .formatted(offset, start, log.id().topicPartition()));
   }
 
-  /** As {@link Replica#listOffset}, below an offset. */
+  /**
+   * Looks up the offset for a timestamp, or for a special value of ListOffsets, among the records
+   * below {@code upTo}.
+   */
   OffsetAndTimestamp offsetBelow(long timestampMs, long upTo, int leaderEpoch) throws IOException {
     OffsetAndTimestamp none = new OffsetAndTimestamp(-1, -1, Optional.empty());
     if (timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP) {

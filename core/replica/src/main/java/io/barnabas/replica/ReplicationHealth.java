@@ -4,16 +4,20 @@ import io.barnabas.replica.isr.Role;
 import java.util.Optional;
 
 /**
- * How well a partition that this node leads is replicated.
+ * The replica counts of a partition that this node leads, for metrics and health checks.
  *
- * @param replicas the assigned replicas, without those that a reassignment still adds
- * @param inSync the in-sync replicas, including the leader
- * @param needed the in-sync replicas that acks=all requires
- * @param preferred the preferred leader
+ * @param replicas the number of assigned replicas, without those that a reassignment is still
+ *     adding
+ * @param inSync the size of the ISR, including the leader
+ * @param needed the size of the ISR that acks=all requires
+ * @param preferred the broker ID of the preferred leader
  */
 public record ReplicationHealth(int replicas, int inSync, int needed, int preferred) {
 
-  /** Empty if this node does not lead the partition. Never waits. */
+  /**
+   * Returns the replica counts of a partition, or empty if this node does not lead it. It never
+   * blocks.
+   */
   public static Optional<ReplicationHealth> of(Replica replica) {
     ReplicationState replication = replica.replication();
     if (!(replication.role() instanceof Role.Leader leader)) {
@@ -31,12 +35,18 @@ public record ReplicationHealth(int replicas, int inSync, int needed, int prefer
     return inSync < replicas;
   }
 
-  /** Whether producers with acks=all are refused. */
+  /**
+   * Whether the ISR is smaller than {@code min.insync.replicas}, so that producers with acks=all
+   * are refused.
+   */
   public boolean isUnderMinimum() {
     return inSync < needed;
   }
 
-  /** Whether the loss of one more in-sync replica would refuse producers with acks=all. */
+  /**
+   * Whether the ISR has exactly its minimum size, so that producers with acks=all are refused if
+   * one more replica leaves it.
+   */
   public boolean isAtMinimum() {
     return inSync == needed;
   }

@@ -28,32 +28,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of one replica's replication: its role, its high watermark, and the callbacks that wait
- * for progress. Callbacks run without a lock held. Thread-safe.
+ * The replication state of one replica: its role, its high watermark, and the callbacks that wait
+ * for appends to be flushed or replicated. One lock guards it, and callbacks run after that lock is
+ * released. Thread-safe.
  */
 public final class ReplicationState {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationState.class);
 
-  /** For this long after a leadership, clients may write here, not having heard of its end. */
+  /**
+   * How long after the end of a leadership clients with outdated metadata are expected to keep
+   * writing to the former leader.
+   */
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final PartitionLog log;
   private final ReplicaContext context;
   private final ReplicaListeners listeners = new ReplicaListeners();
 
-  /** When this node last led the partition, or was expected in vain to lead it. */
+  /**
+   * The time at which this node last stopped leading, or at which a request last timed out waiting
+   * for it to become the leader.
+   */
   private volatile long lastLedNanos;
 
-  /** The leader epoch in which an earlier proposal may still take effect; -1 if there is none. */
+  /**
+   * The leader epoch in which an ISR proposal from before the replica was closed may still take
+   * effect, or -1 if there is none.
+   */
   private volatile int epochInDoubt;
 
   private volatile Optional<String> fetchError = Optional.empty();
   private volatile boolean wasReadAsFollower;
 
-  /** Must be taken before the log's own locks, never within them. */
+  /**
+   * Guards the replication state. It must be taken before the log's locks, never while one of them
+   * is held.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The following fields are guarded by the lock.
   private final OffsetWaiters<AppendListener> forReplication =
       new OffsetWaiters<>(AppendListener::hasGivenUp);
   private final OffsetWaiters<AppendListener> forFlush =
@@ -64,7 +77,7 @@ public final class ReplicationState {
 
   private long leaderWatermark = -1;
 
-  // Written under the lock.
+  // The following fields are written under the lock, and may be read without it.
   private volatile boolean closed;
   private volatile Role role = Role.Follower.ofNobody(-1, -1);
   private volatile TopicMode mode = TopicMode.ORDINARY;
@@ -72,17 +85,23 @@ public final class ReplicationState {
   private volatile int minInsyncReplicas = 1;
   private volatile long highWatermark;
 
-  /** The epoch since which this node has led without interruption. Written before the role. */
+  /**
+   * The first leader epoch of this node's uninterrupted leadership. It is written before the role,
+   * so that a reader without the lock never sees a new role with an old value.
+   */
   private volatile int ledSince;
 
-  /** Whether a follower had all records at its last fetch, and none was appended since. */
+  /**
+   * Whether some follower had all of the leader's records at its last fetch, and nothing was
+   * appended since. Only then must an append take the lock to update the followers' progress.
+   */
   private volatile boolean someHadAll;
 
   /**
-   * Has no role yet.
+   * Creates the state of a replica that has no role yet.
    *
-   * @param epochInDoubt the {@link #epochInDoubt()} of the previous object if the replica is
-   *     reopened; otherwise -1
+   * @param epochInDoubt if the replica is reopened, the {@link #epochInDoubt()} of the closed one;
+   *     otherwise -1
    */
   ReplicationState(PartitionLog log, ReplicaContext context, int epochInDoubt) {
     this.log = log;
@@ -96,19 +115,28 @@ public final class ReplicationState {
     return role;
   }
 
-  /** Whether this node leads but refuses clients: its disk is hung, and others in sync can lead. */
+  /**
+   * Whether this node leads the partition but refuses its clients, because its disk is hung and
+   * another in-sync replica can lead.
+   */
   boolean standsAside() {
     return context.aside().isAsked()
         && role instanceof Role.Leader leader
         && leader.isr().size() > 1;
   }
 
-  /** As {@link Replica#leadsSince}. */
+  /**
+   * Whether this node has led the partition without interruption from the given leader epoch until
+   * now.
+   */
   boolean leadsSince(int epoch) {
     return role instanceof Role.Leader leader && ledSince <= epoch && epoch <= leader.leaderEpoch();
   }
 
-  /** As {@link Replica#mayLeadSoon}. */
+  /**
+   * Whether this replica may be about to become the leader: it is an open in-sync follower that has
+   * not led recently.
+   */
   boolean mayLeadSoon() {
     return role instanceof Role.Follower follower
         && follower.inSync()
@@ -116,7 +144,10 @@ public final class ReplicationState {
         && context.clock().nanoTime() - lastLedNanos >= LATELY_NANOS;
   }
 
-  /** As {@link Replica#doesNotLeadSoon}. */
+  /**
+   * Records that a request has timed out waiting for this replica to become the leader, so that
+   * further requests do not wait for a while.
+   */
   void doesNotLeadSoon() {
     lastLedNanos = context.clock().nanoTime();
   }
@@ -141,12 +172,17 @@ public final class ReplicationState {
     return listeners.add(listener, ofAppends);
   }
 
-  /** Tells the listeners that a read may have another result. Takes no lock of the replica. */
+  /**
+   * Runs all listeners, because a waiting read may now have another result. It does not take the
+   * replica's lock.
+   */
   void wakeListeners() {
     listeners.all().forEach(each -> Callbacks.run(log.id(), each));
   }
 
-  /** Called after an append as the leader. */
+  /**
+   * Updates the followers' progress and wakes their waiting fetches, after an append by the leader.
+   */
   void appended() {
     if (someHadAll) {
       noteAppend();
@@ -162,7 +198,10 @@ public final class ReplicationState {
     });
   }
 
-  /** Has the leader's last appends brought to the disk; they have not asked for that themselves. */
+  /**
+   * Starts the flush of appends that were made without one, and wakes the followers' waiting
+   * fetches.
+   */
   void makeSafe() {
     log.makeSafeSoon();
     appended();
@@ -186,7 +225,7 @@ public final class ReplicationState {
     lock.lock();
     try {
       if (!leadsSince(epoch) || !(role instanceof Role.Leader leader)) {
-        // Another node may have led in between, and this node may then have truncated the append.
+        // Another node may have led since the append, and this node may then have truncated it.
         outcome = Errors.NOT_LEADER_OR_FOLLOWER;
       } else if (reached.getAsLong() >= offset) {
         outcome = Errors.NONE;
@@ -216,7 +255,10 @@ public final class ReplicationState {
         : Errors.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** Changes the state under the lock, and runs the collected callbacks after its release. */
+  /**
+   * Makes a change under the lock, and runs the callbacks that it has collected after the lock is
+   * released.
+   */
   private void change(Consumer<Callbacks> change) {
     Callbacks callbacks = new Callbacks(log.id());
     lock.lock();
@@ -228,7 +270,10 @@ public final class ReplicationState {
     callbacks.runAll();
   }
 
-  /** Takes the log's new durable end, or its failure. */
+  /**
+   * Advances the high watermark after the log's durable end has moved, and completes the appends
+   * that wait for it. If the log has failed, it fails them instead.
+   */
   public void advance() {
     change(this::advance);
   }
@@ -258,8 +303,9 @@ public final class ReplicationState {
   }
 
   /**
-   * Reports a defect: the high watermark has risen above the records that this replica may
-   * acknowledge. An earlier high watermark may be above them after a restart or a truncation.
+   * Reports the defect that the high watermark has risen above this replica's durable end. Only a
+   * rise is a defect: after a restart or a truncation, an earlier high watermark may be above the
+   * durable end.
    */
   private void reportWatermarkBeyond(long acknowledgedEnd) {
     String partition = log.id().topicPartition().toString();
@@ -275,15 +321,18 @@ public final class ReplicationState {
     if (leads == null) {
       return Math.min(leaderWatermark, acknowledgedEnd);
     }
-    // Nothing is acknowledged then, so all that were in sync have every acknowledged record.
+    // The high watermark stands still while the ISR is too small. So every replica that has left
+    // the ISR meanwhile still has all acknowledged records.
     return leads.role().suffices(minInsyncReplicas) ? leads.replicatedEnd(acknowledgedEnd) : -1;
   }
 
   /**
-   * Calls back when all in-sync replicas begin at this offset or later, so that no election can
-   * bring back the deleted records. Calls back with an error if this node stops leading, or if too
-   * few replicas are in sync to acknowledge records, because others may lead then. Also wakes the
-   * followers' fetches, which bring them the new start.
+   * Calls the callback when the log start offset of every in-sync replica has reached the given
+   * offset, so that no election can bring the deleted records back. It wakes the followers'
+   * fetches, whose responses carry the new start.
+   *
+   * <p>The callback gets an error if this node stops leading. It also gets one if the ISR becomes
+   * too small for acks=all, because replicas outside the ISR may then be elected.
    */
   void whenDeletedEverywhere(long logStart, AppendListener callback) {
     change(callbacks -> {
@@ -302,7 +351,10 @@ public final class ReplicationState {
     callbacks.collect(forFlush.takeUpTo(Long.MAX_VALUE), reason);
   }
 
-  /** Waits for a change that is under way, because it changes the log before the role. */
+  /**
+   * Returns the role after waiting for a role change in progress, which changes the log before it
+   * publishes the new role.
+   */
   Role roleAfterChange() {
     lock.lock();
     try {
@@ -312,7 +364,10 @@ public final class ReplicationState {
     }
   }
 
-  /** Whether this node still leads, and no other can have shown a higher high watermark. */
+  /**
+   * Whether this node leads and its high watermark has reached the first offset of its leader
+   * epoch. From then on, no previous leader can have shown clients a higher one.
+   */
   boolean isSettled() {
     lock.lock();
     try {
@@ -324,9 +379,10 @@ public final class ReplicationState {
   }
 
   /**
-   * The followers of this leader; none if it does not lead.
+   * Returns the positions of this leader's followers, or an empty list if this node does not lead.
    *
-   * @param mayWait if not, none are known while the lock is held: its holder may wait for the disk
+   * @param mayWait if false, the result is also empty while another thread holds the replica's
+   *     lock, because that thread may be waiting for the disk
    */
   public List<FollowerPosition> followers(boolean mayWait) {
     if (mayWait) {
@@ -342,7 +398,10 @@ public final class ReplicationState {
     }
   }
 
-  /** As {@link Replica#nearerReplica}. */
+  /**
+   * Returns the in-sync follower with the longest log, among those of the given brokers that have
+   * the offset. It is empty if this node does not lead.
+   */
   OptionalInt furthestFollower(Set<Integer> among, long offset) {
     lock.lock();
     try {
@@ -354,10 +413,13 @@ public final class ReplicationState {
   }
 
   /**
-   * Takes a follower's statement about its durable records, made in a leader epoch.
+   * Records a follower's fetch, which reports the durable range of its log. That may advance the
+   * high watermark, and may lead to a proposal to add the follower to the ISR or to remove it. A
+   * fetch of another leader epoch is ignored.
    *
-   * @param responded whether the follower gets records now
-   * @return whether it repeats a request whose response had records
+   * @param responded whether the response to this fetch has records
+   * @return whether the follower is fetching the same offset again although the previous response
+   *     had records
    */
   boolean fetched(FollowerFetch follower, LogBounds bounds, int epoch, boolean responded) {
     Callbacks callbacks = new Callbacks(log.id());
@@ -390,10 +452,13 @@ public final class ReplicationState {
   }
 
   /**
-   * Proposes to remove followers that have lagged for too long. Without any, proposes to keep all
-   * if that would end a doubt.
+   * Proposes an ISR without the followers that have lagged for too long.
    *
-   * @return whether there is a doubt, so that this should be called again soon
+   * <p>If none lags, but an earlier proposal has an unknown outcome, it proposes the unchanged ISR.
+   * That raises the partition epoch, so the earlier proposal cannot take effect later.
+   *
+   * @return whether a proposal's outcome is still unknown, so that the caller should repeat the
+   *     call soon
    */
   boolean proposeShrinking(long lagNanos) {
     AtomicBoolean inDoubt = new AtomicBoolean();
@@ -413,7 +478,10 @@ public final class ReplicationState {
     wanted.ifPresent(each -> callbacks.collect(() -> context.isrProposer().submit(this, each)));
   }
 
-  /** Takes the response to a proposal; null if the outcome is unknown. */
+  /**
+   * Applies the controller's response to an ISR proposal. The response is null if the request has
+   * failed and its outcome is unknown.
+   */
   void responded(IsrProposal proposal, @Nullable IsrResponse response) {
     change(callbacks -> {
       LeaderState leads = leading;
@@ -434,7 +502,11 @@ public final class ReplicationState {
     advance(callbacks);
   }
 
-  /** Refuses waiting clients, unless the lock is held: its holder may wait for the disk. */
+  /**
+   * Fails all waiting requests if this leader refuses clients because of a hung disk. It does
+   * nothing while another thread holds the replica's lock, because that thread may be waiting for
+   * the disk.
+   */
   void standAside() {
     if (!standsAside() || !lock.tryLock()) {
       return;
@@ -451,7 +523,10 @@ public final class ReplicationState {
     callbacks.runAll();
   }
 
-  /** Takes a new role. Ignores an older one. */
+  /**
+   * Applies the role, the minimum ISR size and the topic's mode from a new metadata image. A role
+   * that is older than the current one is ignored.
+   */
   void update(Role assigned, int newMinInsyncReplicas, TopicMode newMode) {
     change(callbacks -> {
       minInsyncReplicas = newMinInsyncReplicas;
@@ -472,7 +547,11 @@ public final class ReplicationState {
     });
   }
 
-  /** A replica does not lead in an epoch below its log's. Only a new leadership takes its lock. */
+  /**
+   * Returns the assigned role, or that of a follower without a leader if the log has a later leader
+   * epoch than the assigned leadership. That happens if the metadata is an older copy. Only a new
+   * leadership is checked, because reading the log's epoch takes the log's lock.
+   */
   private Role unlessLogIsAhead(Role assigned) {
     if (!(assigned instanceof Role.Leader)
         || leading != null
@@ -493,7 +572,8 @@ public final class ReplicationState {
   }
 
   /**
-   * Takes a tiered range that the log continues. A leader that has waited for it begins to lead.
+   * Records the partition's committed range in tiered storage, after the caller has checked that
+   * the local log continues it. An elected leader that was waiting for the range begins to lead.
    */
   void takeRange(int epoch, TieredRange committed) {
     change(callbacks -> {
@@ -502,7 +582,7 @@ public final class ReplicationState {
       }
       tiered = tiered.with(epoch, committed);
       if (leading == null) {
-        // An earlier leader has seen the tiered records replicated.
+        // The tiered records are committed, because a leader uploads only below its high watermark.
         highWatermark =
             Math.max(highWatermark, Math.min(committed.endOffset(), log.acknowledgedEnd()));
         take(tiered.elected().orElseThrow(), callbacks);
@@ -516,7 +596,10 @@ public final class ReplicationState {
     change(_ -> tiered = new TieredLeadership(tiered.elected(), -1, tiered.range()));
   }
 
-  /** Returns the log end. A mirror's log goes on in the source's epochs, as a follower's does. */
+  /**
+   * Begins a leader epoch in the log, and returns the log end offset. A mirror's log does not
+   * record the new epoch, because its batches keep the source's epochs.
+   */
   private long beginEpoch(int epoch) {
     if (!mode.isMirrored()) {
       return log.assignEpochStart(epoch);
@@ -533,7 +616,8 @@ public final class ReplicationState {
     switch (changed) {
       case Role.Leader leader when same && leads != null -> {
         leads.changed(leader, now);
-        // A follower that is out of sync must be watched from now on.
+        // Listeners are notified, because a follower that has left the ISR must be watched from now
+        // on.
         changes = true;
       }
       case Role.Leader leader -> {
@@ -551,7 +635,7 @@ public final class ReplicationState {
       }
       case Role.Follower follower -> {
         if (!same || leads != null) {
-          // The log comes first, so that no append of the old role can follow the change.
+          // The log is told first, so that it refuses appends of the old role from here on.
           log.beginToFollow(follower.leaderEpoch());
           if (leads != null) {
             lastLedNanos = context.clock().nanoTime();
@@ -562,11 +646,11 @@ public final class ReplicationState {
         }
       }
     }
-    // A truncation in the old role may have ended without having lowered the high watermark yet.
+    // A truncation in the old role may have finished without having lowered the high watermark yet.
     highWatermark = Math.min(highWatermark, log.view().logEndOffset());
     role = changed;
     if (changes) {
-      // Collected last: a listener that was added before has seen the old role.
+      // The listeners are collected after the role is set, so that none misses the change.
       callbacks.collect(listeners.all());
     }
     LOG.atDebug()
@@ -580,9 +664,12 @@ public final class ReplicationState {
     }
   }
 
-  // --- as a follower
+  // The following methods are for a follower.
 
-  /** Why the last fetch in the present role could not be used; empty if it could. */
+  /**
+   * Returns the reason why this follower's last fetch has failed. It is empty if the fetch
+   * succeeded or if this node leads.
+   */
   public Optional<String> fetchError() {
     return role instanceof Role.Follower ? fetchError : Optional.empty();
   }
@@ -591,7 +678,7 @@ public final class ReplicationState {
     fetchError = error;
   }
 
-  /** Whether a consumer has ever read here while another node led. */
+  /** Whether a consumer has ever read from this replica while it was a follower. */
   public boolean wasReadAsFollower() {
     return wasReadAsFollower;
   }
@@ -600,7 +687,10 @@ public final class ReplicationState {
     wasReadAsFollower = true;
   }
 
-  /** Takes the high watermark of the leader of this epoch. */
+  /**
+   * Records the leader's high watermark from a fetch response, and advances this follower's own. A
+   * response of another leader epoch is ignored.
+   */
   public void followed(int epoch, long highWatermarkOfLeader) {
     change(callbacks -> {
       if (leading == null && role.leaderEpoch() == epoch) {
@@ -610,7 +700,7 @@ public final class ReplicationState {
     });
   }
 
-  /** Brings the high watermark within the bounds of a log that was truncated. */
+  /** Moves the high watermark back within the log's start and end offsets, after a truncation. */
   public void truncated() {
     change(callbacks -> {
       LogView view = log.view();
@@ -624,12 +714,15 @@ public final class ReplicationState {
     });
   }
 
-  /** After {@link #close}: the epoch in which more may be in the ISR than the image has, or -1. */
+  /**
+   * Returns the leader epoch in which an ISR proposal of this closed replica may still take effect,
+   * or -1. The replica that replaces it after a reopening needs that value.
+   */
   public int epochInDoubt() {
     return epochInDoubt;
   }
 
-  /** Refuses all requests from now on, also those that wait. */
+  /** Refuses all further requests, and fails those that are waiting. */
   void close() {
     change(callbacks -> {
       closed = true;

@@ -7,7 +7,10 @@ import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownLeaderEpochException;
 
-/** Finds the role in which a replica serves a request, or throws the error for its client. */
+/**
+ * Checks that a replica's role and leader epoch allow a request, and otherwise throws the exception
+ * for the client.
+ */
 record RoleChecks(TopicIdPartition id, ReplicationState replication) {
   Role.Leader leader(OptionalInt currentLeaderEpoch) {
     Role.Leader leader = leaderOfFollowers(currentLeaderEpoch);
@@ -17,7 +20,10 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
     return leader;
   }
 
-  /** For the changes of clients and coordinators, which a mirror refuses. */
+  /**
+   * Returns the leader's role for a write by a client or a coordinator. Throws if this node does
+   * not lead, or if the topic is a read-only mirror.
+   */
   Role.Leader writableLeader(OptionalInt currentLeaderEpoch) {
     Role.Leader leader = leader(currentLeaderEpoch);
     if (replication.mode().isMirrored()) {
@@ -26,7 +32,10 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
     return leader;
   }
 
-  /** Followers may fetch even if this node refuses clients, because they may lead next. */
+  /**
+   * Returns the leader's role for a follower's fetch. Followers may fetch even while the node
+   * refuses clients because of a hung disk, because one of them may lead next.
+   */
   Role.Leader leaderOfFollowers(OptionalInt currentLeaderEpoch) {
     if (!(role(currentLeaderEpoch) instanceof Role.Leader leader)) {
       throw ReplicaErrors.notLeader(id);
@@ -35,8 +44,9 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
   }
 
   /**
-   * Checks the epoch first, so that a reader with an outdated one learns that, whether this node
-   * leads or not.
+   * Returns the replica's role, and throws if the request names another leader epoch. The epoch is
+   * checked before the role, so that a client with outdated metadata gets FENCED_LEADER_EPOCH from
+   * followers too.
    */
   Role role(OptionalInt currentLeaderEpoch) {
     Role role = replication.role();

@@ -11,7 +11,10 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
-/** Extends {@link ReplicaReads} below the local start of a tiered partition. Thread-safe. */
+/**
+ * Reads a tiered partition: from the local log at and above its start offset, and from tiered
+ * storage below it. Thread-safe.
+ */
 final class TieredReads {
   private final PartitionLog log;
   private final ReplicationState replication;
@@ -28,14 +31,18 @@ final class TieredReads {
     tieredEpochs = new TieredEpochs(offset -> tiering.read(offset, 1, true));
   }
 
-  /** As {@link Replica#read}. */
+  /**
+   * Reads records for a consumer, from the local log or from tiered storage, whichever has the
+   * fetch offset.
+   */
   ReplicaRead read(Role role, FetchSpec spec) throws IOException {
     try {
       if (spec.fetchOffset() >= log.view().logStartOffset()) {
         return readFromLocalStart(role, spec);
       }
     } catch (OffsetOutOfRangeException e) {
-      // Local retention may have passed the offset just now.
+      // Local retention may have deleted the offset just now, and then it is read from tiered
+      // storage.
       if (spec.fetchOffset() >= log.view().logStartOffset()) {
         throw e;
       }
@@ -57,7 +64,8 @@ final class TieredReads {
     }
     ReplicaRead read = local.readLocal(role, spec);
     if (epoch >= 0 && log.view().logStartOffset() != localStart) {
-      // Local retention has removed epochs meanwhile, so the comparison may have missed them.
+      // Local retention has removed leader epochs during the read, so the check for divergence may
+      // be wrong. The read is repeated.
       read.close();
       return read(role, spec);
     }
@@ -92,8 +100,9 @@ final class TieredReads {
   }
 
   /**
-   * The log has forgotten the epochs below the local start, so the reader's last batch is compared
-   * with the tiered one. Empty if they agree; otherwise the response.
+   * Checks whether the reader's log diverges from this one, by comparing the epoch of its last
+   * record with the tiered batch at that offset. The local log no longer has the epochs below its
+   * start. Returns empty if they agree, and otherwise the result to send instead of records.
    */
   private Optional<ReplicaRead> compareWithTiered(Role role, FetchSpec spec) throws IOException {
     if (!(role instanceof Role.Leader)) {
@@ -115,7 +124,11 @@ final class TieredReads {
     return Optional.of(divergedBelow(role, spec, last));
   }
 
-  /** For a reader that has at most the records below an offset in common with this log. */
+  /**
+   * Builds the result for a reader whose log diverges from this one at or below the given offset.
+   * It searches tiered storage for the end of the reader's last epoch, and is pending until that
+   * search has finished.
+   */
   private ReplicaRead divergedBelow(Role role, FetchSpec spec, long offset) throws IOException {
     ReplicaRead bounds = local.nothing(spec, replication.highWatermark());
     Optional<EpochEnd> end =
@@ -124,7 +137,10 @@ final class TieredReads {
     return end.isPresent() ? bounds.with(LogSlice.EMPTY, end) : pending(spec);
   }
 
-  /** At the end of the log, an empty response would tell the reader that it has caught up. */
+  /**
+   * Returns a result that makes the fetch wait for a download. At the high watermark it throws a
+   * retriable error instead, because an empty response would tell the reader that it has caught up.
+   */
   private ReplicaRead pending(FetchSpec spec) {
     long highWatermark = replication.highWatermark();
     if (spec.fetchOffset() >= highWatermark) {

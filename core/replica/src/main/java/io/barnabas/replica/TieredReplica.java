@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Joins a replica's log with its partition's records in tiered storage. The log's own start is the
- * local start; only the leader knows the partition's. A method with a leader epoch throws an {@link
- * ApiException} unless this node is elected in it. Thread-safe.
+ * Connects a replica's local log with its partition's records in tiered storage. The log's own
+ * start offset is the local start offset; only the leader knows the start offset of the whole
+ * partition. A method that takes a leader epoch throws an {@link ApiException} unless this node is
+ * the elected leader in that epoch. Thread-safe.
  */
 public final class TieredReplica implements RemotePrefix {
   private static final Logger LOG = LoggerFactory.getLogger(TieredReplica.class);
@@ -55,23 +56,32 @@ public final class TieredReplica implements RemotePrefix {
     return replication.mode().isTiered();
   }
 
-  /** The epoch in which this node is the elected leader of a tiered partition, if it is. */
+  /**
+   * Returns the leader epoch in which this node is the elected leader of a tiered partition, or
+   * empty if it is not.
+   */
   public OptionalInt electedEpoch() {
     return replication.tiered().elected().stream().mapToInt(Role::leaderEpoch).findFirst();
   }
 
-  /** Whether this node is elected, and waits for {@link #take}. */
+  /**
+   * Whether this node is the elected leader but has not yet got the committed range of tiered
+   * offsets for its leader epoch.
+   */
   public boolean needsRange() {
     TieredLeadership known = replication.tiered();
     return known.elected().isPresent() && !known.isCurrent();
   }
 
-  /** The range that was last taken. */
+  /** Returns the committed range of tiered offsets that this replica has last received. */
   public TieredRange range() {
     return replication.tiered().range();
   }
 
-  /** Asks for the range again, and will take even a lower one. A leader goes on serving. */
+  /**
+   * Marks the known range of tiered offsets as unconfirmed and requests it again. The next range is
+   * accepted even if it is lower. A leader keeps serving meanwhile.
+   */
   public void doubtRange() {
     replication.doubtRange();
     askForRange();
@@ -87,10 +97,11 @@ public final class TieredReplica implements RemotePrefix {
   }
 
   /**
-   * Takes the committed range, after earlier leaders were fenced. A new leader begins to serve
-   * then.
+   * Applies the committed range of tiered offsets, which the caller has read after fencing earlier
+   * leaders. A newly elected leader then begins to serve.
    *
-   * @return false if its log lacks tiered records, so that it must {@link #continueFrom} them
+   * @return false if the local log lacks the last tiered records, in which case the caller must use
+   *     {@link #continueFrom}
    */
   public boolean take(int leaderEpoch, TieredRange committed) {
     checkElected(leaderEpoch);
@@ -105,7 +116,10 @@ public final class TieredReplica implements RemotePrefix {
     return true;
   }
 
-  /** Whether the log has the last tiered batch, or starts behind it. */
+  /**
+   * Whether the local log continues the tiered range: it has the last tiered batch, or it starts
+   * after that batch.
+   */
   private boolean reaches(TieredRange range) {
     LogView local = log.view();
     long last = range.endOffset() - 1;
@@ -117,7 +131,8 @@ public final class TieredReplica implements RemotePrefix {
         || log.epochOf(last).value() == range.lastEpoch()) {
       return true;
     }
-    // The batch may have been compacted away here, before the topic was tiered.
+    // The local log may have lost the batch to compaction before the topic was tiered. Only a batch
+    // of another epoch proves a divergence.
     try (LogSlice found = log.read(last, local.logEndOffset(), 1, true)) {
       return !hasOtherEpoch(found, last, range.lastEpoch());
     } catch (IOException e) {
@@ -125,7 +140,10 @@ public final class TieredReplica implements RemotePrefix {
     }
   }
 
-  /** Whether the first batch has an offset, and is not of an epoch. */
+  /**
+   * Whether the first batch of the slice contains the given offset and has another leader epoch
+   * than the given one.
+   */
   static boolean hasOtherEpoch(LogSlice batches, long offset, int epoch) throws IOException {
     if (batches.regions().isEmpty()) {
       return false;
@@ -138,15 +156,16 @@ public final class TieredReplica implements RemotePrefix {
   }
 
   /**
-   * As {@link #take}, but empties the log if that is needed. Must run on a platform thread.
+   * Applies the committed range of tiered offsets. If the local log lacks the last tiered records,
+   * it is first emptied and restarted at the end of the range. Must run on a platform thread.
    *
-   * @param end of the range; empty if the range is
+   * @param end the producer state at the end of the range; empty if the range has no records
    */
   public void continueFrom(int leaderEpoch, TieredRange range, Optional<TieredEnd> end) {
     if (take(leaderEpoch, range)) {
       return;
     }
-    // After a restore every log is empty, and nothing is lost.
+    // After a restore every log is empty, so no record is lost and no warning is needed.
     LOG.atLevel(log.view().logEndOffset() == 0 ? Level.INFO : Level.WARN)
         .log(
             "{} ends at offset {} and lacks records that are in tiered storage, as after an unclean"
@@ -167,8 +186,8 @@ public final class TieredReplica implements RemotePrefix {
   }
 
   /**
-   * The next batches to upload, if some are ready. Reads them from the disk. If they begin above
-   * the range, all records below them are deleted.
+   * Reads the next batches that are ready for upload from the disk, if there are any. If they begin
+   * above the end of the tiered range, all records below them have been deleted.
    */
   public Optional<Upload> nextUpload(int leaderEpoch) {
     checkElected(leaderEpoch);
@@ -180,7 +199,8 @@ public final class TieredReplica implements RemotePrefix {
     if (replication.mode().isMirrored()
         && !known.range().isEmpty()
         && known.range().endOffset() < localStart) {
-      // The mirror has skipped records that its source had deleted, and so all before them.
+      // The mirror has skipped records that its source had deleted, so the tiered records before
+      // that gap must be deleted too.
       raiseStartSoon(leaderEpoch, localStart);
       return Optional.empty();
     }
@@ -192,7 +212,9 @@ public final class TieredReplica implements RemotePrefix {
     }
   }
 
-  /** What the leader has not uploaded. Does not wait for the disk. */
+  /**
+   * Returns how much of the leader's log has not been uploaded yet. It does not wait for the disk.
+   */
   public UploadBacklog backlog() {
     return log.uploads().backlog(range().endOffset());
   }
@@ -202,12 +224,18 @@ public final class TieredReplica implements RemotePrefix {
     return replication.tiered().isCurrent() ? backlog().totalBytes() : log.sizeBytes();
   }
 
-  /** As {@link RemoteReader#end}. */
+  /**
+   * Fetches the end offset and the producer state of the partition's newest remote segment; empty
+   * if there is none.
+   */
   public CompletableFuture<Optional<TieredEnd>> end() {
     return remote().reader().end(log.id());
   }
 
-  /** Connects the log's retention. The list of remote segments may also use the disk's reserve. */
+  /**
+   * Makes local retention wait for uploads. It also lets the topic that lists the remote segments
+   * use the disk's reserved space, because uploads are what frees a full disk.
+   */
   void watchLog() {
     log.retentionLimits().watchTieredEnd(this::endForRetention);
     if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
@@ -216,7 +244,9 @@ public final class TieredReplica implements RemotePrefix {
   }
 
   /**
-   * As {@code RetentionLimits.watchTieredEnd}. Followers take their local start from the leader.
+   * Returns the offset up to which records are in tiered storage, so that local retention may
+   * delete them. It is empty if no tiered records precede the local log. It is 0 on followers,
+   * which copy their local start offset from the leader.
    */
   private OptionalLong endForRetention() {
     TieredLeadership known = replication.tiered();
@@ -256,14 +286,20 @@ public final class TieredReplica implements RemotePrefix {
         : Math.max(range.startOffset(), localStart);
   }
 
-  /** Deletes the tiered records below an offset, and then the local ones. */
+  /**
+   * Commits a higher log start offset in tiered storage, and then raises the start offset of the
+   * local log.
+   */
   CompletableFuture<Void> raiseStart(int leaderEpoch, long offset) {
     return remote()
         .raiseStart(log.id(), leaderEpoch, offset)
         .thenAccept(committed -> take(leaderEpoch, committed));
   }
 
-  /** Begins {@link #raiseStart} unless it is under way. The caller repeats it. */
+  /**
+   * Begins to raise the log start offset in tiered storage, unless such a change is in progress. A
+   * failure is only logged, because the caller repeats the call.
+   */
   void raiseStartSoon(int leaderEpoch, long offset) {
     if (isRaisingStart) {
       return;
@@ -279,7 +315,10 @@ public final class TieredReplica implements RemotePrefix {
         });
   }
 
-  /** Reads below the local start. A fetch without space begins no download. */
+  /**
+   * Reads batches from tiered storage, and returns {@code PENDING} until they are downloaded. A
+   * fetch that has no bytes left in its response starts no download.
+   */
   LogSlice read(long offset, int maxBytes, boolean atLeastOneBatch) {
     if (maxBytes <= 0 && !atLeastOneBatch) {
       return LogSlice.NO_ROOM;
@@ -290,7 +329,10 @@ public final class TieredReplica implements RemotePrefix {
         .orElse(LogSlice.PENDING);
   }
 
-  /** Extends a finished search of the log by time to the records below its local start. */
+  /**
+   * Extends the result of a search by timestamp in the local log to the older records in tiered
+   * storage.
+   */
   CompletableFuture<OffsetAndTimestamp> search(long timestampMs, OffsetAndTimestamp local) {
     long localStart = log.view().logStartOffset();
     long start = startOffset(localStart);

@@ -7,7 +7,7 @@ import io.barnabas.replica.throttle.ThrottledReplicas;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The settings of a topic that its replicas need. */
+/** The settings of a topic that its replicas need, with the node's defaults applied. */
 public record TopicConfig(
     LogConfig log,
     int minInsyncReplicas,
@@ -18,13 +18,16 @@ public record TopicConfig(
   private static final String THROTTLED_SENDERS = "leader.replication.throttled.replicas";
   private static final String THROTTLED_FETCHERS = "follower.replication.throttled.replicas";
 
-  /** Combines the topic's own settings with the node's defaults. */
+  /** Combines an ordinary topic's own settings with the node's defaults. */
   public static TopicConfig of(
       String topic, Map<String, String> defaults, Map<String, String> own) {
     return of(topic, defaults, own, TopicMode.ORDINARY);
   }
 
-  /** The same for a topic that may be mirrored or tiered. */
+  /**
+   * Combines a topic's own settings with the node's defaults, for a topic that may be mirrored or
+   * tiered.
+   */
   public static TopicConfig of(
       String topic, Map<String, String> defaults, Map<String, String> own, TopicMode mode) {
     Map<String, String> all = new HashMap<>(TopicSettings.inheritedBy(topic, defaults));

@@ -9,30 +9,36 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
 /**
- * Counts what clients write to and read from the partitions on this node, by topic and for all
- * topics together. Also counts the bytes that followers get. Thread-safe.
+ * Counts the records, bytes and requests that this node serves, for each topic and in total. It
+ * also counts the bytes that are sent to followers. Thread-safe.
  */
 public final class TrafficCounters {
   public enum Kind {
-    /** The records of clients that were appended. */
+    /** The number of records that clients have appended. */
     RECORDS_IN,
-    /** The bytes of their batches. */
+    /** The bytes of the batches that clients have appended. */
     BYTES_IN,
     /** The bytes of batches that were refused as too large or corrupt. */
     BYTES_REJECTED,
     /** The bytes of batches that were sent to consumers. */
     BYTES_OUT,
-    /** The partitions in requests to write. */
+    /** The number of writes, where a Produce request counts once for each of its partitions. */
     WRITES,
-    /** The partitions that were read for consumers and followers. */
+    /**
+     * The number of reads for consumers and followers, where a request counts once for each
+     * partition.
+     */
     READS,
-    /** The writes that were refused although the client had the right node and topic. */
+    /**
+     * The number of writes that were refused for another reason than a wrong leader or an unknown
+     * topic.
+     */
     FAILED_WRITES,
-    /** The reads that failed because of the disk or corrupt data. */
+    /** The number of reads that failed because of a disk error or corrupt data. */
     FAILED_READS;
 
-    /** The place of this kind in an array of a topic's numbers. */
-    @SuppressWarnings("EnumOrdinal") // No such array is stored or sent.
+    /** Returns the index of this kind in the arrays that hold a topic's counts. */
+    @SuppressWarnings("EnumOrdinal") // The arrays are never stored or sent.
     public int index() {
       return ordinal();
     }
@@ -42,20 +48,20 @@ public final class TrafficCounters {
     }
   }
 
-  /** The counter of the bytes that this node has fetched from leaders. */
+  /** The name of the counter of the bytes that this node has fetched from leaders. */
   public static final String REPLICATION_IN = "replication-bytes-in";
 
-  /** The counter of the bytes that this node has sent to followers. */
+  /** The name of the counter of the bytes that this node has sent to followers. */
   public static final String REPLICATION_OUT = "replication-bytes-out";
 
   private static final int KINDS = Kind.values().length;
 
-  // The arrays have the order of the kinds.
+  // Each array has one counter for each kind, at the kind's index.
   private final LongAdder[] all = new LongAdder[KINDS];
   private final Map<String, LongAdder[]> byTopic = new ConcurrentHashMap<>();
   private final LongAdder toFollowers;
 
-  /** The counters for all topics are among those of the world. */
+  /** Registers the totals of all topics with the node's named counters. */
   public TrafficCounters(Counters counters) {
     toFollowers = counters.count(REPLICATION_OUT);
     for (Kind kind : Kind.values()) {
@@ -71,7 +77,7 @@ public final class TrafficCounters {
     return zeros;
   }
 
-  /** Adds to the number of a topic, and to that of all topics. */
+  /** Adds an amount to a topic's counter and to the total of all topics. */
   public void add(String topic, Kind kind, long amount) {
     byTopic.computeIfAbsent(topic, _ -> zeros())[kind.index()].add(amount);
     all[kind.index()].add(amount);
@@ -81,7 +87,9 @@ public final class TrafficCounters {
     toFollowers.add(bytes);
   }
 
-  /** The number for all topics since the node's start, including deleted topics. */
+  /**
+   * Returns the total of all topics since the node was started, including topics that were deleted.
+   */
   public long total(Kind kind) {
     return all[kind.index()].sum();
   }
@@ -93,9 +101,11 @@ public final class TrafficCounters {
   }
 
   /**
-   * Reads the topics that have had traffic here. Some may be deleted.
+   * Passes the counts of each topic that has had traffic on this node to the reader. Some of those
+   * topics may have been deleted since.
    *
-   * @param reader gets a topic and a new array of its numbers, by {@link Kind#index}
+   * @param reader gets the topic's name and a new array of its counts, indexed by {@link
+   *     Kind#index}
    */
   public void forEachTopic(BiConsumer<String, long[]> reader) {
     for (Map.Entry<String, LongAdder[]> each : byTopic.entrySet()) {
@@ -111,7 +121,10 @@ public final class TrafficCounters {
     return sums;
   }
 
-  /** Forgets deleted topics, once there are more counters than topics. */
+  /**
+   * Removes the counters of deleted topics. It does so only when more topics have counters than the
+   * image has topics, which keeps the usual call cheap.
+   */
   public void accept(ClusterImage image) {
     if (byTopic.size() > image.topicIds().size()) {
       byTopic.keySet().retainAll(image.topicIds().keySet());

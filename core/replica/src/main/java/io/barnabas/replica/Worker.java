@@ -13,12 +13,18 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A platform thread that runs tasks one after the other, such as those that fsync files. */
+/** A platform thread that runs queued tasks one after the other, for work that blocks on a disk. */
 public final class Worker {
-  /** A queue that its users never fill: each submits again only when its last task has begun. */
+  /**
+   * The capacity of the queue. The node's own users never fill it, because each submits again only
+   * when its last task has begun.
+   */
   private static final int MAX_WAITING = 32;
 
-  /** The limit for clients' tasks, which leaves space for the others. */
+  /**
+   * The number of waiting tasks from which clients' tasks are refused. It leaves space for the
+   * node's own tasks.
+   */
   private static final int MAX_OFFERED = 16;
 
   private final World world;
@@ -27,7 +33,7 @@ public final class Worker {
   private final WorldThread thread;
   private volatile boolean stopped;
 
-  // Under the monitor.
+  // The delayed task and its time are guarded by the monitor.
   private Optional<Runnable> delayed = Optional.empty();
   private long delayedUntilNanos;
 
@@ -52,14 +58,17 @@ public final class Worker {
   }
 
   /**
-   * Queues a task and returns its result. Fails with the exception of the task, if the queue is
+   * Queues a task and returns its result. The future fails if the task throws, if the queue is
    * full, or if the worker stops before the task has begun.
    */
   public <T> CompletableFuture<T> submit(Supplier<T> body) {
     return submit(body, MAX_WAITING);
   }
 
-  /** Like {@link #submit}, for tasks that clients may request any number of times. */
+  /**
+   * Queues a task that a client has requested. It is refused at a shorter queue than the node's own
+   * tasks, because clients can send any number of requests.
+   */
   public <T> CompletableFuture<T> offer(Supplier<T> body) {
     return submit(body, MAX_OFFERED);
   }
@@ -82,7 +91,10 @@ public final class Worker {
     return task.result();
   }
 
-  /** Runs a task after a pause. Replaces the previous delayed task, if it has not begun. */
+  /**
+   * Runs a task after a pause. There is only one delayed task, so this replaces an earlier one that
+   * has not begun.
+   */
   public void later(long pauseNanos, Runnable body) {
     monitor.lock();
     try {
@@ -103,9 +115,9 @@ public final class Worker {
   }
 
   /**
-   * Called between the steps of long tasks.
+   * Throws if the worker is stopping. Long tasks call this between their steps.
    *
-   * @throws KafkaStorageException if the worker must stop
+   * @throws KafkaStorageException if the worker is stopping
    */
   public void checkNotStopping() {
     if (stopped) {
@@ -114,9 +126,9 @@ public final class Worker {
   }
 
   /**
-   * Lets the present task wait.
+   * Blocks the running task for the given time, or until the worker is stopped.
    *
-   * @throws KafkaStorageException if the worker must stop
+   * @throws KafkaStorageException if the worker is stopping
    */
   public void pause(long nanos) {
     long endNanos = world.clock().nanoTime() + nanos;
@@ -166,7 +178,7 @@ public final class Worker {
         new CompletableFuture<>());
   }
 
-  /** Refuses the waiting tasks, waits for the present one, and ends the thread. */
+  /** Fails the waiting tasks, waits for the running task to finish, and ends the thread. */
   public void stop() {
     List<Task<?>> refused;
     monitor.lock();

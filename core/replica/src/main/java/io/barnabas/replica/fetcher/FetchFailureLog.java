@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Collects partitions that cannot be followed, and tells the operator of all of them in one line.
- * Waits first, because a new partition often fails until its leader has opened it. Only the
- * fetcher's thread uses this.
+ * Collects the partitions whose fetches from one leader fail, and describes all of them in one log
+ * line. It waits a few seconds first, because a new partition often fails until its leader has
+ * opened it. Only the fetcher's thread uses this.
  */
 final class FetchFailureLog {
   private final int leader;
@@ -28,7 +28,10 @@ final class FetchFailureLog {
     }
   }
 
-  /** The line for the operator, once one of the failures has lasted. */
+  /**
+   * Returns the warning to log if some partition has been failing for several seconds, and marks
+   * the collected failures as logged.
+   */
   Optional<String> lasting(Predicate<FollowedPartition> isFollowed, long nowNanos) {
     if (untold.isEmpty()) {
       return Optional.empty();

@@ -16,22 +16,23 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions to fetch from one leader, from round to round. A round only checks partitions
- * after an event, and those that wait. Changes without an event, such as a new log start, are found
- * by a check of all partitions once a second. Guarded by the fetcher's monitor.
+ * Decides which partitions a fetcher requests from its leader in each round, and computes the
+ * changes since the previous request. To keep a round cheap, it checks only the partitions that had
+ * an event or are waiting for something. A check of all partitions once a second finds changes
+ * without an event, such as a new log start offset. Guarded by the fetcher's monitor.
  */
 final class FetchPlan {
   private static final long LOOK_AT_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The time limit of a fetch while a new log start is being written, because a client may wait for
-   * the leader to learn it.
+   * The longest wait of a fetch while a new log start offset is being made durable. It is short
+   * because a DeleteRecords request may be waiting for the leader to learn that offset.
    */
   private static final int START_TO_TELL_MS = 10;
 
   /**
-   * The time limit of a fetch while this node has records above the high watermark that it knows.
-   * It needs a recent one if it becomes the leader or gets a consumer.
+   * The longest wait of a fetch while this follower has records above the high watermark that it
+   * knows. It needs a recent high watermark in case it becomes the leader or gets a consumer.
    */
   private static final int WATERMARK_MS = 100;
 
@@ -41,20 +42,26 @@ final class FetchPlan {
   private final Map<TopicIdPartition, FollowedPartition> followed = new LinkedHashMap<>();
   private final Map<TopicIdPartition, Asked> asked = new HashMap<>();
 
-  /** The partitions to check before the next round. */
+  /** The partitions to check once, before the next round. */
   private final Set<TopicIdPartition> due = new LinkedHashSet<>();
 
-  /** The partitions to check before every round, because they wait or may have to. */
+  /**
+   * The partitions to check before every round, because they are paused or throttled, or have a log
+   * start offset to report.
+   */
   private final Set<TopicIdPartition> restless = new LinkedHashSet<>();
 
-  /** The partitions for which fetches are limited to {@link #WATERMARK_MS}. */
+  /**
+   * The partitions with records above the known high watermark. While there is one, a fetch waits
+   * at most {@link #WATERMARK_MS}.
+   */
   private final Set<TopicIdPartition> awaitingWatermark = new HashSet<>();
 
-  // The changes that the next order contains.
+  // The partitions to add, change or remove in the next request.
   private final Map<TopicIdPartition, Wanted> changed = new LinkedHashMap<>();
   private final Set<TopicIdPartition> unwanted = new LinkedHashSet<>();
 
-  /** The logs whose starts were raised since the last round, not yet durably. */
+  /** The logs whose start offsets were raised since the last round, and are not durable yet. */
   private List<PartitionLog> raised = new ArrayList<>();
 
   private long allDueNanos;
@@ -66,7 +73,9 @@ final class FetchPlan {
     allDueNanos = nowNanos + LOOK_AT_ALL_NANOS;
   }
 
-  /** Follows a partition. Returns false if it is already followed in this epoch or a later one. */
+  /**
+   * Adds a partition. Returns false if it is already followed in the same or a later leader epoch.
+   */
   boolean follow(FollowedPartition partition) {
     FollowedPartition before = followed.get(partition.id());
     if (before != null && before.leaderEpoch() >= partition.leaderEpoch()) {
@@ -95,12 +104,15 @@ final class FetchPlan {
     return followed.isEmpty();
   }
 
-  /** Whether the partition is still followed in this epoch. */
+  /** Whether the partition is still followed in the same leader epoch. */
   boolean follows(FollowedPartition partition) {
     return partition.equals(followed.get(partition.id()));
   }
 
-  /** The partition that the last round has fetched; null if it has not. */
+  /**
+   * Marks a partition as having got a response, so that it is checked before the next round.
+   * Returns its state as of the last request, or null if that request did not include it.
+   */
   @Nullable FollowedPartition responded(TopicIdPartition id) {
     Asked last = asked.get(id);
     if (last == null) {
@@ -110,7 +122,10 @@ final class FetchPlan {
     return last.partition();
   }
 
-  /** Prepares the next round. Returns false if there is nothing to fetch. */
+  /**
+   * Checks the partitions that are due, and so prepares the next request. Returns false if no
+   * partition can be fetched now.
+   */
   boolean look(long nowNanos) {
     if (nowNanos - allDueNanos >= 0) {
       allDueNanos = nowNanos + LOOK_AT_ALL_NANOS;
@@ -181,8 +196,8 @@ final class FetchPlan {
   }
 
   /**
-   * Takes the logs whose new starts must be written to disk soon, because the leader only learns
-   * durable ones.
+   * Returns and clears the list of logs whose start offsets were raised. The caller must make those
+   * offsets durable, because only a durable one is reported to the leader.
    */
   List<PartitionLog> takeRaised() {
     List<PartitionLog> taken = raised;
@@ -190,12 +205,15 @@ final class FetchPlan {
     return taken;
   }
 
-  /** The time until further partitions may be due. */
+  /**
+   * Returns how long the next fetch may wait, which is until a paused partition is due at the
+   * latest.
+   */
   int waitMs() {
     return waitMs;
   }
 
-  /** The order for the prepared round. */
+  /** Returns the prepared changes for the next request, and clears them. */
   FetchOrder order(long brokerEpoch) {
     FetchOrder order =
         new FetchOrder(

@@ -1,18 +1,18 @@
 package io.barnabas.replica.fetcher;
 
 /**
- * How well this node follows its leaders.
+ * The metrics of this node's replica fetchers.
  *
- * @param maxLagRecords the most records that a replica lacked after its last fetch, up to its
- *     leader's high watermark
- * @param minFetchesPerSecond the completed fetches of the slowest fetcher, averaged over the last
+ * @param maxLagRecords the largest number of records by which a replica was behind its leader's
+ *     high watermark after its last fetch
+ * @param minFetchesPerSecond the rate of completed fetches of the slowest fetcher, over the last
  *     ten seconds
  */
 public record FetcherStats(long maxLagRecords, double minFetchesPerSecond) {
-  /** The node follows no leader. */
+  /** The metrics of a node that follows no leader. */
   static final FetcherStats NOTHING = new FetcherStats(0, 0);
 
-  /** The worse value of each kind. */
+  /** Combines the metrics of two fetchers into the higher lag and the lower fetch rate. */
   FetcherStats worst(FetcherStats other) {
     return new FetcherStats(
         Math.max(maxLagRecords, other.maxLagRecords),

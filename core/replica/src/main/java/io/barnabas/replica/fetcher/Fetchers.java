@@ -16,7 +16,10 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The fetchers of this node, for each leader that it follows or expects. Thread-safe. */
+/**
+ * Starts and stops this node's replica fetchers. There are fetchers for each broker that the node
+ * follows, or that it expects to become a leader soon. Thread-safe.
+ */
 public final class Fetchers {
   private final World world;
   private final ReplicaLinks links;
@@ -27,7 +30,7 @@ public final class Fetchers {
   private final Map<TopicIdPartition, Integer> leaders = new HashMap<>();
   private final Map<TopicIdPartition, Integer> nextLeaders = new HashMap<>();
 
-  /** How often each broker is in {@link #nextLeaders}. */
+  /** For each broker, the number of partitions of which it is the expected next leader. */
   private final Map<Integer, Integer> expectations = new HashMap<>();
 
   private final List<CompletableFuture<Void>> ending = new ArrayList<>();
@@ -40,7 +43,10 @@ public final class Fetchers {
     starts = new LogStartCheckpointer(world);
   }
 
-  /** Follows or stops following a partition, by its replica's role. */
+  /**
+   * Starts fetching a replica's partition from its current leader. If the replica leads or has no
+   * leader, it stops fetching instead.
+   */
   public void follow(Replica replica) {
     lock.lock();
     try {
@@ -62,10 +68,12 @@ public final class Fetchers {
   }
 
   /**
-   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and
-   * authentication after the election would delay the new leader's acknowledgements.
+   * Keeps a connection open to the broker that is expected to lead a partition next. A TLS
+   * handshake and authentication after the election would delay the new leader's first
+   * acknowledgements.
    *
-   * @param next {@link PartitionImage#NO_LEADER} if no other leader is expected
+   * @param next that broker's ID, or {@link PartitionImage#NO_LEADER} if no other leader is
+   *     expected
    */
   public void expect(Replica replica, int next) {
     lock.lock();
@@ -92,7 +100,10 @@ public final class Fetchers {
     }
   }
 
-  /** Starts fetching newly followed partitions without waiting for the present fetches to end. */
+  /**
+   * Interrupts waiting fetches that lack a newly followed partition, so that the next request
+   * includes it immediately.
+   */
   public void hurry() {
     running().forEach(LeaderFetcher::hurry);
   }
@@ -143,8 +154,8 @@ public final class Fetchers {
   }
 
   /**
-   * Ends a fetcher on another thread, because that may wait for a connection attempt, and role
-   * changes must not.
+   * Stops a fetcher on another thread. Stopping may wait for a connection attempt, and role changes
+   * must not wait.
    */
   private void end(LeaderFetcher fetcher) {
     ending.removeIf(CompletableFuture::isDone);
@@ -164,7 +175,7 @@ public final class Fetchers {
             });
   }
 
-  /** Stops all fetchers. Returns when their threads have ended. */
+  /** Stops all fetchers, and waits until their threads have ended. */
   public void stop() {
     List<LeaderFetcher> all;
     List<CompletableFuture<Void>> others;

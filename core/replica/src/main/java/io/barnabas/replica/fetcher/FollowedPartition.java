@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A partition that this node follows in one leader epoch. Only its fetcher's thread uses it. */
+/**
+ * The state of one partition that this node follows in one leader epoch. It builds the partition's
+ * fetch position, and applies the leader's responses to the log. Only its fetcher's thread uses it.
+ */
 final class FollowedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -34,7 +37,10 @@ final class FollowedPartition {
   private static final int MOST_DOUBLINGS = 6;
   private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Errors that every election and new partition can cause, until both nodes have the image. */
+  /**
+   * The errors that any election or new partition can cause until the leader and the follower have
+   * the same metadata image.
+   */
   private static final Set<Errors> IMAGES_DIFFER =
       Set.of(
           Errors.UNKNOWN_LEADER_EPOCH,
@@ -56,7 +62,7 @@ final class FollowedPartition {
   private @Nullable TieredStart tieredStart;
   private boolean hasAskedTieredStorage;
 
-  // The failure of the last fetches, if they failed.
+  // The following fields describe the current series of failed fetches, if there is one.
   private String failure = "";
   private long badSinceNanos;
   private boolean told;
@@ -81,14 +87,14 @@ final class FollowedPartition {
     return leaderEpoch;
   }
 
-  /** The earliest time of the next fetch. */
+  /** Returns the earliest time at which the partition may be fetched again. */
   long notBeforeNanos() {
     return notBeforeNanos;
   }
 
   /**
-   * Whether its fetches must pause for tiered storage, or for the copy quota. That never holds back
-   * a replica that has caught up.
+   * Whether fetching must pause, because a request to tiered storage is pending or the replication
+   * throttle is exceeded. The throttle never pauses a replica that has caught up.
    */
   boolean isHeldBack() {
     return (tieredStart != null && !tieredStart.isDone())
@@ -108,7 +114,9 @@ final class FollowedPartition {
     return failure;
   }
 
-  /** Whether the present failures have lasted longer than a change of the metadata explains. */
+  /**
+   * Whether the fetches have been failing for longer than a delayed metadata update would explain.
+   */
   boolean hasLastingFailure(long nowNanos) {
     return nowNanos - badSinceNanos >= LASTING_NANOS;
   }
@@ -121,9 +129,12 @@ final class FollowedPartition {
     told = true;
   }
 
-  /** The next request for this partition. All records in the log are on disk then. */
+  /**
+   * Returns this partition's position for the next fetch request. The caller ensures that all
+   * records in the log are durable.
+   */
   Wanted wanted() {
-    // The thread that fsynced the log may not have informed the replica yet.
+    // The thread that has flushed the log may not have notified the replica yet.
     replica.replication().advance();
     LogView view = log.view();
     return new Wanted(
@@ -132,7 +143,8 @@ final class FollowedPartition {
         view.logEndOffset(),
         lastFetchedEpoch(view),
         log.startOnDisk(),
-        // Until the logs agree, the leader learns from it whether it has lost acknowledged records.
+        // Until the logs are known to agree, the leader uses this high watermark to detect that it
+        // has lost acknowledged records.
         replica.replication().wasReadAsFollower() || !agrees
             ? replica.highWatermark()
             : Wanted.NO_HURRY,
@@ -140,27 +152,34 @@ final class FollowedPartition {
   }
 
   /**
-   * Mirrored batches without an epoch count as epoch 0, or the leader would not compare the logs.
+   * Returns the leader epoch of the log's last record. Mirrored batches without an epoch count as
+   * epoch 0, because the leader would otherwise not check for divergence.
    */
   private int lastFetchedEpoch(LogView view) {
     int latest = log.latestEpoch().value();
     return view.logStartOffset() < view.logEndOffset() ? Math.max(0, latest) : latest;
   }
 
-  /** Whether the high watermark will rise without the leader responding for its sake. */
+  /**
+   * Whether this follower must poll for the high watermark: it has records above the one that it
+   * knows, and has not asked the leader to respond whenever it rises.
+   */
   boolean mustAskForWatermark() {
     return !replica.replication().wasReadAsFollower()
         && replica.highWatermark() < log.view().logEndOffset();
   }
 
-  /** Whether the leader does not know this log's start yet, because that is not on disk. */
+  /**
+   * Whether the log has a new start offset that cannot be reported to the leader yet, because it is
+   * not durable.
+   */
   boolean hasStartToTell() {
     return log.startOnDisk() < log.view().logStartOffset();
   }
 
   /**
-   * Raises the log's start to the leader's, as far as the records before it are on disk. The new
-   * start is not durable yet. Returns whether it has changed.
+   * Raises the log start offset to the leader's, once the records below it are durable here.
+   * Returns whether it has changed. The new value is not durable yet.
    */
   boolean raiseStart() {
     LogView view = log.view();
@@ -180,7 +199,10 @@ final class FollowedPartition {
     }
   }
 
-  /** The records up to the leader's high watermark that the last fetch left. For any thread. */
+  /**
+   * Returns how many records this replica was behind the leader's high watermark after its last
+   * fetch. Any thread may call this.
+   */
   long lagRecords() {
     return lagRecords;
   }
@@ -217,7 +239,8 @@ final class FollowedPartition {
     boolean isExpected =
         IMAGES_DIFFER.contains(Errors.forException(reason)) && !hasLastingFailure(nowNanos);
     replica.replication().noteFetchError(isExpected ? Optional.empty() : Optional.of(failure));
-    // A tiered partition's new leader refuses until it has its range. Producers then wait for this.
+    // The new leader of a tiered partition refuses fetches until it has its tiered range. The
+    // backoff stays short, because producers then wait for this follower.
     int doublings = isExpected && replica.tiering().isEnabled() ? TIERED_DOUBLINGS : MOST_DOUBLINGS;
     notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, doublings));
   }
@@ -226,7 +249,8 @@ final class FollowedPartition {
     long leadersStart = fetched.logStartOffset();
     if (fetched.divergingEpoch().isPresent()) {
       if (!replica.tiering().isEnabled()) {
-        // A tiered log keeps its start until it agrees, because a new leader compares it there.
+        // A tiered log keeps its start offset until it agrees with the leader's log, because a new
+        // leader compares the logs there.
         leaderStart = Math.max(leaderStart, leadersStart);
       }
       truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
@@ -269,9 +293,10 @@ final class FollowedPartition {
   }
 
   /**
-   * Truncates the log where it diverges from the leader's: at the end of the last epoch that both
-   * have. The leader only knows epochs from its log start on. If the result is that start, the logs
-   * may diverge anywhere before it.
+   * Truncates the log at the offset where it diverges from the leader's, which is the end of the
+   * last leader epoch that both have. The leader knows only the epochs from its log start offset
+   * on. So if the result is that offset, the logs may diverge anywhere below it, and the whole log
+   * is truncated.
    */
   private void truncateDivergent(EpochEnd leaders, long leadersStart) throws IOException {
     long before = log.view().logEndOffset();
@@ -299,8 +324,9 @@ final class FollowedPartition {
   }
 
   /**
-   * Whether the leader lacks this log's last epochs only because it has copied a compacted log, in
-   * which they had no batch left. The epoch before them then seems to cover their offsets.
+   * Whether the divergence is only due to compaction. A leader that has copied a compacted log does
+   * not know the epochs that had no batch left, so the epoch before them seems to cover their
+   * offsets.
    */
   private boolean isOnlyCompacted(EpochEnd leaders) {
     return log.config().compacted()
@@ -323,8 +349,9 @@ final class FollowedPartition {
   }
 
   /**
-   * A leader cannot compare records before its start. If they may be others than it has had, then
-   * so may the producers' states: a transaction would stay open here for ever.
+   * Whether the log ends exactly at the leader's log start offset and may have diverged below it.
+   * The leader cannot compare records that it has deleted. If they differ, so may the producer
+   * state, and a transaction could stay open here forever.
    */
   private boolean endsUncheckedAt(long leadersStart) {
     return log.view().logEndOffset() == leadersStart
@@ -332,9 +359,9 @@ final class FollowedPartition {
   }
 
   /**
-   * Whether an unclean election may have replaced even acknowledged records of this log. Below
-   * level 4 an automatic one leaves no trace in the metadata, so an open transaction is reason
-   * enough: its marker might never come.
+   * Whether an unclean election may have replaced records of this log, even acknowledged ones.
+   * Below feature level 4 the metadata does not record automatic unclean elections. So an open
+   * transaction is reason enough to assume one, because its marker might never arrive.
    */
   private boolean mayHaveLostHistory() {
     int lastEpoch = log.latestEpoch().value();
@@ -345,7 +372,10 @@ final class FollowedPartition {
             || log.producers().stream().anyMatch(each -> each.currentTxnStartOffset() >= 0));
   }
 
-  /** Records of one epoch are of one leader, and so match. */
+  /**
+   * Whether the fetched batches have the same leader epoch as this log's last record. One leader
+   * has then written both, so the logs agree.
+   */
   private boolean continuesEpoch(ByteBuffer batches) {
     int next =
         batches.remaining() < BatchFormat.HEADER_BYTES
@@ -367,8 +397,9 @@ final class FollowedPartition {
   }
 
   /**
-   * Acknowledged records are only removed after an unclean election or a restore. A follower's high
-   * watermark lags behind the leader's, so records above it may have been acknowledged, too.
+   * Logs a truncation, as a warning if it has removed records below this replica's high watermark.
+   * That happens only after an unclean election or a restore. A follower's high watermark lags
+   * behind the leader's, so records above it may have been acknowledged too.
    */
   private void logTruncation(long before, long after, long replicated) {
     long count = before - after;
@@ -391,7 +422,10 @@ final class FollowedPartition {
     }
   }
 
-  /** Restarts the log at the leader's start, because the leader has deleted the next records. */
+  /**
+   * Handles OFFSET_OUT_OF_RANGE: empties the log and restarts it at the leader's log start offset,
+   * because the leader has deleted the records that this follower needs next.
+   */
   private void startAnew(long start) throws IOException {
     LogView view = log.view();
     boolean empty = view.logEndOffset() == view.logStartOffset();
@@ -412,7 +446,11 @@ final class FollowedPartition {
     restartAt(start);
   }
 
-  /** Whether this is a new replica. If tiered storage fails once, it copies all the leader has. */
+  /**
+   * Whether this is a new, empty replica of a tiered partition, which may start after the tiered
+   * records. If the request to tiered storage fails once, the replica copies the leader's whole
+   * local log instead.
+   */
   private boolean maySkipTiered(Fetched fetched) {
     return replica.tiering().isEnabled()
         && (!hasAskedTieredStorage || tieredStart != null)
@@ -421,14 +459,15 @@ final class FollowedPartition {
   }
 
   /**
-   * Restarts the log behind the tiered records, or waits for their end. Returns false if there are
-   * none before the leader's start.
+   * Restarts the log at the end of the tiered records, or begins to wait for tiered storage to
+   * report that end. Returns false if the caller should use the leader's log start offset instead,
+   * because no tiered records precede it.
    */
   private boolean restartBehindTiered(long leadersStart) throws IOException {
     TieredStart asked = tieredStart;
     tieredStart = null;
     if (!replica.tiering().isEnabled() || (leadersStart == 0 && replica.isReadable())) {
-      // Producers wait for a replica that is in sync, and the leader has all that it needs.
+      // Producers wait for an in-sync replica, and the leader still has all records locally.
       return false;
     }
     if (asked == null) {
@@ -441,7 +480,8 @@ final class FollowedPartition {
     }
     Optional<TieredEnd> end = asked.end();
     if (end.isEmpty()) {
-      // Records may have been uploaded since, if the leader's start has changed.
+      // If the leader's log start offset has changed, records may have been uploaded since the
+      // request, so it is repeated.
       return asked.leadersStart() != leadersStart;
     }
     LOG.info(
@@ -463,7 +503,8 @@ final class FollowedPartition {
       if (size > records.limit() - at) {
         break;
       }
-      // A size below that of a header is invalid, and the log refuses such a batch.
+      // A batch that is shorter than a header is invalid. It is passed on, so that the log refuses
+      // it.
       at += (int) Math.max(size, BatchFormat.HEADER_BYTES);
     }
     return records.slice(records.position(), Math.min(at, records.limit()) - records.position());
@@ -479,8 +520,8 @@ final class FollowedPartition {
     if (first < view.logEndOffset()
         && last >= view.logEndOffset()
         && view.logEndOffset() <= Math.max(view.logStartOffset(), leadersStart)) {
-      // The leader's log starts within a batch. This log has no records before that batch that the
-      // leader still has.
+      // The leader's log start offset is inside this batch. This log has no earlier records that
+      // the leader still has, so it restarts at the batch.
       leaderStart = Math.max(leaderStart, view.logStartOffset());
       restartAt(first);
     }

@@ -24,19 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one leader in some or all of its partitions, on a platform thread. Each round fetches
- * records, appends them and fsyncs them, so the next fetch tells the leader what is on disk. The
- * thread does as much as possible itself, because waking another one costs more than most steps.
+ * Fetches some or all of the partitions that this node follows from one leader, on its own platform
+ * thread. Each round fetches records, appends them and waits until they are durable, so the next
+ * fetch offset tells the leader what is on disk. The thread does most steps itself, because waking
+ * another thread would cost more than they do.
  */
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int MOST_DOUBLINGS = 4;
 
-  /** Newly followed partitions interrupt a waiting fetch, at most once in this time. */
+  /**
+   * The shortest time between two interruptions of a waiting fetch for newly followed partitions.
+   * Each interruption costs a new connection.
+   */
   private static final long RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** How often a fetcher without partitions uses its connection, so that it stays open. */
+  /**
+   * The interval at which a fetcher without partitions sends a request, to keep its connection
+   * open.
+   */
   private static final long KEEP_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final World world;
@@ -48,7 +55,7 @@ final class LeaderFetcher {
   private final Monitor monitor;
   private final WorldThread thread;
 
-  // Under the monitor.
+  // The following fields are guarded by the monitor.
   private final FetchPlan plan;
   private final RecentValues completedFetches;
   private int flushing;
@@ -56,21 +63,24 @@ final class LeaderFetcher {
   private boolean interrupted;
   private boolean stopped;
 
-  /** Whether the connection stays open while there is nothing to fetch. */
+  /**
+   * Whether the connection is kept open while there is nothing to fetch, because the broker is
+   * expected to become a leader.
+   */
   private boolean keepsOpen;
 
-  /** Whether partitions were added during the present fetch, which does not include them. */
+  /** Whether partitions were added after the fetch in flight was sent. */
   private boolean missed;
 
-  /** Whether a timer will interrupt the fetch. */
+  /** Whether a timer is scheduled to interrupt the fetch in flight. */
   private boolean timed;
 
   private long lastResetNanos;
 
-  // Only the thread uses these.
+  // Only the fetcher's thread uses the following fields.
   private final FetchFailureLog failureLog;
 
-  /** The logs from {@link FetchPlan#takeRaised} for the next round. */
+  /** The logs with a raised start offset that the next round must make durable. */
   private List<PartitionLog> raised = List.of();
 
   private int failures;
@@ -103,7 +113,10 @@ final class LeaderFetcher {
     return world.clock().nanoTime();
   }
 
-  /** Follows a replica in this epoch. A waiting fetch is only interrupted by {@link #hurry}. */
+  /**
+   * Adds a replica's partition to this fetcher, in the given leader epoch. It does not interrupt a
+   * waiting fetch; the caller does that once for all partitions with {@link #hurry}.
+   */
   void follow(Replica replica, int leaderEpoch) {
     FollowedPartition partition = new FollowedPartition(replica, leaderEpoch, now());
     monitor.lock();
@@ -116,13 +129,15 @@ final class LeaderFetcher {
     } finally {
       monitor.unlock();
     }
-    // Records that it appended as a leader may not be on disk yet.
+    // Records that the replica has appended as the leader may not be durable yet, so the first
+    // fetch waits for their flush.
     partition.log().whenFlushed(partition.log().view().logEndOffset(), this::flushed);
   }
 
   /**
-   * Interrupts a waiting fetch once for all newly followed partitions. A leader without new records
-   * would respond late, and a new leader cannot acknowledge records before its followers fetch.
+   * Interrupts the fetch in flight if partitions were added since it was sent. A leader without new
+   * records would respond late, and a new leader cannot acknowledge records until its followers
+   * fetch from it.
    */
   void hurry() {
     long pauseNanos;
@@ -159,7 +174,9 @@ final class LeaderFetcher {
     hurry();
   }
 
-  /** Opens the connection now, because the broker is about to lead. */
+  /**
+   * Opens the connection now and keeps it open, because the broker is expected to become a leader.
+   */
   void expect() {
     monitor.lock();
     try {
@@ -170,7 +187,7 @@ final class LeaderFetcher {
     }
   }
 
-  /** Stops following a partition. The response to a present fetch is ignored for it. */
+  /** Stops fetching a partition from the next round on. */
   void forget(TopicIdPartition id) {
     monitor.runLocked(() -> plan.forget(id));
   }
@@ -222,13 +239,17 @@ final class LeaderFetcher {
       endFetch(false);
     } catch (IOException e) {
       endFetch(true);
-      // No partition needs this broker yet. The first fetch connects again, and warns if it fails.
+      // No partition needs this broker yet. The first fetch connects again, and warns if that
+      // fails.
       LOG.debug("Node {} cannot be reached ahead of its election", leader, e);
     }
     keepOpenNanos = now() + KEEP_OPEN_NANOS;
   }
 
-  /** The response to a fetch; null if it failed. */
+  /**
+   * Sends a fetch request and waits for the response. After a failure it sets the backoff and
+   * returns null.
+   */
   private @Nullable List<Fetched> fetch(FetchOrder order) {
     try {
       List<Fetched> response = line.fetch(order);
@@ -247,8 +268,8 @@ final class LeaderFetcher {
   }
 
   /**
-   * Ends a fetch. Returns whether a failure was expected, because this fetcher was interrupted or
-   * stopped.
+   * Records the end of a request. Returns whether a failure was to be expected, because the request
+   * was interrupted or the fetcher was stopped.
    */
   private boolean endFetch(boolean failed) {
     monitor.lock();
@@ -273,15 +294,15 @@ final class LeaderFetcher {
   }
 
   /**
-   * Takes the response for one partition.
+   * Applies one partition's part of a fetch response to its log.
    *
-   * @param changed receives the partition's log if it has records to fsync
+   * @param changed receives the partition's log if it has records to flush
    */
   private void take(Fetched fetched, List<PartitionLog> changed) {
     FollowedPartition partition;
     monitor.lock();
     try {
-      // A response from an earlier leader epoch of the partition is ignored.
+      // A response for a partition that the last request did not name is ignored.
       partition = plan.responded(fetched.id());
       if (partition == null) {
         return;
@@ -303,7 +324,10 @@ final class LeaderFetcher {
     }
   }
 
-  /** Waits for the next use of the connection; null at the end. */
+  /**
+   * Waits until the previous round's records are durable and a request is due, and returns the step
+   * that sends it. Returns null when the fetcher is stopped.
+   */
   private @Nullable Runnable next() {
     monitor.lock();
     try {
@@ -322,7 +346,7 @@ final class LeaderFetcher {
             return () -> round(order);
           }
           if (!plan.followsNothing()) {
-            // All partitions are paused, held back, or on a failed disk.
+            // All partitions are paused, throttled or on a failed disk.
             monitor.awaitUntil(now + TimeUnit.MILLISECONDS.toNanos(plan.waitMs()));
           } else if (!keepsOpen) {
             monitor.await();
@@ -346,7 +370,7 @@ final class LeaderFetcher {
     line.close();
   }
 
-  /** Waits until the thread has ended, after {@link #stop}. */
+  /** Waits until the fetcher's thread has ended. Call {@link #stop} first. */
   void join() {
     thread.join();
   }

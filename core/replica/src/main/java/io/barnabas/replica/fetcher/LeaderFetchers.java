@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Spreads the partitions that this node follows at one leader over fetchers. A partition stays with
- * its fetcher for as long as it has this leader. Guarded by the lock of {@link Fetchers}.
+ * Divides the partitions that this node follows from one leader among one or more fetchers. A
+ * partition stays with its fetcher for as long as it has this leader. Guarded by the lock of {@link
+ * Fetchers}.
  */
 final class LeaderFetchers {
   private final IntSupplier wantedCount;
@@ -21,9 +22,9 @@ final class LeaderFetchers {
   private final Map<TopicIdPartition, LeaderFetcher> byPartition = new HashMap<>();
 
   /**
-   * Starts the first fetcher. Others start when there are partitions for them.
+   * Starts the first fetcher. Further fetchers start when there are partitions for them.
    *
-   * @param wantedCount how many fetchers share new partitions, at least one
+   * @param wantedCount returns how many fetchers should share new partitions, at least one
    */
   LeaderFetchers(IntSupplier wantedCount, Supplier<LeaderFetcher> starter) {
     this.wantedCount = wantedCount;
@@ -56,7 +57,10 @@ final class LeaderFetchers {
     }
   }
 
-  /** As {@link LeaderFetcher#expect}, for all fetchers that the new leader will have. */
+  /**
+   * Starts all fetchers that the expected leader will need, and makes them open their connections
+   * now.
+   */
   void expect() {
     for (int count = wantedCount.getAsInt(); fetchers.size() < count; ) {
       fetchers.add(starter.get());

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the new start offsets of followed logs, so that fetches need not wait for that. Each data
- * directory has a thread of its own. Logs that arrive while it is busy share one checkpoint.
- * Thread-safe.
+ * Writes the raised start offsets of followed logs to the checkpoint file in the background, so
+ * that fetches do not wait for the disk. Each data directory has its own thread, and logs that
+ * arrive while it is busy share one write. Thread-safe.
  */
 final class LogStartCheckpointer {
   private static final Logger LOG = LoggerFactory.getLogger(LogStartCheckpointer.class);
@@ -24,7 +24,10 @@ final class LogStartCheckpointer {
   private final World world;
   private final Mutex lock = new Mutex();
 
-  /** The directories with raised logs so far. Guarded by the lock. */
+  /**
+   * The writer of each data directory in which a log start offset has been raised. Guarded by the
+   * lock.
+   */
   private final Map<DataDirectory, Writer> writers = new LinkedHashMap<>();
 
   LogStartCheckpointer(World world) {
@@ -32,8 +35,8 @@ final class LogStartCheckpointer {
   }
 
   /**
-   * Makes the present starts of these logs durable soon, so that {@link PartitionLog#startOnDisk}
-   * follows. Never waits for the disk.
+   * Schedules a write of these logs' start offsets, after which {@link PartitionLog#startOnDisk}
+   * has the new values. It never waits for the disk.
    */
   void persist(List<PartitionLog> raised) {
     if (raised.isEmpty()) {
@@ -49,11 +52,11 @@ final class LogStartCheckpointer {
     }
   }
 
-  /** Writes the starts of one directory's logs. */
+  /** Writes the log start offsets of one data directory, on its own thread. */
   private final class Writer {
     private final Worker worker = new Worker(world, "barnabas-log-starts");
 
-    /** Guarded by the lock. */
+    /** The logs whose start offsets the next write includes. Guarded by the lock. */
     private List<PartitionLog> waiting = new ArrayList<>();
 
     void add(PartitionLog log) {
@@ -93,8 +96,8 @@ final class LogStartCheckpointer {
   }
 
   /**
-   * Stops writing. Must be called after the last {@link #persist}. The directories write the
-   * remaining starts when they are closed.
+   * Stops the writer threads. Call it after the last {@link #persist}. Each data directory writes
+   * the remaining start offsets when it is closed.
    */
   void stop() {
     List<Writer> all = lock.locked(() -> List.copyOf(writers.values()));

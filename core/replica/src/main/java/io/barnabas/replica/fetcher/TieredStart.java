@@ -7,12 +7,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/** A follower's request for the end of the tiered records, where its log is to start anew. */
+/**
+ * A follower's pending request for the end of the tiered records, at which its emptied log will
+ * continue.
+ */
 final class TieredStart {
   private final long leadersStart;
   private final CompletableFuture<Optional<TieredEnd>> end;
 
-  /** Asks after the leader has named its local start, so that the end is at least as new. */
+  /**
+   * Sends the request to tiered storage. It is sent after the leader has reported its local start
+   * offset, so that the result is at least as recent as that offset.
+   */
   TieredStart(TieredReplica replica, long leadersStart) {
     this.leadersStart = leadersStart;
     end = replica.end();
@@ -23,9 +29,10 @@ final class TieredStart {
   }
 
   /**
-   * The result, once it is done; empty if no tiered records precede the leader's.
+   * Returns the end of the tiered records once the request is done. It is empty if the tiered
+   * records do not reach the leader's local start offset.
    *
-   * @throws KafkaStorageException if tiered storage has failed
+   * @throws KafkaStorageException if the request to tiered storage has failed
    */
   Optional<TieredEnd> end() {
     try {

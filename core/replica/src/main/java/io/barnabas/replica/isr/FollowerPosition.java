@@ -1,11 +1,11 @@
 package io.barnabas.replica.isr;
 
 /**
- * What a leader knows of a follower at one moment.
+ * A snapshot of what a leader knows about one follower, for reports and metrics.
  *
- * @param log -1 for both bounds until it has fetched
- * @param isAtEnd whether it has all of the leader's records
- * @param refuses whether it has repeatedly not accepted records
+ * @param log the durable range of the follower's log; both bounds are -1 until it has fetched
+ * @param isAtEnd whether the follower has all of the leader's records
+ * @param refuses whether the follower keeps fetching the same offset although it is sent records
  */
 public record FollowerPosition(
     int node,

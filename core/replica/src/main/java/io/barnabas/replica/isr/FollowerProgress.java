@@ -4,18 +4,21 @@ import io.barnabas.metadata.Cause;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A leader's knowledge of one follower: its log, whether it is caught up, and whether it accepts
- * records. Guarded by the replica's lock.
+ * What a leader knows about one follower: the durable range of its log, when it was last caught up,
+ * and whether it appends the records that it is sent. Guarded by the replica's lock.
  */
 final class FollowerProgress {
   private static final long UNKNOWN = -1;
 
-  /** A follower that accepts nothing for this long has not merely lost a response. */
+  /**
+   * A follower is stuck when it has fetched the same records again and again for this long. A
+   * shorter time could be explained by a lost response.
+   */
   private static final long REFUSES_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A follower with a full disk accepts records for a moment whenever some are deleted there. So it
-   * counts as refusing for this long after its last refusal.
+   * How long a follower still counts as recently stuck after it has made progress. A follower with
+   * a full disk makes progress for a moment whenever retention frees some space.
    */
   private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -25,36 +28,47 @@ final class FollowerProgress {
   private long leaderEndThen = UNKNOWN;
   private long caughtUpNanos;
 
-  /** Whether the follower has all of the leader's records, as far as the leader knows. */
+  /**
+   * Whether the follower had all of the leader's records at its last fetch, and nothing was
+   * appended since.
+   */
   private boolean atEnd;
 
-  /** Whether the response to its last request had records. */
+  /** Whether the response to the follower's last fetch had records. */
   private boolean sent;
 
-  /** Whether it has repeated a request since then, without accepting the records. */
+  /**
+   * Whether the follower has fetched the same offset again after a response with records, and has
+   * made no progress since.
+   */
   private boolean stuck;
 
   private long stuckSinceNanos;
   private long trustedFromNanos;
 
-  /** The follower counts as caught up at first, until it has had time to prove that. */
+  /**
+   * Creates the progress of a follower that has not fetched yet. It counts as caught up now, which
+   * gives it the full allowed lag time for its first fetch.
+   */
   FollowerProgress(long nowNanos) {
     caughtUpNanos = nowNanos;
     lastFetchNanos = nowNanos;
     trustedFromNanos = nowNanos;
   }
 
-  /** All records below this offset are on the follower's disk; -1 before its first fetch. */
+  /** Returns the offset below which the follower's log is durable, or -1 before its first fetch. */
   long flushedEnd() {
     return bounds.end();
   }
 
-  /** The start of the follower's log; -1 if it has not stated it. */
+  /** Returns the follower's log start offset, or -1 if it has not reported one. */
   long logStart() {
     return bounds.start();
   }
 
-  /** Whether a consumer may begin to read at this offset on the follower. */
+  /**
+   * Whether the offset is within the follower's log, so that a consumer could start reading there.
+   */
   boolean has(long offset) {
     return bounds.have(offset);
   }
@@ -69,16 +83,16 @@ final class FollowerProgress {
         refuses(nowNanos));
   }
 
-  /** The broker epoch in its last fetch; -1 if there was none. */
+  /** Returns the broker epoch in the follower's last fetch, or -1 before its first fetch. */
   long brokerEpoch() {
     return brokerEpoch;
   }
 
   /**
-   * Whether the follower repeats a request whose response had records. Must be called before {@link
-   * #fetched}.
+   * Records whether the follower is fetching the same offset again although the previous response
+   * had records, and returns that. Call it before {@link #fetched}.
    *
-   * @param responded whether it gets records now
+   * @param responded whether the response to this fetch has records
    */
   boolean asksAgain(long offset, boolean responded, long nowNanos) {
     boolean again = sent && offset == flushedEnd();
@@ -93,12 +107,15 @@ final class FollowerProgress {
     return again;
   }
 
-  /** Whether it has repeatedly not accepted records for some time. */
+  /**
+   * Whether the follower is stuck: for at least a second it has kept fetching the same offset
+   * although it was sent records.
+   */
   boolean refuses(long nowNanos) {
     return stuck && nowNanos - stuckSinceNanos >= REFUSES_NANOS;
   }
 
-  /** Whether it refuses records, or did so recently. */
+  /** Whether the follower is stuck, or was stuck within the last ten seconds. */
   boolean refusedLately(long nowNanos) {
     return nowNanos - trustedFromNanos < 0;
   }
@@ -121,11 +138,11 @@ final class FollowerProgress {
   }
 
   /**
-   * Notes the leader's log end after an append. A follower that had all records so far was caught
-   * up until now, although it has not fetched meanwhile. It stays so if the append was a duplicate,
-   * or if it has fetched those records already.
+   * Updates the follower's progress after an append by the leader. A follower that had all records
+   * was caught up until now, even if it has not fetched for a while. It still has all of them if
+   * the append was a duplicate, or if it has already fetched the new records.
    *
-   * @return whether it still has all records
+   * @return whether the follower still has all of the leader's records
    */
   boolean leaderAppended(long leaderEnd, long nowNanos) {
     if (atEnd) {
@@ -135,19 +152,26 @@ final class FollowerProgress {
     return atEnd;
   }
 
-  /** A follower joins at the high watermark, and gets the allowed lag to reach the log's end. */
+  /**
+   * Restarts the follower's lag timer when it joins the ISR. It joins at the high watermark, and so
+   * gets the full allowed lag time to reach the log end offset.
+   */
   void joinedIsr(long nowNanos) {
     caughtUpNanos = nowNanos;
   }
 
-  /** Whether the follower had all of the leader's records at some time within the allowed lag. */
+  /**
+   * Whether the follower has had all of the leader's records at some moment within the allowed lag
+   * time.
+   */
   boolean isCaughtUp(long leaderEnd, long nowNanos, long lagNanos) {
     return bounds.end() == leaderEnd || nowNanos - caughtUpNanos <= lagNanos;
   }
 
   /**
-   * Why the follower is not caught up. A follower that runs fetches many times within the allowed
-   * lag, so half of it without a fetch is silence.
+   * Returns the cause to record when this follower is removed from the ISR: silent, stuck or slow.
+   * A running follower fetches many times within the allowed lag time, so it counts as silent after
+   * half of that time without a fetch.
    */
   Cause whyBehind(int broker, long leaderEnd, long nowNanos, long lagNanos) {
     if (nowNanos - lastFetchNanos > lagNanos / 2 || flushedEnd() == UNKNOWN) {
@@ -158,7 +182,10 @@ final class FollowerProgress {
         : cause(Cause.Type.FOLLOWER_SLOW, broker, nowNanos - caughtUpNanos, leaderEnd);
   }
 
-  /** The cause for a follower that {@link #refuses} records. */
+  /**
+   * Returns the cause to record when a follower is removed from the ISR because it does not append
+   * the records that it is sent.
+   */
   Cause whyStuck(int broker, long nowNanos) {
     return cause(Cause.Type.FOLLOWER_STUCK, broker, nowNanos - stuckSinceNanos, leaderEndThen);
   }

@@ -20,11 +20,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership of a partition: the progress of its followers, the in-sync replicas, and the
- * present proposal to change them. Guarded by the replica's lock.
+ * The state of one leadership of a partition: the progress of the followers, the ISR, and the
+ * pending proposal to change the ISR. Guarded by the replica's lock.
  *
- * <p>The high watermark counts every replica that may be in the ISR: those in the cluster metadata,
- * and proposed ones until it is certain that the proposal has failed.
+ * <p>The high watermark counts every replica that might be in the ISR. Those are the replicas in
+ * the metadata's ISR, and the replicas that were proposed for addition, until it is certain that
+ * the proposal has failed.
  */
 public final class LeaderState {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -38,7 +39,7 @@ public final class LeaderState {
   private Role.Leader role;
   private @Nullable IsrProposal proposed;
 
-  /** Whether an earlier proposal of unknown outcome may still take effect. */
+  /** Whether an earlier ISR proposal has an unknown outcome, and so may still take effect. */
   private boolean doubtful;
 
   private int refusals;
@@ -67,7 +68,7 @@ public final class LeaderState {
     return role;
   }
 
-  /** The offset at which this leadership begins. */
+  /** Returns the first offset of this leader epoch, which is the log end offset at the election. */
   public long epochStart() {
     return epochStart;
   }
@@ -83,8 +84,9 @@ public final class LeaderState {
   }
 
   /**
-   * Called if the replica was reopened during this leadership. A proposal from before may still
-   * take effect, for any of the other replicas.
+   * Assumes that any assigned replica may be added to the ISR by a proposal of unknown outcome. It
+   * is called if the replica was reopened during its leadership, and so has lost track of its
+   * earlier proposals.
    */
   public void doubtOthers() {
     doubtful = true;
@@ -92,7 +94,7 @@ public final class LeaderState {
     perhapsAdded.removeAll(role.isr());
   }
 
-  /** Takes a newer state of the same leadership. */
+  /** Applies a newer ISR and assignment within the same leader epoch. */
   public void changed(Role.Leader newer, long nowNanos) {
     boolean decided = newer.partitionEpoch() > role.partitionEpoch();
     followers.forEach((replica, follower) -> {
@@ -102,7 +104,8 @@ public final class LeaderState {
     });
     role = newer;
     if (decided) {
-      // A proposal for an earlier state is refused from now on, unless this state contains it.
+      // The controller refuses proposals for an earlier partition epoch, so no outcome is unknown
+      // any more.
       proposed = null;
       doubtful = false;
       refusals = 0;
@@ -113,10 +116,11 @@ public final class LeaderState {
   }
 
   /**
-   * The lowest durable end of all replicas that may be in the ISR.
+   * Returns the lowest durable end offset of all replicas that might be in the ISR, which is the
+   * candidate for the high watermark.
    *
-   * @param ownEnd the durable end of this node
-   * @return -1 if one of the ends is unknown
+   * @param ownEnd the leader's own durable end offset
+   * @return -1 if one of those replicas has not fetched yet
    */
   public long replicatedEnd(long ownEnd) {
     long least = ownEnd;
@@ -130,11 +134,11 @@ public final class LeaderState {
   }
 
   /**
-   * The lowest log start of all replicas that may lead next. No election can bring back records
-   * below it.
+   * Returns the lowest log start offset of all replicas that might be in the ISR. No clean election
+   * can bring back records below it.
    *
-   * @param ownStart the start of this node's log
-   * @return -1 if one of the starts is unknown
+   * @param ownStart the leader's own log start offset
+   * @return -1 if one of those replicas has not reported its log start offset
    */
   public long deletedTo(long ownStart) {
     long least = ownStart;
@@ -154,13 +158,19 @@ public final class LeaderState {
     return follower == null ? -1 : follower.flushedEnd();
   }
 
-  /** As {@link FollowerProgress#asksAgain}. */
+  /**
+   * Records whether a follower is fetching the same offset again although the previous response had
+   * records, and returns that.
+   */
   public boolean asksAgain(int replica, long offset, boolean responded, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
     return follower != null && follower.asksAgain(offset, responded, nowNanos);
   }
 
-  /** Notes a follower's fetch. Returns false if the broker is no follower. */
+  /**
+   * Records a follower's progress from its fetch request. Returns false if the broker is not an
+   * assigned follower.
+   */
   public boolean fetched(int replica, LogBounds log, long brokerEpoch, long logEnd, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
     if (follower == null) {
@@ -170,7 +180,10 @@ public final class LeaderState {
     return true;
   }
 
-  /** Notes the log end after an append. Returns whether a follower still has all records. */
+  /**
+   * Updates all followers' progress after an append. Returns whether some follower still has all of
+   * the leader's records.
+   */
   public boolean appended(long logEnd, long nowNanos) {
     boolean someHaveAll = false;
     for (FollowerProgress follower : followers.values()) {
@@ -179,7 +192,10 @@ public final class LeaderState {
     return someHaveAll;
   }
 
-  /** The in-sync follower that has an offset; of several the one with the longest log. */
+  /**
+   * Returns the in-sync follower with the longest log, among those of the given brokers that have
+   * the offset.
+   */
   public OptionalInt furthestFollower(Set<Integer> among, long offset) {
     return role.isr().stream()
         .filter(among::contains)
@@ -193,11 +209,12 @@ public final class LeaderState {
   }
 
   /**
-   * The proposal to add a follower that has caught up. It must first have deleted the records that
-   * were deleted here, because it could lead next.
+   * Proposes to add a follower to the ISR if it has caught up, and returns the proposal. The
+   * follower must also have reached the leader's log start offset, because as the next leader it
+   * would bring deleted records back.
    *
-   * @param own the leader's log start and high watermark
-   * @param eligible whether a broker with this epoch may be in the ISR
+   * @param own the leader's log start offset and high watermark
+   * @param eligible tests whether a broker with a given epoch may join the ISR
    */
   public Optional<IsrProposal> expansion(
       int replica, LogBounds own, long nowNanos, Eligible eligible, IntToLongFunction epochs) {
@@ -216,9 +233,9 @@ public final class LeaderState {
   }
 
   /**
-   * Whether a follower should rather be out of sync: it has refused records recently, as with a
-   * full disk, and would soon delay all producers again. Enough replicas for acks=all must remain
-   * in sync, and at least two, because the disks of a cluster tend to fill up together.
+   * Whether a follower should be kept out of the ISR because it was stuck recently, as with a full
+   * disk, and would soon delay all producers again. Enough other replicas for acks=all must be in
+   * sync, and at least two, because the disks of a cluster tend to fill up together.
    */
   public boolean canSpare(int replica, int minInsyncReplicas, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
@@ -227,7 +244,10 @@ public final class LeaderState {
         && takers(replica, nowNanos).size() >= Math.max(2, role.enough(minInsyncReplicas));
   }
 
-  /** The other in-sync replicas that accept records, including this node. */
+  /**
+   * Returns the members of the ISR that are not stuck, including the leader and excluding the given
+   * replica.
+   */
   private List<Integer> takers(int replica, long nowNanos) {
     return role.isr().stream().filter(r -> r != replica && !refuses(r, nowNanos)).toList();
   }
@@ -238,8 +258,9 @@ public final class LeaderState {
   }
 
   /**
-   * The proposal to remove a follower that refuses records. Another follower must have accepted
-   * them; otherwise the fault may be in the records that the leader sends.
+   * Proposes to remove a stuck follower from the ISR, and returns the proposal. Another follower
+   * must have appended the same records, because the fault could otherwise be in what the leader
+   * sends.
    */
   public Optional<IsrProposal> reduction(int replica, long nowNanos, IntToLongFunction epochs) {
     FollowerProgress follower = followers.get(replica);
@@ -255,21 +276,25 @@ public final class LeaderState {
     return Optional.of(propose(isr, List.of(follower.whyStuck(replica, nowNanos)), epochs));
   }
 
-  /** Whether a broker may be in the ISR. */
+  /** Tests whether a broker with the given broker epoch may join the ISR. */
   @FunctionalInterface
   public interface Eligible {
     boolean test(int broker, long brokerEpoch);
   }
 
-  /** Whether a replica may be in the ISR because a proposal's outcome is unknown. */
+  /**
+   * Whether some replica may have been added to the ISR by a proposal whose outcome is not known
+   * yet.
+   */
   public boolean isInDoubt() {
     return !perhapsAdded.isEmpty();
   }
 
   /**
-   * The proposal to keep everything as it is, if there is a doubt. If it is accepted, or refused
-   * because the partition has changed, then no earlier proposal can take effect any more. After any
-   * other refusal the doubt remains.
+   * Proposes the unchanged ISR if an earlier proposal has an unknown outcome, and returns the
+   * proposal. If the controller accepts it, or refuses it because the partition epoch has changed,
+   * the earlier proposal can no longer take effect. After any other refusal its outcome stays
+   * unknown.
    */
   public Optional<IsrProposal> barrier(long nowNanos, IntToLongFunction epochs) {
     return isInDoubt() && mayPropose(nowNanos)
@@ -278,8 +303,8 @@ public final class LeaderState {
   }
 
   /**
-   * The proposal to remove in-sync replicas that have lagged for too long; otherwise as {@link
-   * #barrier}.
+   * Proposes to remove the followers that have lagged for too long from the ISR, and returns the
+   * proposal. If none has, it returns the result of {@link #barrier}.
    */
   public Optional<IsrProposal> shrinking(
       long logEnd, long nowNanos, long lagNanos, IntToLongFunction epochs) {
@@ -327,18 +352,18 @@ public final class LeaderState {
   }
 
   /**
-   * Takes the outcome of a proposal. An accepted proposal that removes a replica only takes effect
-   * with {@link #changed}.
+   * Applies the controller's response to the pending proposal. An accepted addition takes effect
+   * immediately, but an accepted removal only when the metadata image has it ({@link #changed}).
    *
-   * @param response null if the outcome is unknown
+   * @param response null if the request has failed and its outcome is unknown
    */
   public void responded(IsrProposal proposal, @Nullable IsrResponse response, long nowNanos) {
     if (!proposal.equals(proposed)) {
       return;
     }
     if (response != null && isCarriedOut(response) && !response.isr().containsAll(role.isr())) {
-      // The image with this change also has the settings under which it was decided. With an older
-      // min.insync.replicas, too few replicas might suffice for an acknowledgement.
+      // A removal waits for the image, which also has the settings under which it was decided. With
+      // an older min.insync.replicas, the smaller ISR might wrongly suffice for an acknowledgement.
       return;
     }
     proposed = null;
@@ -366,7 +391,10 @@ public final class LeaderState {
         && response.partitionEpoch() > role.partitionEpoch();
   }
 
-  /** Whether the partition has changed since, perhaps by a proposal of unknown outcome. */
+  /**
+   * Whether a refusal may mean that the partition has changed since the proposal was made, perhaps
+   * through an earlier proposal of unknown outcome.
+   */
   private static boolean isOutdated(IsrResponse response) {
     return switch (response.error()) {
       case INELIGIBLE_REPLICA,

@@ -1,13 +1,16 @@
 package io.barnabas.replica.isr;
 
 /**
- * The range of records on a follower's disk, as it states it.
+ * The range of durable records in a replica's log, as a follower reports it in a fetch request.
  *
- * @param start the first offset; -1 if the follower states none
- * @param end the offset after the last record
+ * @param start the log start offset, or -1 if the follower has not reported one
+ * @param end the offset after the last durable record
  */
 public record LogBounds(long start, long end) {
-  /** Whether a consumer may begin to read at this offset. */
+  /**
+   * Whether the offset is within these bounds, including the end, so that a consumer could start
+   * reading there.
+   */
   boolean have(long offset) {
     return start >= 0 && start <= offset && offset <= end;
   }

@@ -25,12 +25,15 @@ public final class RetentionHold {
     this.clock = clock;
   }
 
-  /** Begins a hold, unless there is one. */
+  /** Begins to postpone retention for a follower, unless retention is already postponed. */
   public void beginFor(int follower) {
     current.compareAndSet(null, new Hold(follower, clock.nanoTime()));
   }
 
-  /** Whether the current retention check must be skipped. Call it once for each check. */
+  /**
+   * Whether the current retention check must be skipped. It ends a hold that is no longer needed,
+   * so call it exactly once for each check.
+   */
   public boolean postponesCheck(Role role) {
     Hold hold = current.get();
     if (hold == null) {

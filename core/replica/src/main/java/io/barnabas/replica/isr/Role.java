@@ -3,21 +3,21 @@ package io.barnabas.replica.isr;
 import io.barnabas.metadata.PartitionImage;
 import java.util.List;
 
-/** The role of this node in a partition, as the cluster has decided. */
+/** This node's role in a partition, leader or follower, as the controller has decided it. */
 public sealed interface Role {
   int leaderEpoch();
 
   int partitionEpoch();
 
-  /** A description for the log output, which follows the name of the partition. */
+  /** Describes the role for a log line, as the words that follow the partition's name. */
   String inWords();
 
   /**
-   * This node leads the partition.
+   * The role of the node that leads the partition.
    *
-   * @param isr the in-sync replicas in the cluster metadata, including this node
+   * @param isr the ISR in the metadata, including this node
    * @param replicas all assigned replicas
-   * @param adding the replicas that a reassignment adds
+   * @param adding the replicas that a reassignment is adding
    */
   record Leader(
       int leaderEpoch,
@@ -32,25 +32,28 @@ public sealed interface Role {
           .formatted(leaderEpoch, partitionEpoch, isr, replicas);
     }
 
-    /** The number of in-sync replicas that acks=all requires. */
+    /**
+     * Returns the size of the ISR that acks=all requires. That is {@code min.insync.replicas},
+     * limited by the number of replicas.
+     */
     public int enough(int minInsyncReplicas) {
       return PartitionImage.enoughInSync(minInsyncReplicas, replicas, adding);
     }
 
-    /** Whether enough replicas are in sync for acks=all. */
+    /** Whether the ISR is large enough for acks=all. */
     public boolean suffices(int minInsyncReplicas) {
       return isr.size() >= enough(minInsyncReplicas);
     }
   }
 
   /**
-   * This node does not lead the partition.
+   * The role of a node that has a replica of the partition but does not lead it.
    *
-   * @param leader the node to follow; {@link PartitionImage#NO_LEADER} if there is none
-   * @param inSync whether this node is in the ISR, by the cluster metadata
+   * @param leader the broker to fetch from, or {@link PartitionImage#NO_LEADER}
+   * @param inSync whether the metadata has this node in the ISR
    */
   record Follower(int leader, int leaderEpoch, int partitionEpoch, boolean inSync) implements Role {
-    /** Has no leader to follow. */
+    /** Returns the role of a follower that has no leader to fetch from and is not in the ISR. */
     public static Follower ofNobody(int leaderEpoch, int partitionEpoch) {
       return new Follower(PartitionImage.NO_LEADER, leaderEpoch, partitionEpoch, false);
     }
@@ -66,11 +69,12 @@ public sealed interface Role {
   }
 
   /**
-   * The role of a node in a partition.
+   * Derives a node's role from a partition's metadata.
    *
-   * @param member whether the image has the registration of this start of the node. Otherwise the
-   *     image describes the previous start, which may have had records that this one lacks. If the
-   *     node continued to lead in the same epoch, it would assign their offsets again
+   * @param member whether the image has the registration of the running process. If not, the image
+   *     describes the process before the restart, which may have had records that this one lacks.
+   *     The node then neither leads nor follows, because leading in the same epoch would assign
+   *     those offsets again
    */
   static Role of(PartitionImage partition, int nodeId, boolean member) {
     if (partition.leader() == nodeId && member) {
@@ -90,7 +94,10 @@ public sealed interface Role {
         partition.isr().contains(nodeId));
   }
 
-  /** Whether consumers may read here. A follower that is out of sync would keep them waiting. */
+  /**
+   * Whether consumers may read from a replica in this role: the leader, or an in-sync follower that
+   * has a leader. A follower outside the ISR would keep them waiting.
+   */
   default boolean isReadable() {
     return switch (this) {
       case Leader _ -> true;

@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The properties of a topic that must change together with the roles of its replicas.
+ * Whether a topic is mirrored or tiered. These properties must change together with the roles of
+ * its replicas.
  *
- * @param mirrorPhase empty if producers may write
- * @param tieredGeneration as {@link RemoteSegmentsTopic#generation}
+ * @param mirrorPhase the mirror's phase; empty for a topic that producers may write to
+ * @param tieredGeneration the topic's generation in tiered storage ({@link
+ *     RemoteSegmentsTopic#generation}); empty if it is not tiered
  */
 public record TopicMode(Optional<MirrorTopic.Phase> mirrorPhase, OptionalInt tieredGeneration) {
   public static final TopicMode ORDINARY = new TopicMode(Optional.empty(), OptionalInt.empty());

@@ -5,26 +5,30 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Reports the data directories of a broker's replicas, and corruption in them, to the cluster. The
- * newest report about a replica counts. It is sent unless the cluster metadata already agrees.
- * Thread-safe; must not block.
+ * Reports to the controller which data directory has each of this broker's replicas, and which
+ * replicas are corrupt. A newer report about a replica replaces an older one, and none is sent if
+ * the metadata already agrees. Implementations are thread-safe and must not block.
  */
 public interface DirectoryReporter {
-  /** Reports a corrupt replica, on which the cluster must not rely. */
+  /** Reports that a replica is corrupt, so that no election relies on it. */
   void corrupt(TopicIdPartition id);
 
-  /** Reports that a replica is intact in this directory. It may still be empty. */
+  /**
+   * Reports that a replica is intact and is in the given data directory. Its log may still be
+   * empty.
+   */
   void isIn(TopicIdPartition id, Uuid directory);
 
   /**
-   * The same for a replica that the metadata has as damaged. The report is dropped if the
-   * controller has changed the replica's health since the version.
+   * Reports that a replica that the metadata lists as damaged has been repaired in the given data
+   * directory. The report is dropped if the controller has changed the replica's health since the
+   * given version.
    */
   default void repaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
     isIn(id, directory);
   }
 
-  /** For a standalone node, which reports to no other one. */
+  /** Returns a reporter that discards all reports, for a node without a controller. */
   static DirectoryReporter none() {
     return new DirectoryReporter() {
       @Override

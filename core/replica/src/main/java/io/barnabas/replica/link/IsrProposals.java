@@ -6,22 +6,27 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends a leader's proposals for in-sync replicas to the active controller. Thread-safe. */
+/**
+ * Sends leaders' proposals for ISR changes to the active controller, as AlterPartition requests.
+ * Thread-safe.
+ */
 @FunctionalInterface
 public interface IsrProposals {
   /**
-   * Proposes changes for many partitions. Must not block.
+   * Sends the proposals of many partitions in one request. It must not block.
    *
-   * @param brokerEpoch the epoch of this node's registration
-   * @return one response for each proposal, in order; fails if the outcome is unknown
+   * @param brokerEpoch this node's broker epoch
+   * @return one response for each proposal, in the same order; the future fails if the outcome is
+   *     unknown
    */
   CompletableFuture<List<IsrResponse>> propose(long brokerEpoch, List<IsrProposal> proposals);
 
   /**
-   * The in-sync replicas that a leader proposes for one partition.
+   * The new ISR that a leader proposes for one partition.
    *
-   * @param partitionEpoch the version of the partition's state that the proposal changes
-   * @param removals why followers leave the ISR
+   * @param partitionEpoch the partition epoch on which the proposal is based; the controller
+   *     refuses it in any other
+   * @param removals the cause for each follower that leaves the ISR
    */
   record IsrProposal(
       TopicIdPartition id,
@@ -35,20 +40,21 @@ public interface IsrProposals {
   }
 
   /**
-   * An in-sync replica.
+   * A member of a proposed ISR.
    *
-   * @param brokerEpoch the broker epoch in its last fetch
+   * @param brokerEpoch the broker epoch in that replica's last fetch, by which the controller
+   *     detects that it has restarted since
    */
   record IsrMember(int broker, long brokerEpoch) {}
 
   /**
-   * The outcome of a proposal.
+   * The controller's response to one ISR proposal.
    *
-   * @param error NONE, or the reason for which nothing has changed; the other fields are then
-   *     without meaning
+   * @param error NONE, or the reason why the proposal was refused, in which case the other
+   *     components have no meaning
    */
   record IsrResponse(Errors error, int leaderEpoch, List<Integer> isr, int partitionEpoch) {
-    /** A refused proposal, which has changed nothing. */
+    /** Returns the response for a proposal that was refused and has changed nothing. */
     public static IsrResponse refused(Errors error) {
       return new IsrResponse(error, -1, List.of(), -1);
     }

@@ -1,7 +1,6 @@
 package io.barnabas.replica.link;
 
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.replica.CompactedEnds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -11,62 +10,73 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Opens the connections over which a follower fetches from leaders. Thread-safe. */
 public interface LeaderConnector {
-  /** The connection to a leader, for one fetching thread. It is opened when needed. */
+  /**
+   * Returns a new connection to a leader, for one fetcher thread. The socket is opened at the first
+   * request.
+   */
   Line line(int leader);
 
-  /** How many connections should share the partitions of one leader now; at least one. */
+  /**
+   * Returns how many fetchers, each with its own connection, should share the partitions of one
+   * leader. It is at least one.
+   */
   default int linesPerLeader() {
     return 1;
   }
 
-  /** The connection to one leader. Only one fetch at a time; any thread may reset or close it. */
+  /**
+   * A follower's connection to one leader. It allows one request at a time, but any thread may
+   * reset or close it.
+   */
   interface Line extends AutoCloseable {
     /**
-     * Fetches records of all partitions that were ordered over this connection and not cancelled
-     * since. Waits for the response. Partitions without news are not in it.
+     * Sends a fetch request and waits for the response. The request covers all partitions that
+     * earlier calls have added and not removed. Partitions without changes are left out of the
+     * response.
      *
-     * @return valid until the next fetch
-     * @throws IOException if there is no response
+     * @return the responses, whose buffers are valid until the next fetch
+     * @throws IOException if no response arrives
      */
     List<Fetched> fetch(FetchOrder order) throws IOException;
 
     /**
-     * Opens the connection, or keeps it open, while there is nothing to fetch. Counts as a fetch
-     * for the other methods.
+     * Sends a request without partitions, to open the connection or to keep it open. It can be
+     * reset or closed like a fetch.
      *
      * @throws IOException if the broker does not respond
      */
     void keepOpen() throws IOException;
 
-    /** Makes the present fetch fail. The next one opens a new connection. */
+    /** Makes the request in flight fail. The next request opens a new connection. */
     void reset();
 
-    /** Like {@link #reset}, and makes all later fetches fail too. */
+    /** Makes the request in flight and all later requests fail. */
     @Override
     void close();
   }
 
   /**
-   * A fetch of many partitions. It contains only the changes since the previous order, even if that
-   * failed.
+   * The changes to a follower's fetch session since its previous request, whether that request
+   * succeeded or not.
    *
-   * @param brokerEpoch the epoch of this node's registration
-   * @param changed partitions that are new, or fetched from another position
-   * @param unwanted partitions that are no longer fetched
-   * @param maxWaitMs the time for which the leader may wait for the first record
+   * @param brokerEpoch this node's broker epoch
+   * @param changed the partitions that are new, or that have a new position
+   * @param unwanted the partitions that are no longer fetched
+   * @param maxWaitMs how long the leader may wait for records before it responds
    */
   record FetchOrder(
       long brokerEpoch, List<Wanted> changed, List<TopicIdPartition> unwanted, int maxWaitMs) {}
 
   /**
-   * The fetch position of one partition.
+   * A follower's position in one partition, as it is sent in a fetch request.
    *
    * @param leaderEpoch the leader epoch in which this node follows
-   * @param fetchOffset all records below it are on this node's disk
-   * @param lastFetchedEpoch the epoch of the last record below it; -1 if there is none
+   * @param fetchOffset the next offset to fetch; all records below it are durable on this node
+   * @param lastFetchedEpoch the leader epoch of the log's last record, or -1 if there is none
    * @param highWatermark the high watermark that this node knows, so that the leader responds soon
    *     after it has risen; or {@link #NO_HURRY}
-   * @param compactedEnd this log is compacted below it; -1 if the topic is not compacted
+   * @param compactedEnd the offset below which this log is compacted, or -1 if the topic is not
+   *     compacted
    */
   record Wanted(
       TopicIdPartition id,
@@ -76,21 +86,25 @@ public interface LeaderConnector {
       long logStartOffset,
       long highWatermark,
       long compactedEnd) {
-    /** No consumer waits for the high watermark here, so it is not worth a response (KIP-1166). */
+    /**
+     * The value that tells the leader not to respond merely because the high watermark has risen
+     * (KIP-1166). A follower sends it if no consumer reads from it.
+     */
     public static final long NO_HURRY = Long.MAX_VALUE;
   }
 
   /**
-   * The leader's response for one partition.
+   * One partition's part of the leader's response to a follower's fetch.
    *
-   * @param error NONE, or the reason why the other fields are without meaning; OFFSET_OUT_OF_RANGE
-   *     still comes with the leader's log start
-   * @param records batches, of which the last may be incomplete
-   * @param highWatermark the leader's; -1 if missing
-   * @param logStartOffset the leader's; -1 if missing
-   * @param divergingEpoch set if the follower must truncate its log: the newest epoch that both
-   *     logs may have, with its end in the leader's log
-   * @param compactedByOthers the leader's {@link CompactedEnds#ofOthers}; -1 if missing
+   * @param error NONE, or an error, in which case the other components have no meaning; only
+   *     OFFSET_OUT_OF_RANGE still comes with the log start offset
+   * @param records the batches, of which the last may be incomplete
+   * @param highWatermark the leader's high watermark, or -1 if it has sent none
+   * @param logStartOffset the leader's log start offset, or -1 if it has sent none
+   * @param divergingEpoch present if the follower must truncate its log: the newest leader epoch
+   *     that both logs may have, with its end offset in the leader's log
+   * @param compactedByOthers the offset below which all other replicas are compacted, or -1 if the
+   *     leader has sent none
    */
   record Fetched(
       TopicIdPartition id,

@@ -9,46 +9,53 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** Asks other brokers how much of a partition they can read. Thread-safe; must not block. */
+/**
+ * Asks other brokers for the end offsets of their replicas. Implementations are thread-safe and
+ * must not block.
+ */
 public interface LogEnds {
   /**
-   * The log of a broker that serves the partition, or whose log has an ambiguous tail. Empty if the
-   * cluster has no such broker any more, so that there is no reason to wait for it. Fails in all
-   * other cases.
+   * Asks a broker for a summary of its log of a partition. It responds if it serves the replica, or
+   * if its log has an ambiguous tail. The result is empty if the broker is no longer registered, so
+   * that the caller need not wait for it. In all other cases the future fails.
    */
   CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id);
 
   /**
-   * The epoch of a broker's newest registration; -1 if there is none. Responses from before it are
-   * outdated.
+   * Returns a broker's current broker epoch, or -1 if it is not registered. Responses that it has
+   * given in an earlier epoch are outdated.
    */
   long brokerEpoch(int broker);
 
   /**
-   * The high watermarks of partitions that another broker leads, without those that it does not
-   * lead. Fails while the broker cannot be reached.
+   * Asks a broker for the high watermarks of partitions. The result omits those that it does not
+   * lead, and the future fails if it cannot be reached.
    */
   default CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
     return CompletableFuture.completedFuture(Map.of());
   }
 
-  /** As {@link #highWatermarks}, with the ends that read_committed consumers see. */
+  /**
+   * Asks a broker for the last stable offsets of partitions. The result omits those that it does
+   * not lead, and the future fails if it cannot be reached.
+   */
   default CompletableFuture<Map<TopicIdPartition, Long>> lastStableOffsets(
       int leader, Collection<TopicIdPartition> ids) {
     return CompletableFuture.completedFuture(Map.of());
   }
 
   /**
-   * The partitions of which a broker has a replica, and knows no leader epoch after the given one.
-   * Fails while the broker cannot be reached.
+   * Asks a broker whether it knows newer leader epochs than the given ones. The result has the
+   * partitions of which it has a replica and knows no newer epoch. The future fails if it cannot be
+   * reached.
    */
   default CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
     return CompletableFuture.completedFuture(Set.of());
   }
 
-  /** For a node without connections to others. */
+  /** Returns an implementation for a node without connections to other brokers. */
   static LogEnds none() {
     return new LogEnds() {
       @Override

@@ -9,19 +9,26 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Reads batches from the files of other brokers' replicas, to repair a log. Thread-safe; must not
- * block. A request fails while its broker cannot be reached, or if it runs an earlier release.
+ * Reads batches from the files of other brokers' replicas, to repair a log on this node. A request
+ * fails if the broker cannot be reached or runs an earlier release. Implementations are thread-safe
+ * and must not block.
  */
 public interface PeerBatches {
-  /** As {@link io.barnabas.log.recovery.BatchSource#find}. */
+  /**
+   * Asks a broker for the first run of readable batches that its replica has in a range of offsets.
+   * See {@link io.barnabas.log.recovery.BatchSource#find}.
+   */
   CompletableFuture<Optional<ReadableBatches>> find(
       int broker, TopicIdPartition id, OffsetRange offsets);
 
-  /** As {@link io.barnabas.log.recovery.BatchSource#read}. */
+  /** Reads part of the bytes of batches that {@link #find} has located on another broker. */
   CompletableFuture<ByteBuffer> read(
       int broker, TopicIdPartition id, ReadableBatches batches, int skippedBytes, int sizeBytes);
 
-  /** For a node without connections to others. */
+  /**
+   * Returns an implementation whose requests all fail, for a node without connections to other
+   * brokers.
+   */
   static PeerBatches none() {
     return new PeerBatches() {
       @Override

@@ -8,16 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Connects a node's replicas with those of other nodes.
+ * The connections and settings with which this node's replicas replicate with those on other nodes.
  *
- * @param incarnation the registration of this start of the node. Until the image has it, the node
- *     neither leads nor follows. Empty if any registration will do
- * @param recovery for replicas whose logs are damaged
- * @param lagTimeMaxMs a follower that has not caught up for this long is out of sync
- *     (replica.lag.time.max.ms)
- * @param fetchWaitMaxMs the time for which a leader may delay its response
- *     (replica.fetch.wait.max.ms)
- * @param throttles the limits for the speed of copying replicas
+ * @param incarnation the ID with which the running process registers. The node neither leads nor
+ *     follows until the metadata image has it. If it is empty, any registration counts
+ * @param recovery what the recovery of damaged replicas needs
+ * @param lagTimeMaxMs how long a follower may stay behind before it leaves the ISR ({@code
+ *     replica.lag.time.max.ms})
+ * @param fetchWaitMaxMs how long a leader may wait for records before it responds ({@code
+ *     replica.fetch.wait.max.ms})
+ * @param throttles the replication throttles
  */
 public record ReplicaLinks(
     Optional<Uuid> incarnation,
@@ -30,7 +30,7 @@ public record ReplicaLinks(
   private static final long LAG_TIME_MAX_MS = 30_000;
   private static final int FETCH_WAIT_MAX_MS = 500;
 
-  /** For a standalone node: every request to another node fails. */
+  /** Returns the links of a standalone node, with which every request to another node fails. */
   public static ReplicaLinks none() {
     return new ReplicaLinks(
         Optional.empty(),

@@ -43,9 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, creates, changes and deletes the replicas of one data directory as each image demands. Its
- * worker does nothing that may wait for another directory's disk. The private methods are for the
- * worker's thread; the others are for any thread.
+ * Opens, creates, reconfigures and deletes the replicas of one data directory, so that they match
+ * each new metadata image. Its worker thread never waits for another directory's disk. The private
+ * methods run on that thread; any thread may call the others.
  */
 final class DirectoryReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryReconciler.class);
@@ -60,21 +60,27 @@ final class DirectoryReconciler {
   private final ImageApplier passes;
   private final ImageDiff diff;
 
-  /** The offline replicas of this directory and those without a directory, with the reasons. */
+  /**
+   * The reason why each offline replica is offline. It covers the replicas of this directory, and
+   * those whose directory is unknown or gone.
+   */
   private final Map<TopicIdPartition, String> offline = new ConcurrentHashMap<>();
 
   private final Map<TopicIdPartition, CorruptLogException> corruptions = new ConcurrentHashMap<>();
 
-  /** Replicas that have moved to or from this directory, failed to, or were not deleted. */
+  /**
+   * The replicas that the next pass must open or delete, because a move to or from this directory
+   * has ended or their deletion was postponed.
+   */
   private final Queue<TopicIdPartition> moved = new ConcurrentLinkedQueue<>();
 
-  /** The image of the last pass that has begun. */
+  /** The metadata image of the most recent pass, even if that pass has not finished. */
   private ClusterImage begun = ClusterImage.empty("");
 
   /**
-   * Has no image yet.
+   * Creates a reconciler that does nothing until it gets the first image.
    *
-   * @param lookAgainEverywhere makes the reconcilers of all directories check a topic again
+   * @param lookAgainEverywhere makes the reconcilers of all data directories check a topic again
    */
   DirectoryReconciler(
       LogDirectory directory,
@@ -103,40 +109,49 @@ final class DirectoryReconciler {
     directory.onFailure(cause -> passes.repeat());
   }
 
-  /** Takes a newer image. Completes when the replicas of this directory match it. */
+  /**
+   * Schedules a pass with a newer metadata image. The future completes when the replicas of this
+   * directory match it.
+   */
   CompletableFuture<Void> accept(ClusterImage image) {
     return passes.accept(image);
   }
 
-  /** Opens a partition before others, because a client waits for it. */
+  /**
+   * Moves a partition to the front of those that wait to be opened, because a client has requested
+   * it.
+   */
   void ask(TopicPartition partition) {
     opener.ask(partition);
   }
 
-  /** A live view of the offline replicas, with the reasons. */
+  /** Returns a live view of the offline replicas, each with the reason why it is offline. */
   Map<TopicIdPartition, String> offline() {
     return Collections.unmodifiableMap(offline);
   }
 
-  /** Checks all partitions of a topic again soon. */
+  /**
+   * Schedules a pass that checks all partitions of a topic, even if its metadata has not changed.
+   */
   void lookAgainAt(Uuid topicId) {
     diff.lookAgainAt(topicId);
     passes.repeat();
   }
 
-  /** Completes when the worker has finished the present pass. */
+  /** Returns a future that completes when the worker has finished the tasks that it has now. */
   CompletableFuture<Boolean> whenFree() {
     return worker.submit(() -> true);
   }
 
   /**
-   * Closes a replica that its copy will replace, if the copy is recent enough. Completes with the
-   * replica's log.
+   * Closes a replica so that its copy in another data directory can replace it. The future
+   * completes with the replica's log, or with empty if the copy is too far behind or the move was
+   * cancelled.
    */
   CompletableFuture<Optional<PartitionLog>> release(LogMove move) {
     return worker.submit(() -> {
-      // Copying the missing records would take too long without the replica, so copying
-      // continues first if there are many.
+      // The replica is unavailable while the remaining records are copied. So if many remain, it
+      // stays open and the copying continues.
       Optional<Replica> replica = own(move.id()).filter(r -> move.isFollowing(r.log()));
       if (replica.isEmpty() || !node.moves().end(move)) {
         return Optional.empty();
@@ -146,7 +161,9 @@ final class DirectoryReconciler {
     });
   }
 
-  /** Opens or deletes a replica after the end of its move. */
+  /**
+   * Schedules a pass that opens or deletes a replica whose move between data directories has ended.
+   */
   void moveEnded(TopicIdPartition id) {
     moved.add(id);
     passes.repeat();
@@ -165,7 +182,10 @@ final class DirectoryReconciler {
         node.self().nodeId(), image.topics().get(id.topicId()), id.partition());
   }
 
-  /** As {@link ImageApplier.Pass#run}. */
+  /**
+   * Runs one pass, which makes this directory's replicas match the image. Returns whether a step
+   * has failed and the pass must be repeated.
+   */
   private boolean carryOut(ClusterImage wanted, boolean wasCutShort) {
     node.strays().setAside(wanted, node.self().isMember(wanted), worker);
     takeOutCorrupt(wanted);
@@ -198,7 +218,10 @@ final class DirectoryReconciler {
     }
   }
 
-  /** Closes corrupt replicas. {@link #open} then decides about their repair. */
+  /**
+   * Closes the replicas in which corruption was found since the last pass, and reports them. The
+   * same pass then decides about their repair when it tries to open them.
+   */
   private void takeOutCorrupt(ClusterImage wanted) {
     for (TopicIdPartition id : List.copyOf(corruptions.keySet())) {
       if (node.moves().isEnding(id)) {
@@ -212,14 +235,18 @@ final class DirectoryReconciler {
           setOffline(id, node.recovery().found(directory, id, cause, known));
           diff.lookAgainAt(id.topicId());
         } else {
-          // Its files stay if a newer image brings it back before they are deleted.
+          // The replica is about to be deleted, but the finding is kept, because a newer image may
+          // assign it to this node again first.
           corruptions.put(id, cause);
         }
       }
     }
   }
 
-  /** Closes all replicas if the directory has failed. */
+  /**
+   * Closes all replicas of this data directory and marks them as offline, if the directory has
+   * failed.
+   */
   private void takeOutFailed() {
     if (directory.failure().isPresent()) {
       for (Replica replica : roles.replicas()) {
@@ -235,7 +262,7 @@ final class DirectoryReconciler {
     setOffline(id, "its data directory %s has failed".formatted(directory.path()));
   }
 
-  /** Deletes the replicas that no longer belong to this node. */
+  /** Deletes the replicas that the image no longer assigns to this node. */
   private void removeUnwanted(ClusterImage wanted) {
     Set<TopicIdPartition> unwanted = new LinkedHashSet<>();
     for (TopicIdPartition id = moved.poll(); id != null; id = moved.poll()) {
@@ -263,14 +290,17 @@ final class DirectoryReconciler {
     unwanted.forEach(this::remove);
   }
 
-  /** Deletes what this directory has of a replica. Each directory does that for itself. */
+  /**
+   * Deletes this data directory's files of a replica. The reconciler of each directory does so for
+   * itself.
+   */
   private void remove(TopicIdPartition id) {
     if (node.moves().isEnding(id)) {
-      // This directory hears of the end.
+      // This reconciler is notified when the move has ended, and deletes the replica then.
       return;
     }
     if (!takeOutUnlessBack(id)) {
-      // The pass of the newer image decides anew.
+      // A newer image assigns the replica to this node again, and its pass decides.
       moved.add(id);
       return;
     }
@@ -291,30 +321,33 @@ final class DirectoryReconciler {
     if (isHome || node.locations().isNowhere(id)) {
       node.left(id);
       if (isHere(node.context().image().get(), id)) {
-        // A later image has it on this node again, perhaps in another directory.
+        // A newer image assigns the replica to this node again, perhaps to another data directory.
         lookAgainEverywhere.accept(id.topicId());
       }
     }
   }
 
   /**
-   * Takes a replica out of service, and returns whether its files may be deleted. They may not if a
-   * newer image has it on this node again. Roles do not wait for this worker, so the replica may be
-   * in sync again already. An empty log in its place could then become the leader.
+   * Closes a replica unless the newest image assigns it to this node again, and returns whether its
+   * files may be deleted. Role changes do not wait for this worker, so a replica that was moved
+   * away and back may already be in the ISR again. An empty log in its place could then become the
+   * leader.
    */
   private boolean takeOutUnlessBack(TopicIdPartition id) {
     if (isHere(node.context().image().get(), id)) {
       return false;
     }
     own(id).ifPresent(roles::takeOut);
-    // It may have got a role between the first look and its end.
+    // The replica may have got a new role between the first check and its closing.
     return !isHere(node.context().image().get(), id);
   }
 
   /**
-   * Updates the replicas of a topic, and finds those that must be opened.
+   * Applies a topic's settings to its open replicas in this directory, and adds the replicas that
+   * must be opened to {@code toOpen}.
    *
-   * @param before only partitions that differ from this state are checked; null for all
+   * @param before the topic's earlier state, so that only partitions that differ from it are
+   *     checked; null to check all
    */
   private void change(
       TopicImage topic,
@@ -357,7 +390,10 @@ final class DirectoryReconciler {
     }
   }
 
-  /** Whether a replica belongs to this directory, and can be open now. */
+  /**
+   * Whether a replica belongs in this data directory and can be opened now. If its directory is
+   * gone or has failed, this marks the replica as offline.
+   */
   private boolean belongsHere(TopicIdPartition id, PartitionImage known) {
     try {
       if (node.locations().of(id, known, diff.isMember()) != directory
@@ -381,7 +417,7 @@ final class DirectoryReconciler {
     int nodeId = node.self().nodeId();
     if (known.healthOf(nodeId) == ReplicaHealth.LOSS_ACCEPTED
         || (known.needsRepair(nodeId) && !known.isReliedOn(nodeId))) {
-      // It begins anew without its files, which another directory can do.
+      // The replica will start again without its files, so another data directory can take it.
       node.recovery().left(id);
       node.locations().left(id);
       lookAgainEverywhere.accept(id.topicId());
@@ -390,7 +426,8 @@ final class DirectoryReconciler {
   }
 
   /**
-   * Passes the topic's settings to an open replica. Returns false if the replica must be opened.
+   * Applies the topic's settings to a replica if it is open. Returns false if it must be opened, or
+   * reopened for a repair.
    */
   private boolean takeSettings(TopicIdPartition id, PartitionImage known, TopicConfig config) {
     Optional<Replica> replica = roles.replica(id);
@@ -408,7 +445,11 @@ final class DirectoryReconciler {
     return true;
   }
 
-  /** As {@link ReplicaOpener.Opening#begin}. Runs on one of several threads. */
+  /**
+   * Opens a replica's log, with recovery if it is damaged. The future completes when the replica is
+   * served; the result is empty if it stays offline. Several threads run this at once, for
+   * different replicas.
+   */
   private Optional<CompletableFuture<Void>> open(
       TopicIdPartition id, PartitionImage known, TopicConfig config) {
     try {
@@ -427,9 +468,9 @@ final class DirectoryReconciler {
       Role role = Role.of(known, node.self().nodeId(), diff.isMember());
       Replica opened = new Replica(log, node.context(), role, config, roles.epochInDoubt(id));
       CompletableFuture<Void> served = new CompletableFuture<>();
-      // Records that a crash has left may have been acknowledged, but are readable only when they
-      // are on disk. If the replica were served earlier, its high watermark would be lower than the
-      // one that clients have seen.
+      // Records from before a crash may have been acknowledged, but they count only once they are
+      // durable. If the replica were served earlier, its high watermark could be lower than one
+      // that clients have seen.
       log.whenFlushed(
           log.view().logEndOffset(),
           () -> {
@@ -447,8 +488,8 @@ final class DirectoryReconciler {
   }
 
   /**
-   * Notes why a replica could not be opened or changed, and logs it once. Failures that may pass
-   * are tried again.
+   * Handles a failure to open or reconfigure a replica: it logs the cause once, and marks a replica
+   * that is not open as offline. A failure that may be temporary is retried in a later pass.
    */
   private void notOpened(TopicIdPartition id, Exception cause) {
     Optional<Replica> open = roles.replica(id);
@@ -466,15 +507,18 @@ final class DirectoryReconciler {
     }
     setOffline(id, String.valueOf(cause.getMessage()));
     if (cause instanceof KafkaStorageException) {
-      // If the directory has failed, the next pass finds that.
+      // If the data directory has failed, the next pass detects that.
       diff.lookAgainAt(id.topicId());
     }
   }
 
-  /** Serves an opened replica, unless its directory has failed while the log was being fsynced. */
+  /**
+   * Puts an opened replica into service, unless its data directory has failed while the log was
+   * being flushed.
+   */
   private void serve(Replica opened) {
     if (opened.log().isUsable()) {
-      // The thread that fsynced the log may not have informed the replica yet.
+      // The thread that has flushed the log may not have notified the replica yet.
       opened.replication().advance();
       roles.serve(opened);
       offline.remove(opened.id());
@@ -489,7 +533,7 @@ final class DirectoryReconciler {
     roles.waits().wake();
   }
 
-  /** Ends the worker after the present step. */
+  /** Stops the worker thread after its current step, and waits for that. */
   void stop() {
     worker.stop();
   }

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the roles in new images to the replicas of one data directory. It has a thread of its own,
- * because a role change waits for writes to the log, which may take long on a hung disk.
- * Thread-safe.
+ * Applies the leaders and ISRs of each new metadata image to the open replicas of one data
+ * directory. Each directory has its own thread for this, because a role change waits for writes to
+ * the log, which can take long on a hung disk. Thread-safe.
  */
 final class DirectoryRoles {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRoles.class);
@@ -46,7 +46,7 @@ final class DirectoryRoles {
   private final ImageApplier passes;
   private final TaskStatus status;
 
-  /** Only the worker uses it. */
+  /** Finds the topics that each image changes. Only the worker thread uses it. */
   private final ImageDiff diff;
 
   DirectoryRoles(
@@ -67,12 +67,18 @@ final class DirectoryRoles {
             worker, status, "Replicas cannot take their new leaders", RETRY_NANOS, this::tellAll);
   }
 
-  /** Takes a newer image. Completes when the open replicas have their roles in it. */
+  /**
+   * Schedules a pass with a newer metadata image. The future completes when the open replicas have
+   * their roles from that image.
+   */
   CompletableFuture<Void> accept(ClusterImage image) {
     return passes.accept(image);
   }
 
-  /** Adds a newly opened replica, whose role may have changed meanwhile. */
+  /**
+   * Schedules a role update for a replica that was just opened, because its role may have changed
+   * while it was being opened.
+   */
   void add(Replica replica) {
     newcomers.add(replica);
     passes.repeat();
@@ -99,8 +105,8 @@ final class DirectoryRoles {
   }
 
   /**
-   * The topic's min.insync.replicas. Empty if its settings are invalid: the replicas then keep
-   * their values.
+   * Returns the topic's {@code min.insync.replicas}. It is empty if the topic's settings are
+   * invalid, in which case the replicas keep their current value.
    */
   private OptionalInt minInsyncReplicas(TopicImage topic, ClusterImage wanted) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
@@ -116,7 +122,8 @@ final class DirectoryRoles {
   }
 
   /**
-   * Updates the partitions that differ from an earlier state of the topic; all if there is none.
+   * Updates the roles of the partitions that differ from the topic's earlier state, or of all its
+   * partitions if that state is null.
    */
   private void tell(TopicImage topic, @Nullable TopicImage before, ClusterImage wanted) {
     OptionalInt minInsyncReplicas = minInsyncReplicas(topic, wanted);
@@ -136,7 +143,7 @@ final class DirectoryRoles {
     }
     Replica replica = found.get();
     try {
-      // The leader must be known even if the settings are invalid.
+      // The role is applied even if the topic's settings are invalid.
       int enough = minInsyncReplicas.orElseGet(replica.replication()::minInsyncReplicas);
       replica.changeRole(Role.of(partition, self.nodeId(), diff.isMember()), enough, mode);
       fetchers.follow(replica);
@@ -148,7 +155,10 @@ final class DirectoryRoles {
     }
   }
 
-  /** The preferred leader, if that is another broker that could take over now. */
+  /**
+   * Returns the broker that is expected to lead next: the preferred leader, if it is another broker
+   * that is in the ISR but does not lead. Otherwise it returns {@code NO_LEADER}.
+   */
   private int nextLeader(PartitionImage partition) {
     int preferred = partition.replicas().getFirst();
     return preferred != self.nodeId()

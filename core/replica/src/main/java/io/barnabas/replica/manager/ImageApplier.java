@@ -11,20 +11,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a worker apply each newer image. Skips an image if the next one arrives before its pass has
- * begun. Tries again after a failure. Thread-safe.
+ * Runs a pass on a worker thread for each new metadata image. An image is skipped if a newer one
+ * arrives before its pass has begun, and a failed pass is repeated after a pause. Thread-safe.
  */
 final class ImageApplier {
   private static final Logger LOG = LoggerFactory.getLogger(ImageApplier.class);
 
-  /** Applies an image, on the worker's thread. */
+  /** The work that applies one metadata image, on the worker's thread. */
   interface Pass {
     /**
-     * Applies an image.
+     * Applies a metadata image.
      *
-     * @param wasCutShort whether the last pass ended with an exception, so that its progress is
-     *     unknown
-     * @return whether a failed step must be tried again
+     * @param wasCutShort whether the previous pass ended with an exception, so that it is unknown
+     *     how far it got
+     * @return whether a step has failed, so that the pass must be repeated
      */
     boolean run(ClusterImage wanted, boolean wasCutShort);
   }
@@ -36,20 +36,20 @@ final class ImageApplier {
   private final Pass pass;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The newest image and the queued pass are guarded by the lock.
   private @Nullable ClusterImage newest;
 
-  /** The pass that has not begun yet. */
+  /** The future of the pass that is queued but has not begun, or null if there is none. */
   private @Nullable CompletableFuture<Void> waiting;
 
-  /** Only the worker uses it. */
+  /** Whether the previous pass ended with an exception. Only the worker thread uses it. */
   private boolean cutShort;
 
   /**
-   * Has no image yet.
+   * Creates an applier that does nothing until it gets the first image.
    *
-   * @param failure the log line after an exception
-   * @param retryNanos the pause before another try
+   * @param failure the text to log and report when a pass throws
+   * @param retryNanos the pause before a failed pass is repeated
    */
   ImageApplier(Worker worker, TaskStatus status, String failure, long retryNanos, Pass pass) {
     this.status = status;
@@ -59,7 +59,10 @@ final class ImageApplier {
     this.pass = pass;
   }
 
-  /** Takes a newer image. Completes when a pass has applied it. */
+  /**
+   * Schedules a pass with a newer metadata image. The future completes when a pass has applied it
+   * or a later one.
+   */
   CompletableFuture<Void> accept(ClusterImage image) {
     lock.lock();
     try {
@@ -70,7 +73,10 @@ final class ImageApplier {
     }
   }
 
-  /** Applies the newest image again soon. Does nothing before the first image. */
+  /**
+   * Schedules another pass with the newest image. It does nothing before the first image has
+   * arrived.
+   */
   void repeat() {
     lock.lock();
     try {

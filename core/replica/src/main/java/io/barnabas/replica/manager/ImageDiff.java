@@ -11,13 +11,16 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topics that differ between the last applied image and the next one. For one thread,
- * except {@link #lookAgainAt}.
+ * Finds the topics that differ between the last applied metadata image and the next one. Only one
+ * thread may use it, except that any thread may call {@link #lookAgainAt}.
  */
 final class ImageDiff {
   private final NodeInImage self;
 
-  /** The topics that could not be applied completely. */
+  /**
+   * The IDs of the topics that the next pass must check completely, even if their metadata has not
+   * changed.
+   */
   private final Set<Uuid> unfinished = ConcurrentHashMap.newKeySet();
 
   private ClusterImage done = ClusterImage.empty("");
@@ -29,14 +32,16 @@ final class ImageDiff {
   }
 
   /**
-   * A changed topic.
+   * A topic that a pass must apply.
    *
-   * @param before null if all partitions must be checked, changed or not
+   * @param before the topic's state in the last applied image, or null if all its partitions must
+   *     be checked
    */
   record Changed(TopicImage now, @Nullable TopicImage before) {}
 
   /**
-   * Begins to apply an image. {@link #defaults} and {@link #isMember} then describe that image.
+   * Begins a pass, and returns the topics that have changed since the last applied image or must be
+   * checked again. Afterwards {@link #defaults} and {@link #isMember} describe the new image.
    *
    * @param all whether to return all topics, changed or not
    */
@@ -55,7 +60,7 @@ final class ImageDiff {
               || failedBefore.contains(topic.id())
               || TopicChanges.inSettings(topic, done, wanted);
       TopicImage before = done.topics().get(topic.id());
-      // Unchanged topics are the same objects, so this is cheap for many topics.
+      // An unchanged topic is the same object in both images, so this comparison is cheap.
       if (whole || !topic.equals(before)) {
         changed.add(new Changed(topic, whole ? null : before));
       }
@@ -63,17 +68,20 @@ final class ImageDiff {
     return changed;
   }
 
-  /** Notes that the image was applied, except for the topics that {@link #lookAgainAt} names. */
+  /** Records that the image was applied, so that the next pass is compared with it. */
   void end(ClusterImage wanted) {
     done = wanted;
   }
 
-  /** Makes the next {@link #begin} return the topic even if it has not changed. For any thread. */
+  /**
+   * Makes the next pass check all partitions of a topic, even if its metadata has not changed. Any
+   * thread may call this.
+   */
   void lookAgainAt(Uuid topicId) {
     unfinished.add(topicId);
   }
 
-  /** Whether a topic must be checked again. */
+  /** Whether some topic is waiting to be checked again, so that another pass is needed. */
   boolean isUnfinished() {
     return !unfinished.isEmpty();
   }
@@ -82,7 +90,10 @@ final class ImageDiff {
     return defaults;
   }
 
-  /** Whether the image contains the registration of this start of the node. */
+  /**
+   * Whether the image of the current pass has the registration of the running process, and not that
+   * of a process before a restart.
+   */
   boolean isMember() {
     return member;
   }

@@ -9,28 +9,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas that the cluster relies on and whose data directory is gone. Tells the operator of each
- * once. Thread-safe.
+ * Tracks the replicas that the cluster relies on but whose data directory is gone, and logs an
+ * error about each of them once. Thread-safe.
  */
 final class MissingReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(MissingReplicas.class);
 
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Each with whether it was logged. */
+  /** The missing replicas, each with whether it has been logged. */
   private final Map<TopicIdPartition, Boolean> gone = new ConcurrentHashMap<>();
 
-  /** Notes a replica for the next {@link #warn}. */
+  /** Adds a missing replica, which the next {@link #warn} will log. */
   void add(TopicIdPartition id) {
     gone.putIfAbsent(id, false);
   }
 
-  /** Forgets a replica that has a directory again, or has left this node. */
+  /**
+   * Removes a replica that has a data directory again, or that is no longer assigned to this node.
+   */
   void remove(TopicIdPartition id) {
     gone.remove(id);
   }
 
-  /** Logs the replicas that were not logged before, in one line. */
+  /** Logs one error for all missing replicas that have not been logged yet. */
   void warn() {
     lock.lock();
     try {

@@ -8,16 +8,21 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /**
- * This node's view of an image.
+ * What this node needs in order to interpret a metadata image: its identity and its default
+ * settings.
  *
- * @param topicDefaults the values for topic settings that a topic does not set itself
- * @param incarnation this start of the node; empty if any registration will do
+ * @param topicDefaults returns the values of the settings that a topic does not set itself
+ * @param incarnation the ID with which the running process registers; if it is empty, any
+ *     registration counts
  */
 record NodeInImage(
     int nodeId,
     Function<ClusterImage, Map<String, String>> topicDefaults,
     Optional<Uuid> incarnation) {
-  /** Whether the image contains the registration of this start of the node. */
+  /**
+   * Whether the image has the registration of the running process, and not that of a process before
+   * a restart.
+   */
   boolean isMember(ClusterImage image) {
     return incarnation.isEmpty()
         || image.broker(nodeId).map(MetadataRecord.BrokerImage::incarnation).equals(incarnation);

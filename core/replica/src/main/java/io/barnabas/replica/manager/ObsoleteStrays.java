@@ -17,11 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the strays of one data directory that are proven to be needless: the metadata remembers
- * that their topic was deleted, or the replica has moved and all current replicas are in sync.
+ * Deletes the stray folders of one data directory once the metadata proves that they are not
+ * needed: their topic was deleted, or the replica has moved and all current replicas are in sync.
  *
- * <p>Whether a folder can become needless is decided when it is set aside, and is kept in its name.
- * A later start could not tell that the directory was once restored. For one thread at a time.
+ * <p>Whether a stray may ever be deleted is decided when it is set aside, and is stored in the
+ * folder's name. After a later restart the node could not tell that the directory was once restored
+ * from a copy. Only one thread at a time may use this.
  */
 final class ObsoleteStrays {
   private static final Logger LOG = LoggerFactory.getLogger(ObsoleteStrays.class);
@@ -37,9 +38,12 @@ final class ObsoleteStrays {
     folders = directory.strayFolders();
   }
 
-  /** Whether a folder that is about to be set aside is to be deleted later. */
+  /**
+   * Whether a folder that is about to be set aside as a stray may be deleted automatically later.
+   */
   boolean isObsolete(StoredPartition stored, ClusterImage image) throws IOException {
-    // Only a cluster's broker can miss a change. A standalone node's strays are from older copies.
+    // Only a broker in a cluster can miss a change of the metadata. A standalone node's strays come
+    // from an older copy of the metadata.
     boolean isOfBroker = directory.usedWithEpoch() > 0;
     return isOfBroker
         && !directory.isRestoredCopy()
@@ -47,7 +51,10 @@ final class ObsoleteStrays {
             || isContinued(new Stray(stored, folders.lastLeaderEpoch(stored)), image));
   }
 
-  /** Finds the obsolete strays of this and earlier starts. A restored directory keeps them. */
+  /**
+   * Finds the strays that were marked as deletable, also before earlier restarts. In a directory
+   * that was restored from a copy, it marks them to be kept instead.
+   */
   void find() throws IOException {
     waiting.clear();
     for (StoredPartition stored : folders.obsolete()) {
@@ -59,7 +66,10 @@ final class ObsoleteStrays {
     }
   }
 
-  /** Deletes the strays that an image proves needless. Returns false if a deletion has failed. */
+  /**
+   * Deletes the strays that the image proves to be unneeded. Returns false if a deletion has
+   * failed.
+   */
   boolean deleteNeedless(ClusterImage image, TaskStatus status) {
     boolean isDone = true;
     for (Stray stray : List.copyOf(waiting)) {
@@ -94,8 +104,9 @@ final class ObsoleteStrays {
   }
 
   /**
-   * Whether the partition has continued the stray's log through ordinary elections. A restore skips
-   * no epochs of a partition with one replica, so its epoch proves nothing.
+   * Whether the partition has had only clean elections since the stray's last record, so that its
+   * current replicas have all of the stray's committed records. It is false for a partition with
+   * one replica, whose leader epoch proves nothing because a restore does not raise it.
    */
   private static boolean isContinued(Stray stray, ClusterImage image) {
     TopicIdPartition id = stray.stored().id();
@@ -106,14 +117,15 @@ final class ObsoleteStrays {
         || mayHideUncleanElection(id, image)) {
       return false;
     }
-    // A mirror's records have the source's epochs, which are of an earlier era.
+    // A mirror's records have the source's leader epochs, which belong to an earlier era.
     int since = Math.max(stray.lastLeaderEpoch(), LeaderEpoch.firstOfEra(partition.leaderEpoch()));
     return partition.isCertainlyCleanSince(since);
   }
 
   /**
-   * Below level 4 an automatic unclean election leaves no trace in the metadata. A topic that
-   * allows them may have had one before that level was finalized.
+   * Whether the partition may have had an unclean election that the metadata does not show. Below
+   * feature level 4 automatic ones are not recorded, and a topic that allows them may have had one
+   * before that level was finalized.
    */
   private static boolean mayHideUncleanElection(TopicIdPartition id, ClusterImage image) {
     return !ReleaseLevels.hasReplicaHealth(image)

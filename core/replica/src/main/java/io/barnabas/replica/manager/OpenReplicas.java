@@ -4,7 +4,6 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.ReplicationState;
 import io.barnabas.replica.fetcher.Fetchers;
 import io.barnabas.world.World;
 import java.util.Collection;
@@ -18,15 +17,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The open replicas, which get their roles and settings from each image. That opens, deletes and
- * fsyncs no log, so new leaders need not wait for other partitions. Thread-safe.
+ * The replicas that are open and in service on this node. They get their roles from each metadata
+ * image on threads that open, delete and fsync no logs, so a new leader does not wait for work on
+ * other partitions. Thread-safe.
  */
 final class OpenReplicas {
   private final Fetchers fetchers;
   private final ReplicaWaits waits;
   private final Map<TopicIdPartition, Replica> replicas = new ConcurrentHashMap<>();
 
-  /** The {@link ReplicationState#epochInDoubt} of closed replicas that may be reopened. */
+  /**
+   * For each closed replica that may be reopened, the leader epoch in which one of its ISR
+   * proposals may still take effect.
+   */
   private final Map<TopicIdPartition, Integer> epochsInDoubt = new ConcurrentHashMap<>();
 
   private final Map<DataDirectory, DirectoryRoles> byDirectory = new LinkedHashMap<>();
@@ -43,7 +46,7 @@ final class OpenReplicas {
     return waits;
   }
 
-  /** A live view of the open replicas. */
+  /** Returns a live view of the open replicas. */
   Collection<Replica> replicas() {
     return Collections.unmodifiableCollection(replicas.values());
   }
@@ -52,7 +55,10 @@ final class OpenReplicas {
     return Optional.ofNullable(replicas.get(id));
   }
 
-  /** Takes a newer image. Completes when the open replicas of a directory have their roles. */
+  /**
+   * Passes a newer metadata image to the open replicas of one data directory. The future completes
+   * when they have their roles from it.
+   */
   CompletableFuture<Void> accept(ClusterImage image, LogDirectory directory) {
     return of(directory).accept(image);
   }
@@ -68,16 +74,20 @@ final class OpenReplicas {
     waits.opened(replica.id());
   }
 
-  /** Closes a replica and removes it. It may be opened again. */
+  /** Closes a replica and removes it from service. It may be opened again later. */
   void takeOut(Replica replica) {
     replicas.remove(replica.id(), replica);
-    // Closed first, so that no thread that still has the replica can follow its leader again.
+    // The replica is closed first, so that no thread that still refers to it can make it follow its
+    // leader again.
     replica.close();
     fetchers.forget(replica.id());
     epochsInDoubt.put(replica.id(), replica.replication().epochInDoubt());
   }
 
-  /** The leader epoch in which a proposal of a closed replica may still take effect, or -1. */
+  /**
+   * Returns the leader epoch in which an ISR proposal of a closed replica may still take effect, or
+   * -1 if there is none.
+   */
   int epochInDoubt(TopicIdPartition id) {
     return epochsInDoubt.getOrDefault(id, -1);
   }
@@ -90,7 +100,7 @@ final class OpenReplicas {
     byDirectory.values().forEach(DirectoryRoles::stop);
   }
 
-  /** Closes all replicas. Must be called after {@link #stop}. */
+  /** Closes all replicas. Call {@link #stop} first, so that no role change is running. */
   void takeOutAll() {
     replicas.values().forEach(Replica::close);
     replicas.clear();

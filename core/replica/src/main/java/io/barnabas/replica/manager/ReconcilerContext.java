@@ -6,9 +6,9 @@ import io.barnabas.world.tasks.TaskBoard;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * What the data directories of a node share about its replicas.
+ * The objects that the reconcilers of all data directories of a node share.
  *
- * @param strays compares the directories with the first image
+ * @param strays compares the data directories with the first metadata image
  */
 record ReconcilerContext(
     ReplicaContext context,

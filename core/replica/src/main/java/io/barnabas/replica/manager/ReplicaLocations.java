@@ -18,9 +18,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The data directory of each replica on this node. The disks are searched only for the partitions
- * of the first image. All other calls go by memory, so that a hung disk does not delay the replicas
- * on others. Thread-safe.
+ * Keeps track of which data directory has each replica on this node. The disks are searched only
+ * for the partitions of the first metadata image. All other calls use only memory, so that a hung
+ * disk does not delay the replicas on other disks. Thread-safe.
  */
 final class ReplicaLocations {
   private final int nodeId;
@@ -28,7 +28,10 @@ final class ReplicaLocations {
   private final DirectoryReporter reporter;
   private final Map<TopicIdPartition, LogDirectory> locations = new ConcurrentHashMap<>();
 
-  /** Partitions of the first image whose files may be in a directory that cannot be used. */
+  /**
+   * The partitions of the first image that were not found, and whose files may be in a data
+   * directory that is offline.
+   */
   private final Set<TopicIdPartition> missing = ConcurrentHashMap.newKeySet();
 
   ReplicaLocations(int nodeId, LogDirectories directories, DirectoryReporter reporter) {
@@ -38,9 +41,9 @@ final class ReplicaLocations {
   }
 
   /**
-   * Notes a replica that a start found.
+   * Records the data directory in which a replica was found at startup.
    *
-   * @param known its directory in the cluster metadata, which may be outdated
+   * @param known the ID of the replica's directory in the metadata, which may be outdated
    */
   void found(TopicIdPartition id, LogDirectory directory, Uuid known) {
     LogDirectory expected = directories.byId().get(known);
@@ -52,8 +55,9 @@ final class ReplicaLocations {
   }
 
   /**
-   * Reports the directory of an open replica if the metadata has another one. A replica that was
-   * moved away and back has kept its files, but the controller has reset its directory.
+   * Reports an open replica's data directory to the controller if the metadata names another one.
+   * That happens if the replica was reassigned away and back: it has kept its files, but the
+   * controller has chosen a directory again.
    */
   void reportIfElsewhere(TopicIdPartition id, PartitionImage known, LogDirectory directory) {
     Uuid said = known.directoryOf(nodeId);
@@ -64,21 +68,22 @@ final class ReplicaLocations {
     }
   }
 
-  /** The directory of a replica, if it has one. */
+  /** Returns the data directory of a replica, if it has one. */
   Optional<LogDirectory> find(TopicIdPartition id) {
     return Optional.ofNullable(locations.get(id));
   }
 
-  /** Notes a replica that is in another directory than the cluster metadata says. */
+  /** Records that a replica is in another data directory than the metadata names. */
   void moved(TopicIdPartition id, LogDirectory directory) {
-    // Comes first, so that the cluster does not take the replica for one in a failed directory.
+    // This comes first, so that the controller does not count the replica as lost if its old
+    // directory fails.
     directories.moved(id, directory);
     locations.put(id, directory);
   }
 
   /**
-   * Searches the disks for the replicas that should be on this node and were not found yet. Must be
-   * called for the first image, before any replica is opened.
+   * Searches the disks for the replicas that are assigned to this node and have not been found yet.
+   * Call it with the first image, before any replica is opened.
    */
   void search(ClusterImage first, boolean isMember) {
     if (directories.all().size() > 1) {
@@ -108,10 +113,10 @@ final class ReplicaLocations {
   }
 
   /**
-   * The directory of a replica, chosen now if it has none.
+   * Returns the data directory of a replica, and chooses one if it has none yet.
    *
-   * @param isMember whether the image has the registration of this start of the node
-   * @throws OfflineDirectoryException if the replica may be in a directory that cannot be used
+   * @param isMember whether the image has the registration of the running process
+   * @throws OfflineDirectoryException if the replica's files may be in a directory that is offline
    */
   LogDirectory of(TopicIdPartition id, PartitionImage known, boolean isMember) {
     return locations.computeIfAbsent(
@@ -125,7 +130,7 @@ final class ReplicaLocations {
     return locations.get(id) == directory;
   }
 
-  /** Forgets a replica that has left its directory, or has none. */
+  /** Forgets the data directory of a replica that was deleted or must be placed again. */
   void left(TopicIdPartition id) {
     locations.remove(id);
     missing.remove(id);
@@ -137,10 +142,10 @@ final class ReplicaLocations {
   }
 
   /**
-   * Whether the replica may begin without files: the partition is new, no other node relies on this
-   * replica, or an operator has accepted its loss. If its directory is gone, the metadata must
-   * already have been changed because of that. Otherwise the next restart would mistake the empty
-   * log for the lost one.
+   * Whether the replica may be created empty if its files are not found. That is safe if the
+   * partition is new, if no election relies on this replica, or if an operator has accepted its
+   * loss. If its directory is gone, the metadata must already reflect that, because after the next
+   * restart the empty log would be mistaken for the lost one.
    */
   private boolean mayBeNew(PartitionImage known, boolean isMember) {
     boolean isReliedOn =

@@ -12,10 +12,12 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Finds the replicas for one request. A client may learn that this node leads a new partition
- * before the node has that metadata, or has opened the log. Many clients do not repeat their first
- * request, so it waits for both, for two seconds in all. It blocks its connection meanwhile, so
- * later requests cannot overtake it. For one thread at a time.
+ * Finds the replicas for one request, and waits briefly for those that are about to lead on this
+ * node. A client can learn that this node leads a new partition before the node has that metadata
+ * or has opened the log, and many clients do not retry their first request.
+ *
+ * <p>A request waits for at most two seconds in all. It blocks its connection meanwhile, so later
+ * requests cannot overtake it. Only one thread at a time may use this.
  */
 public final class ReplicaLookup {
   private final Replicas replicas;
@@ -34,7 +36,10 @@ public final class ReplicaLookup {
     this.waited = waited;
   }
 
-  /** As {@link Replicas#require(TopicPartition)}, after the wait. */
+  /**
+   * Returns the replica of a partition, after waiting briefly if it is unknown or not open yet. It
+   * throws the same exceptions as {@link Replicas#require(TopicPartition)}.
+   */
   public Replica require(TopicPartition partition) {
     try {
       return replicas.require(partition);
@@ -44,7 +49,11 @@ public final class ReplicaLookup {
     }
   }
 
-  /** As {@link Replicas#require(Uuid, int)}, after the wait. */
+  /**
+   * Returns the replica of a partition that is named by its topic ID, after waiting briefly if it
+   * is unknown or not open yet. It throws the same exceptions as {@link Replicas#require(Uuid,
+   * int)}.
+   */
   public Replica require(Uuid topicId, int partition) {
     try {
       return replicas.require(topicId, partition);
@@ -56,12 +65,18 @@ public final class ReplicaLookup {
     }
   }
 
-  /** Waits if the replica may be about to lead here. Returns whether it is open. */
+  /**
+   * Waits briefly if the partition is unknown, or if its replica is being opened to lead on this
+   * node. Returns whether the replica is open.
+   */
   public boolean await(TopicPartition partition) {
     return await(partition.hashCode(), () -> replicas.id(partition));
   }
 
-  /** The same for a request with a topic id. */
+  /**
+   * Waits briefly if the partition with this topic ID is unknown, or if its replica is being opened
+   * to lead on this node. Returns whether the replica is open.
+   */
   public boolean await(Uuid topicId, int partition) {
     return await(31 * topicId.hashCode() + partition, () -> replicas.id(topicId, partition));
   }

@@ -32,18 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves replicas to other data directories of this node. Each pair of directories has a thread of
- * its own, which copies one replica at a time, so that a hung disk delays only the moves from and
- * to it. A replica is served while it is copied, and is unavailable for a moment when the copy
- * replaces it. Thread-safe.
+ * Moves replicas between the data directories of this node. Each pair of source and target
+ * directories has its own thread, which copies one replica at a time, so a hung disk delays only
+ * the moves from and to it. A replica is served while it is copied, and is unavailable for a moment
+ * when the copy replaces it. Thread-safe.
  */
 final class ReplicaMover {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMover.class);
   private static final int STEP_BYTES = 1 << 20;
 
   /**
-   * The pause while no move can continue, because of the copy quota or because the replicas are not
-   * served.
+   * The pause between attempts while no move can make progress, because the throttle is exceeded or
+   * the replicas are not open.
    */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -53,28 +53,28 @@ final class ReplicaMover {
   private final Consumer<LogMove> takeOver;
   private final Map<TopicIdPartition, Move> underWay = new ConcurrentHashMap<>();
 
-  /** The moves whose copies replace their replicas now. */
+  /** The moves in their last step, in which the copy replaces the replica. */
   private final Map<TopicIdPartition, LogMove> ending = new ConcurrentHashMap<>();
 
   private final Mutex lock = new Mutex();
 
-  /** By source and target. Guarded by the lock. */
+  /** The queue of moves for each pair of source and target directories. Guarded by the lock. */
   private final Map<List<DataDirectory>, Way> ways = new LinkedHashMap<>();
 
   /**
-   * The way of each replica's last order. Opening a copy waits for a disk, and meanwhile its move
-   * may be cancelled or replaced. Guarded by the lock.
+   * For each replica, the queue of its most recently requested move. Opening a copy waits for a
+   * disk, and the move may be cancelled or replaced meanwhile. Guarded by the lock.
    */
   private final Map<TopicIdPartition, Way> ordered = new HashMap<>();
 
   private record Move(LogMove log, Way way) {}
 
   /**
-   * Has no moves yet.
+   * Creates a mover, whose threads start with their first moves.
    *
-   * @param quota limits the copying
-   * @param takeOver replaces a replica by its copy, which has nearly all records. Runs on the
-   *     thread that copied, and may wait for both disks
+   * @param quota limits the rate of copying
+   * @param takeOver replaces a replica with its copy once that has nearly all records. It runs on
+   *     the thread that has copied, and may wait for both disks
    */
   ReplicaMover(
       World world, OpenReplicas roles, ReplicationQuota quota, Consumer<LogMove> takeOver) {
@@ -91,8 +91,9 @@ final class ReplicaMover {
   }
 
   /**
-   * Begins to move replicas, or cancels the move of a replica whose target is its present
-   * directory. Replaces earlier moves of the same replicas. Completes with the result for each.
+   * Begins to move replicas to other data directories, replacing earlier moves of the same
+   * replicas. A target that is the replica's current directory cancels its move. The future
+   * completes with each replica's result when the moves have begun.
    */
   CompletableFuture<Map<TopicIdPartition, Errors>> begin(Map<PartitionLog, LogDirectory> targets) {
     Map<TopicIdPartition, Errors> results = new ConcurrentHashMap<>();
@@ -104,7 +105,8 @@ final class ReplicaMover {
       if (way.isEmpty() || underWay.containsKey(log.id())) {
         results.put(log.id(), Errors.NONE);
       } else if (roles.replica(log.id()).isEmpty()) {
-        // It may have been deleted just before the order, which nothing would cancel then.
+        // The replica may have been deleted just before the move was requested, and nothing else
+        // would cancel the move then.
         cancel(log.id());
         results.put(log.id(), Errors.REPLICA_NOT_AVAILABLE);
       } else {
@@ -123,14 +125,17 @@ final class ReplicaMover {
   }
 
   /**
-   * Cancels the move of a replica, if there is one. Never waits for a disk. A copy that already
-   * replaces its replica goes on.
+   * Cancels the move of a replica, if there is one, without waiting for a disk. A move whose copy
+   * is already replacing the replica is not cancelled.
    */
   void cancel(TopicIdPartition id) {
     order(id, Optional.empty());
   }
 
-  /** Notes a replica's way, and cancels its move on any other. */
+  /**
+   * Records the queue of a replica's requested move, or that it should have none, and cancels a
+   * running move in any other queue.
+   */
   private void order(TopicIdPartition id, Optional<Way> way) {
     Optional<Move> replaced =
         lock.locked(() -> {
@@ -141,7 +146,10 @@ final class ReplicaMover {
     replaced.ifPresent(move -> move.way().cancel(move.log()));
   }
 
-  /** Lets a move with an open copy go ahead. Returns false if it was cancelled or replaced. */
+  /**
+   * Registers a move as running after its copy has been opened. Returns false if it was cancelled
+   * or replaced meanwhile.
+   */
   private boolean admit(Move move) {
     return lock.locked(() -> {
       if (!isOrdered(move)) {
@@ -157,8 +165,9 @@ final class ReplicaMover {
   }
 
   /**
-   * Begins to replace a replica by its copy. Until {@link #ended}, nothing else may open, close or
-   * delete the replica. Returns false if the move was cancelled or replaced.
+   * Begins the last step of a move, in which the copy replaces the replica. Nothing else may open,
+   * close or delete the replica until {@link #ended}. Returns false if the move was cancelled or
+   * replaced.
    */
   boolean end(LogMove move) {
     Move known = underWay.get(move.id());
@@ -173,21 +182,21 @@ final class ReplicaMover {
     return false;
   }
 
-  /** Whether a copy replaces this replica now. */
+  /** Whether this replica is being replaced by its copy in another data directory right now. */
   boolean isEnding(TopicIdPartition id) {
     return ending.containsKey(id);
   }
 
-  /** Removes a move that has succeeded or failed. */
+  /** Ends the last step of a move, whether the copy has replaced the replica or not. */
   void ended(LogMove move) {
     ending.remove(move.id(), move);
   }
 
-  /** Removes the copy of a move that was cancelled or has failed. */
+  /** Deletes the unfinished copy of a move that was cancelled or has failed. */
   void remove(LogMove move) {
     Move next = underWay.get(move.id());
     if (next != null && next.log().target() == move.target()) {
-      // The next move continues with the same copy.
+      // A newer move has the same target, and continues with this copy.
       return;
     }
     try {
@@ -201,18 +210,18 @@ final class ReplicaMover {
     }
   }
 
-  /** Stops copying. The next restart continues the moves. */
+  /** Stops all copying. The moves continue after the next restart. */
   void stop() {
     List<Way> all = lock.locked(() -> List.copyOf(ways.values()));
     all.forEach(each -> each.worker.stop());
   }
 
-  /** The moves from one directory to another. */
+  /** The moves from one data directory to another, and the thread that copies them. */
   private final class Way {
     private final Worker worker = new Worker(world, "barnabas-moves");
     private final Queue<LogMove> cancelled = new ConcurrentLinkedQueue<>();
 
-    /** The moves whose present problem was logged. Only the worker uses it. */
+    /** The moves whose current failure has already been logged. Only the worker thread uses it. */
     private final Set<LogMove> held = new HashSet<>();
 
     CompletableFuture<Boolean> begin(
@@ -271,7 +280,7 @@ final class ReplicaMover {
         held.remove(move);
         status().succeeded(move.id().topicPartition().toString());
         if (move.endOffset() >= end) {
-          // The copy lacks only records that have arrived during the last step.
+          // The copy lacks only the records that were appended during the last step.
           takeOver.accept(move);
         }
         return true;
@@ -292,7 +301,10 @@ final class ReplicaMover {
       return known != null && known.log() == move;
     }
 
-    /** Ends a move that cannot succeed. Other failures may pass, so those moves are tried again. */
+    /**
+     * Handles a failed copying step. The move ends if the target directory has failed or the copy
+     * is corrupt. After any other failure it is retried.
+     */
     private void failed(LogMove move, Exception cause) {
       status().failed(move.id().topicPartition().toString(), String.valueOf(cause.getMessage()));
       if (move.target().failure().isPresent()) {

@@ -18,16 +18,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens replicas, several at a time, because each waits for the disk repeatedly. Replicas that
- * clients have asked for come first. {@link #ask} is for any thread, the rest for the worker.
+ * Opens the replicas of one data directory on several threads, because opening a log waits for the
+ * disk repeatedly. Replicas that clients have requested are opened first. Any thread may call
+ * {@link #ask}; the other methods are for the directory's worker.
  */
 final class ReplicaOpener {
   private static final int MAX_THREADS = 8;
 
   interface Opening {
     /**
-     * Begins to open the replica. The future completes when it is served or offline; empty if it is
-     * already.
+     * Opens the replica's log. The future completes when the replica is served or offline, and the
+     * result is empty if that is so already.
      */
     Optional<CompletableFuture<Void>> begin();
   }
@@ -36,7 +37,7 @@ final class ReplicaOpener {
   private final Worker worker;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The two queues are guarded by the lock.
   private final Map<TopicPartition, Opening> waiting = new LinkedHashMap<>();
   private final Deque<TopicPartition> asked = new ArrayDeque<>();
 
@@ -46,19 +47,22 @@ final class ReplicaOpener {
   }
 
   /**
-   * Called between the steps of the worker's long tasks.
+   * Throws if the directory's worker is stopping. Long passes call this between their steps.
    *
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the worker must stop
+   * @throws org.apache.kafka.common.errors.KafkaStorageException if the worker is stopping
    */
   void checkNotStopping() {
     worker.checkNotStopping();
   }
 
-  /** Moves a waiting partition to the front, because a client has asked for it. */
+  /**
+   * Moves a partition to the front of those that wait to be opened, because a client has requested
+   * it.
+   */
   void ask(TopicPartition partition) {
     lock.lock();
     try {
-      // Bounded, because clients may ask any number of times.
+      // The queue is bounded, because clients can send any number of requests.
       if (waiting.containsKey(partition) && asked.size() < waiting.size()) {
         asked.add(partition);
       }
@@ -68,10 +72,10 @@ final class ReplicaOpener {
   }
 
   /**
-   * Opens all of these replicas. Returns when each is served or offline.
+   * Opens all of the given replicas, and returns when each is served or offline.
    *
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the worker must stop; replicas
-   *     that were not begun stay closed
+   * @throws org.apache.kafka.common.errors.KafkaStorageException if the worker is stopping, in
+   *     which case the remaining replicas stay closed
    */
   void run(Map<TopicPartition, Opening> wanted) {
     lock.lock();
@@ -89,7 +93,7 @@ final class ReplicaOpener {
     }
     open(served);
     others.forEach(WorldThread::join);
-    // Otherwise the next pass could open one of these replicas a second time.
+    // Without this wait, the next pass could open one of these replicas a second time.
     served.forEach(CompletableFuture::join);
     worker.checkNotStopping();
   }

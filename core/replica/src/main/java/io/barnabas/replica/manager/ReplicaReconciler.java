@@ -33,9 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the replicas on this node match each image. Each data directory has a thread of its own, so
- * that a hung disk delays only the replicas on it. The exception is the first image after a start:
- * a partition may be in any directory, so all of them are searched first. Thread-safe.
+ * Makes the replicas on this node match each metadata image, with one {@link DirectoryReconciler}
+ * for each data directory, so that a hung disk delays only its own replicas. The first image after
+ * a restart is the exception: a partition may be in any directory, so all of them are searched
+ * before any replica is opened. Thread-safe.
  */
 final class ReplicaReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconciler.class);
@@ -46,7 +47,6 @@ final class ReplicaReconciler {
   private final BatchSupplier batches;
   private final Map<DataDirectory, DirectoryReconciler> byDirectory = new LinkedHashMap<>();
 
-  /** Has no open replica yet. */
   ReplicaReconciler(
       World world,
       LogDirectories directories,
@@ -94,24 +94,33 @@ final class ReplicaReconciler {
     byDirectory.values().forEach(each -> each.lookAgainAt(topicId));
   }
 
-  /** Takes a newer image. Completes when the replicas of a directory match it. */
+  /**
+   * Passes a newer metadata image to one data directory. The future completes when its replicas
+   * match the image.
+   */
   CompletableFuture<Void> accept(ClusterImage image, LogDirectory directory) {
     return of(directory).accept(image);
   }
 
-  /** Opens a partition before others, because a client waits for it. */
+  /**
+   * Moves a partition to the front of those that wait to be opened, because a client has requested
+   * it.
+   */
   void ask(TopicPartition partition) {
     byDirectory.values().forEach(each -> each.ask(partition));
   }
 
-  /** The reason why a replica is offline; empty if it is not. */
+  /** Returns the reason why a replica is offline, or empty if it is not offline. */
   Optional<String> whyOffline(TopicIdPartition id) {
     return byDirectory.values().stream()
         .flatMap(each -> Optional.ofNullable(each.offline().get(id)).stream())
         .findFirst();
   }
 
-  /** As {@link ReplicaRecovery#summary}. */
+  /**
+   * Returns a summary of the log of a replica that is not served because it is damaged or being
+   * compared; empty for other replicas.
+   */
   Optional<ReplicaLog> unservedLog(TopicIdPartition id) {
     return node.recovery().summary(id);
   }
@@ -136,7 +145,7 @@ final class ReplicaReconciler {
                         node.roles().replica(id).map(Replica::log))));
   }
 
-  /** The offline partitions, with the reasons. */
+  /** Returns the partitions that are offline on this node, each with the reason. */
   Map<TopicPartition, String> offline() {
     Map<TopicPartition, String> reasons = new HashMap<>();
     for (DirectoryReconciler each : byDirectory.values()) {
@@ -151,8 +160,8 @@ final class ReplicaReconciler {
   }
 
   /**
-   * Begins to move replicas to other directories. Completes with the result for each, when the
-   * moves have begun.
+   * Begins to move replicas to other data directories. The future completes with each replica's
+   * result when the moves have begun.
    */
   CompletableFuture<Map<TopicIdPartition, Errors>> move(Map<Replica, LogDirectory> targets) {
     Map<PartitionLog, LogDirectory> logs = new LinkedHashMap<>();
@@ -164,14 +173,18 @@ final class ReplicaReconciler {
     return node.moves().all();
   }
 
-  /** Replaces a replica by its copy. Runs on a thread of the two directories' moves. */
+  /**
+   * Closes a replica and replaces it with its copy in the target directory. It runs on the thread
+   * that has made the copy.
+   */
   private void takeOver(LogMove move) {
     Optional<Replica> replica = node.roles().replica(move.id());
     if (replica.isEmpty()) {
       return;
     }
     LogDirectory source = directories.of(replica.get().log());
-    // Otherwise the replica would be closed while the target still opens others.
+    // The replica stays open until the target's worker is free to reopen it, which keeps the
+    // interruption short.
     of(move.target()).whenFree().join();
     Optional<PartitionLog> released = of(source).release(move).join();
     if (released.isPresent()) {
@@ -186,7 +199,8 @@ final class ReplicaReconciler {
   }
 
   private void replace(PartitionLog log, LogDirectory source, LogMove move) {
-    // The old directory may fail at the end of the move: see failedDirectories.
+    // The move is recorded first, because the old directory may fail during the last step; see
+    // failedDirectories.
     node.locations().moved(move.id(), move.target());
     try {
       move.finish(log, source);
@@ -199,7 +213,11 @@ final class ReplicaReconciler {
     }
   }
 
-  /** As {@link Replicas#failedDirectories}. */
+  /**
+   * Returns the IDs of the failed data directories that may be reported to the controller. A
+   * directory is left out while the metadata still places a replica in it that has moved to a
+   * working one.
+   */
   Set<Uuid> failedDirectories(ClusterImage known) {
     Set<Uuid> failed = new HashSet<>(directories.failed());
     if (!failed.isEmpty()) {
@@ -217,7 +235,7 @@ final class ReplicaReconciler {
     return failed;
   }
 
-  /** Finishes the present step of each directory, and begins no others. */
+  /** Stops the threads of all data directories after their current steps, and waits for them. */
   void stop() {
     byDirectory.values().forEach(DirectoryReconciler::stop);
     node.moves().stop();

@@ -15,42 +15,64 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The waits of all {@link ReplicaLookup}s. A wait in vain is not repeated at once, because it also
- * delays the client's other partitions. Thread-safe.
+ * Lets requests wait for metadata or for a replica to be opened, on behalf of all {@link
+ * ReplicaLookup}s. A wait that has timed out is not repeated immediately, because it also delays
+ * the client's other partitions. Thread-safe.
  */
 final class ReplicaWaits {
-  /** The limit for all waits of one request. */
+  /** The longest time that one request waits in all, for metadata and for replicas to be opened. */
   static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** A working quorum needs one round trip. */
+  /**
+   * The longest time that a request waits for newer metadata. A working quorum needs only one round
+   * trip.
+   */
   private static final long METADATA_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** How long requests do not ask a quorum that has failed to respond. */
+  /** How long requests skip the wait for newer metadata after the quorum has failed to respond. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long requests for a partition that the cluster lacked are refused without asking. */
+  /**
+   * How long requests for a partition are refused immediately after the partition was found not to
+   * exist.
+   */
   private static final long UNKNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A client can invent any number of partitions. */
+  /**
+   * The limit for remembered unknown partitions, which is needed because a client can invent any
+   * number of names.
+   */
   private static final int MAX_UNKNOWN = 1_000;
 
-  /** The quorum takes only so many requests at once, and its other users need them more. */
+  /**
+   * The limit for concurrent read barriers on behalf of clients. The quorum accepts a limited
+   * number of requests at once, and its other users are more important.
+   */
   private static final int MAX_BARRIERS = 32;
 
   private final Clock clock;
   private final Monitor monitor;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** Replicas that took too long for a request, and are still being opened. */
+  /**
+   * The replicas that are still being opened after a request has timed out waiting for them.
+   * Further requests do not wait for them.
+   */
   private final Set<TopicIdPartition> slow = ConcurrentHashMap.newKeySet();
 
-  /** When partitions were found unknown. A name may be long, so a hash stands for it. */
+  /**
+   * The time at which each partition was found not to exist. The key is a hash, because names can
+   * be long.
+   */
   private final Map<Integer, Long> unknownAtNanos = new ConcurrentHashMap<>();
 
   private volatile Supplier<CompletableFuture<Void>> readBarrier =
       () -> CompletableFuture.completedFuture(null);
 
-  /** The requests that wait for metadata. Those beyond the limit share the newest barrier. */
+  /**
+   * The number of requests that are waiting for newer metadata. Those beyond the limit share the
+   * newest read barrier.
+   */
   private final AtomicInteger catchingUp = new AtomicInteger();
 
   private volatile CompletableFuture<Void> newestBarrier = CompletableFuture.completedFuture(null);
@@ -82,7 +104,10 @@ final class ReplicaWaits {
     unknownAtNanos.put(partitionHash, clock.nanoTime());
   }
 
-  /** Waits until this node has all metadata that another node may have told a client. */
+  /**
+   * Waits until this node has all metadata that was committed before this call, and that another
+   * node may thus have given to a client.
+   */
   void awaitMetadata(long deadlineNanos) {
     long nowNanos = clock.nanoTime();
     if (nowNanos - pausedUntilNanos < 0) {
@@ -109,9 +134,10 @@ final class ReplicaWaits {
   }
 
   /**
-   * Waits while a replica is being opened.
+   * Waits until a replica has been opened or the deadline has passed.
    *
-   * @param isOpening is asked again after each {@link #wake}
+   * @param isOpening tests whether it is still being opened, and is called again after each {@link
+   *     #wake}
    */
   void awaitOpening(TopicIdPartition id, Predicate<TopicIdPartition> isOpening, long untilNanos) {
     if (!slow.contains(id) && !await(() -> !isOpening.test(id), untilNanos)) {
@@ -119,13 +145,19 @@ final class ReplicaWaits {
     }
   }
 
-  /** Lets requests wait for a replica again, when it is opened the next time. */
+  /**
+   * Wakes the requests that wait for a replica that has just been opened, and forgets that it was
+   * slow to open.
+   */
   void opened(TopicIdPartition id) {
     slow.remove(id);
     wake();
   }
 
-  /** Forgets the replicas that a new image no longer has this node open and lead. */
+  /**
+   * Forgets the slow replicas that are no longer being opened to lead on this node, and wakes the
+   * waiting requests.
+   */
   void retain(Predicate<TopicIdPartition> isOpening) {
     slow.removeIf(isOpening.negate());
     wake();
@@ -147,7 +179,7 @@ final class ReplicaWaits {
     }
   }
 
-  /** Makes the waiting requests look at their replicas again. */
+  /** Wakes all waiting requests, so that they check their conditions again. */
   void wake() {
     if (waiting.get() > 0) {
       monitor.runLocked(monitor::signalAll);

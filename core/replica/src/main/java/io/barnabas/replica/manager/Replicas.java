@@ -47,8 +47,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The replicas on this node. It opens, changes and deletes them as the newest image demands, on a
- * platform thread for each data directory. Thread-safe.
+ * All replicas on this node, and the entry point by which requests find them. It opens,
+ * reconfigures and deletes replicas as the newest metadata image demands, on platform threads for
+ * each data directory. Thread-safe.
  */
 public final class Replicas implements AutoCloseable {
   private final int nodeId;
@@ -62,25 +63,31 @@ public final class Replicas implements AutoCloseable {
   private final ReplicaWaits waits;
   private final Function<ClusterImage, Map<String, String>> topicDefaults;
 
-  /** Held so that all parts get the images in the same order. */
+  /** Held while an image is passed on, so that all parts get the images in the same order. */
   private final Mutex lock = new Mutex();
 
-  /** For each directory, whether its replicas match the newest image. Guarded by the lock. */
+  /**
+   * For each data directory, a future that completes when its replicas match the newest image.
+   * Guarded by the lock.
+   */
   private final Map<LogDirectory, CompletableFuture<Void>> matching = new LinkedHashMap<>();
 
   private volatile Optional<RemoteLog> remoteLog = Optional.empty();
   private volatile ClusterImage image = ClusterImage.empty("");
 
-  /** For a standalone node, with defaults that never change. */
+  /**
+   * Creates the replicas of a node that has no connections to other nodes, and whose default
+   * settings never change.
+   */
   public Replicas(
       World world, LogDirectories directories, int nodeId, Map<String, String> topicDefaults) {
     this(world, directories, nodeId, image -> topicDefaults, ReplicaLinks.none());
   }
 
   /**
-   * Starts the threads. There are no replicas before {@link #reconcile}.
+   * Starts the worker threads. No replica is opened before the first call of {@link #reconcile}.
    *
-   * @param topicDefaults returns the values for topic settings that a topic does not set itself
+   * @param topicDefaults returns the values of the settings that a topic does not set itself
    * @param links connects the replicas with those on other nodes
    */
   public Replicas(
@@ -128,8 +135,8 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Begins to move replicas to other directories of this node. They are served from there once they
-   * are copied. Completes when the moves have begun, with the result for each.
+   * Begins to move replicas to other data directories of this node, from which they are served once
+   * they are copied. The future completes with each partition's result when the moves have begun.
    */
   public CompletableFuture<Map<TopicPartition, Errors>> move(
       Map<TopicPartition, LogDirectory> targets) {
@@ -172,15 +179,16 @@ public final class Replicas implements AutoCloseable {
         .map(topic -> new TopicIdPartition(topic.id(), partition));
   }
 
-  /** Connects the replicas with tiered storage, before the first {@link #reconcile}. */
+  /** Connects the replicas with tiered storage. Call it before the first {@link #reconcile}. */
   public void useRemoteLog(RemoteLog remote) {
     remoteLog = Optional.of(remote);
   }
 
   /**
-   * Lets requests for unknown partitions wait for newer metadata.
+   * Sets the read barrier with which requests for unknown partitions wait for newer metadata.
    *
-   * @param barrier completes when {@link #reconcile} has got all that was committed before
+   * @param barrier returns a future that completes when {@link #reconcile} has got all metadata
+   *     that was committed before the call
    */
   public void useReadBarrier(Supplier<CompletableFuture<Void>> barrier) {
     waits.useReadBarrier(barrier);
@@ -191,11 +199,12 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * The ids of the failed data directories that may be reported to the cluster. A directory is not
-   * reported while the metadata still places a replica there that has moved to another one. That
-   * replica would count as lost, and a partition that only this node has would get no leader.
+   * Returns the IDs of the failed data directories that may be reported to the controller. A
+   * directory is left out while the metadata still places a replica in it that has moved to a
+   * working one. That replica would count as lost, and a partition that only this node has would
+   * get no leader.
    *
-   * @param known the present image
+   * @param known the current metadata image
    */
   public Set<Uuid> failedDirectories(ClusterImage known) {
     return reconciler.failedDirectories(known);
@@ -205,22 +214,22 @@ public final class Replicas implements AutoCloseable {
     return context.brokerEpoch(nodeId);
   }
 
-  /** The replica of this partition, if it is open here. */
+  /** Returns the replica of a partition, if it is open on this node. */
   public Optional<Replica> get(TopicPartition partition) {
     return id(partition).flatMap(roles::replica);
   }
 
-  /** The replica of this topic id and partition, if it is open here. */
+  /** Returns the replica of a partition with this topic ID, if it is open on this node. */
   public Optional<Replica> get(TopicIdPartition id) {
     return roles.replica(id);
   }
 
   /**
-   * The replica for a request that names the topic.
+   * Returns the open replica of a partition, or throws the exception for the client.
    *
    * @throws UnknownTopicOrPartitionException if the cluster has no such partition
-   * @throws KafkaStorageException if its log could not be opened
-   * @throws NotLeaderOrFollowerException if it is not on this node, or not open yet
+   * @throws KafkaStorageException if the replica is offline
+   * @throws NotLeaderOrFollowerException if the replica is not on this node, or is not open yet
    */
   public Replica require(TopicPartition partition) {
     TopicImage topic = image.topicByName(partition.topic()).orElseThrow(() -> unknown(partition));
@@ -249,9 +258,10 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * The replica for a request with a topic id.
+   * Returns the open replica of a partition that is named by its topic ID, or throws the exception
+   * for the client, as {@link #require(TopicPartition)} does.
    *
-   * @throws UnknownTopicIdException if the cluster has no such topic; otherwise as by name
+   * @throws UnknownTopicIdException if the cluster has no topic with this ID
    */
   public Replica require(Uuid topicId, int partition) {
     TopicImage topic =
@@ -262,16 +272,21 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Finds the replicas for one request, and waits briefly for those that are about to lead here.
+   * Returns an object that finds the replicas for one request, and waits briefly for those that are
+   * about to lead on this node.
    *
-   * @param mayWait false if the thread has other work, so that the request is refused at once
-   * @param waited hears of the nanoseconds of each wait
+   * @param mayWait false if the calling thread must not block, so that the request is refused
+   *     immediately
+   * @param waited is passed the duration of each wait, in nanoseconds
    */
   public ReplicaLookup lookup(boolean mayWait, LongConsumer waited) {
     return new ReplicaLookup(this, waits, mayWait, waited);
   }
 
-  /** Whether a replica is being opened to lead here. It is then opened before others. */
+  /**
+   * Whether a replica is being opened to lead on this node. If so, this moves it to the front of
+   * the replicas that wait to be opened.
+   */
   boolean hurry(TopicIdPartition id) {
     boolean isOpening = isOpening(id);
     if (isOpening) {
@@ -290,32 +305,44 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Makes this node refuse clients of all partitions that other in-sync replicas can lead,
-   * including clients that wait. They get NOT_LEADER_OR_FOLLOWER. Must be repeated while that
-   * lasts. Never waits.
+   * Begins or ends refusing the clients of all partitions that another in-sync replica could lead,
+   * because this node's disk is hung. Clients get NOT_LEADER_OR_FOLLOWER, also those that are
+   * already waiting. The caller repeats the call while the disk is hung. It never blocks.
    */
   public void standAside(boolean aside) {
     context.aside().ask(aside);
   }
 
-  /** Whether this is the given broker, and it refuses clients of a partition that it leads. */
+  /**
+   * Whether the given broker is this node, and is refusing the clients of some partition that it
+   * leads because its disk is hung.
+   */
   public boolean standsAside(int broker) {
     return broker == nodeId && context.aside().isSeen();
   }
 
-  /** As {@link LogEnds#highWatermarks}. */
+  /**
+   * Asks another broker for the high watermarks of partitions. The result omits those that it does
+   * not lead.
+   */
   public CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
     return others.highWatermarks(leader, ids);
   }
 
-  /** As {@link LogEnds#lastStableOffsets}. */
+  /**
+   * Asks another broker for the last stable offsets of partitions. The result omits those that it
+   * does not lead.
+   */
   public CompletableFuture<Map<TopicIdPartition, Long>> lastStableOffsets(
       int leader, Collection<TopicIdPartition> ids) {
     return others.lastStableOffsets(leader, ids);
   }
 
-  /** As {@link LogEnds#withoutNewerEpoch}. */
+  /**
+   * Asks another broker for which of these partitions it has a replica and knows no newer leader
+   * epoch than the given one.
+   */
   public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
     return others.withoutNewerEpoch(broker, leaderEpochs);
@@ -330,7 +357,8 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * The size of a replica, without what it has uploaded as the leader; 0 if it is not open here.
+   * Returns the size of a replica's log, or 0 if it is not open on this node. For the leader of a
+   * tiered partition it leaves out what is uploaded, because a new replica would not copy that.
    */
   public long sizeBytes(TopicIdPartition id) {
     return get(id).map(replica -> replica.tiering().bytesToCopy()).orElse(0L);
@@ -341,30 +369,31 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * What a replica has that is not served, because its log is damaged or its tail is ambiguous.
-   * Empty for all other replicas, and if nothing of the log is left.
+   * Returns a summary of the log of a replica that is not served because it is damaged or has an
+   * ambiguous tail. It is empty for all other replicas, and if nothing of the log is left.
    */
   public Optional<ReplicaLog> unservedLog(TopicPartition partition) {
     return id(partition).flatMap(reconciler::unservedLog);
   }
 
-  /** Reads from the files of this node's replicas for the repair of others. */
+  /** Returns the service that reads batches from this node's files for other brokers' repairs. */
   public BatchSupplier batches() {
     return reconciler.batches();
   }
 
-  /** The offline partitions, with the reasons. */
+  /** Returns the partitions that are offline on this node, each with the reason. */
   public Map<TopicPartition, String> offline() {
     return reconciler.offline();
   }
 
   /**
-   * Opens, creates, changes and deletes replicas as an image demands, in the order of calls. Skips
-   * an image if the next one arrives before its pass has begun. Open replicas get their new roles
-   * at once, whatever else is being opened or deleted. A partition whose log cannot be opened is
-   * reported, and the others go on.
+   * Opens, creates, reconfigures and deletes replicas in the background, so that they match a new
+   * metadata image. An image is skipped if a newer one arrives before its pass has begun. Open
+   * replicas get their new roles without waiting for others to be opened or deleted. A partition
+   * whose log cannot be opened goes offline, and does not affect the others.
    *
-   * @return completes when the node matches the image; fails if the node stops before
+   * @return a future that completes when the node matches the image, and fails if the node stops
+   *     first
    */
   public CompletableFuture<Void> reconcile(ClusterImage wanted) {
     lock.lock();
@@ -383,8 +412,9 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Completes when the replicas match the newest image so far. Does not wait for those on disks
-   * that have not responded for this long.
+   * Returns a future that completes when the replicas match the newest image that has arrived so
+   * far. It does not wait for data directories whose disk has been blocked for at least {@code
+   * hungNanos}.
    */
   public CompletableFuture<Void> reconciled(long hungNanos) {
     return lock.locked(() ->
@@ -396,8 +426,8 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
-   * Finishes opening the present partition, opens no further ones, then refuses all requests. The
-   * directories stay open.
+   * Stops all threads after their current steps, and closes all replicas, which then refuse
+   * requests. The data directories stay open.
    */
   @Override
   public void close() {

@@ -25,10 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the data directories with the first image, before any replica is opened. Notes the
- * directory of each replica. Sets aside partition folders that are in no image, or that are in
- * another data directory too. The latter come from an interrupted move, or from a directory that
- * was missing for a while. {@link ObsoleteStrays} deletes the needless ones. Thread-safe.
+ * Compares the folders in all data directories with the first metadata image, before any replica is
+ * opened. It records each replica's directory, and sets aside the strays: folders that the image
+ * does not assign to this node, or that exist in a second data directory too. Such duplicates come
+ * from an interrupted move, or from a directory that was missing for a while. {@link
+ * ObsoleteStrays} deletes strays that are proven to be unneeded. Thread-safe.
  */
 final class StrayReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(StrayReplicas.class);
@@ -42,13 +43,21 @@ final class StrayReplicas {
   private final LogDirectories directories;
   private final ReplicaLocations locations;
 
-  /** The targets of moves that an earlier start has begun, until the moves are resumed. */
+  /**
+   * The target directory of each move that was interrupted by a restart, until the move is resumed.
+   */
   private final Map<TopicIdPartition, LogDirectory> unfinishedMoves = new ConcurrentHashMap<>();
 
-  /** Filled during the comparison. Afterwards only its directory's worker uses a value. */
+  /**
+   * The deletable strays of each data directory. The map is filled during the comparison, and
+   * afterwards each value is used only by its directory's worker.
+   */
   private final Map<LogDirectory, ObsoleteStrays> obsolete = new ConcurrentHashMap<>();
 
-  /** Held during the comparison, so that all data directories wait for it. */
+  /**
+   * Held during the comparison with the first image, so that the workers of all data directories
+   * wait for it.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
   private volatile boolean done;
@@ -60,11 +69,12 @@ final class StrayReplicas {
   }
 
   /**
-   * Sets the strays aside, if that was not done before. Returns when it is done. Strays may occupy
-   * the names of new partitions.
+   * Compares the data directories with the first image and sets the strays aside, unless that was
+   * done before. It returns only when that is done, because a stray may have the folder name of a
+   * new partition.
    *
-   * @param isMember whether the image has the registration of this start of the node
-   * @param worker the caller's, which waits while too many files are open
+   * @param isMember whether the image has the registration of the running process
+   * @param worker the caller's worker, which pauses and retries while too many files are open
    */
   void setAside(ClusterImage first, boolean isMember, Worker worker) {
     while (!done) {
@@ -75,7 +85,8 @@ final class StrayReplicas {
           throw e;
         }
         LOG.warn("Too many files are open to search the data directories; trying again", e);
-        // Without the lock, or another worker could not be stopped.
+        // The pause is outside the lock, because another worker that waits for the lock could not
+        // be stopped.
         worker.pause(RETRY_NANOS);
       }
     }
@@ -111,12 +122,18 @@ final class StrayReplicas {
     }
   }
 
-  /** As {@link ObsoleteStrays#deleteNeedless}. For the directory's worker, after the comparison. */
+  /**
+   * Deletes the strays of a data directory that the image proves to be unneeded, and returns false
+   * if a deletion has failed. Only that directory's worker may call it, after the comparison.
+   */
   boolean deleteNeedless(LogDirectory directory, ClusterImage image, TaskStatus status) {
     return obsoleteIn(directory).deleteNeedless(image, status);
   }
 
-  /** The target of a replica's unfinished move, if there is one. Returns it only once for each. */
+  /**
+   * Returns the target directory of a replica's interrupted move, if there is one, and forgets the
+   * move.
+   */
   Optional<LogDirectory> takeUnfinishedMove(TopicIdPartition id) {
     return Optional.ofNullable(unfinishedMoves.remove(id));
   }
@@ -176,7 +193,8 @@ final class StrayReplicas {
             directory,
             known);
       } else if (directory.failure().isEmpty()) {
-        // A failed directory is never the home, although it may have the only copy.
+        // A failed directory is never chosen for the replica, but it may have the only copy, so its
+        // folder is left alone.
         boolean isObsolete =
             isInSyncElsewhere(stored.id(), wanted)
                 && obsoleteIn(directory).isObsolete(stored, wanted);
@@ -197,21 +215,26 @@ final class StrayReplicas {
           obsoleteIn(directory).isObsolete(stored, wanted));
       return;
     }
-    // A misspelt folder is corrected when its partition is opened.
+    // A folder whose stored topic ID is damaged is not a stray. It is corrected when its partition
+    // is opened.
     boolean isMisspelt =
         wanted
             .topicByName(stored.id().topic())
             .filter(named -> stored.misspells(named.id()))
             .isPresent();
     if (!isMisspelt) {
-      // A folder with the ID of another topic is never obsolete.
+      // A folder that has the ID of an existing topic under another name is never deleted
+      // automatically.
       boolean isObsolete = topic == null && obsoleteIn(directory).isObsolete(stored, wanted);
       String why = isObsolete ? "was deleted" : "is not known to the cluster";
       setAside(directory, stored, why, isObsolete);
     }
   }
 
-  /** Otherwise either of two copies on this node may have the only acknowledged records. */
+  /**
+   * Whether another broker is in the partition's ISR. If none is, either of two copies on this node
+   * may have the only acknowledged records.
+   */
   private boolean isInSyncElsewhere(TopicIdPartition id, ClusterImage wanted) {
     return wanted.partition(id.topicId(), id.partition()).orElseThrow().isr().stream()
         .anyMatch(broker -> broker != nodeId);
@@ -230,7 +253,7 @@ final class StrayReplicas {
             .isPresent();
   }
 
-  /** Whether the broker was without this directory for a while, by the cluster metadata. */
+  /** Whether the metadata shows that this broker has run without the data directory for a while. */
   private boolean wasAway(Uuid directory, ClusterImage wanted) {
     return wanted
         .broker(nodeId)
@@ -256,7 +279,11 @@ final class StrayReplicas {
     }
   }
 
-  /** That passes, and whatever the comparison skipped would stay until the next start. */
+  /**
+   * Throws if the failure was caused by too many open files, so that the whole comparison is
+   * repeated. That condition is temporary, and a folder that the comparison skipped would stay
+   * until the next restart.
+   */
   private static void repeatIfFilesRanOut(Exception failure) {
     if (isLackOfFiles(failure)) {
       throw new KafkaStorageException(failure);

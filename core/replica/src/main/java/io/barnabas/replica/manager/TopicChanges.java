@@ -9,14 +9,17 @@ import java.util.Objects;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two states of a topic. Unchanged parts are the same objects, which makes that cheap. */
+/**
+ * Compares two states of a topic's metadata. Unchanged parts are the same objects in both, which
+ * makes the comparison cheap.
+ */
 final class TopicChanges {
   private TopicChanges() {}
 
   /**
-   * The numbers of the partitions that have changed, in order.
+   * Returns the numbers of the partitions that have changed, in ascending order.
    *
-   * @param before null for all partitions
+   * @param before the earlier state, or null to return all partitions
    */
   static List<Integer> partitions(@Nullable TopicImage before, TopicImage now) {
     List<Integer> changed = new ArrayList<>();
@@ -30,7 +33,7 @@ final class TopicChanges {
     return changed;
   }
 
-  /** Whether a topic's own settings differ between two images. */
+  /** Whether a topic's own settings differ between two metadata images. */
   static boolean inSettings(TopicImage topic, ClusterImage before, ClusterImage now) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     return !Objects.equals(before.configs().get(resource), now.configs().get(resource));

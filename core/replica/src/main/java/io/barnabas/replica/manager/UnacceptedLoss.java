@@ -8,15 +8,17 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A set-aside folder that stands for acknowledged records that a partition no longer serves. The
- * status, the metrics and the operation that accepts a loss all select their folders here.
+ * A loss of acknowledged records that no operator has accepted yet, with the set-aside folder that
+ * records it. The status, the metrics and {@code cluster accept-loss} all use this class to select
+ * those folders.
  *
- * @param partition has the topic's whole name, which the folder's name may lack
+ * @param partition has the topic's full name, which may be shortened in the folder's name
  */
 public record UnacceptedLoss(TopicPartition partition, Damaged folder) {
   /**
-   * The losses among some folders, in their order. Deleting a topic accepts its losses, also those
-   * of a node that was down at the time and so has kept the folders.
+   * Returns the unaccepted losses among the given set-aside folders, in the same order. Losses of
+   * deleted topics are left out, so deleting a topic accepts them even on a node that was down and
+   * has kept the folders.
    */
   public static List<UnacceptedLoss> among(List<Damaged> folders, ClusterImage image) {
     return folders.stream()

@@ -35,26 +35,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Searches other replicas for the batches that a damaged log lacks. The search runs in rounds on a
- * worker, because it reads segments and waits for other nodes. A round that ends without a certain
- * result is followed by another, which keeps what was copied so far.
+ * Searches other replicas for the batches that a damaged log lacks, and copies them for its repair.
+ * The search runs in rounds on a worker thread, because it reads segments and waits for other
+ * nodes. A round without a certain result is followed by another, which keeps what was copied so
+ * far.
  *
- * <p>{@link #compare} is for one thread at a time. {@link #cancel} and {@link #summary} are for any
- * thread.
+ * <p>Only one thread at a time may call {@link #compare}. Any thread may call {@link #cancel} and
+ * {@link #summary}.
  */
 final class BatchSearch {
   private static final Logger LOG = LoggerFactory.getLogger(BatchSearch.class);
 
-  /** The requests have shorter time limits of their own. */
+  /**
+   * The longest wait for another broker's response. It is only a safeguard, because the requests
+   * have shorter timeouts of their own.
+   */
   private static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** After so many failed rounds, a replica that has another way to go on takes that one. */
+  /**
+   * After this many failed rounds without progress, a follower is copied again instead, and a
+   * replica whose loss was accepted is salvaged.
+   */
   private static final int MAX_FAILED_ROUNDS = 3;
 
   /**
-   * What the searches of a node share.
+   * The objects that all searches of a node share.
    *
-   * @param wake makes the node decide about a topic's replicas again; must not block
+   * @param wake makes the node decide about a topic's offline replicas again; it must not block
    */
   record Context(
       World world,
@@ -64,7 +71,7 @@ final class BatchSearch {
       DiskWorkers workers,
       Consumer<Uuid> wake) {}
 
-  /** The facts that the result of a round depends on. */
+  /** The metadata on which a round's result depends. If it changes, the result is discarded. */
   private record Basis(int leaderEpoch, List<Integer> replicas, Reliance reliance) {}
 
   private record Round(Basis basis, CompletableFuture<OtherLogs> result) {}
@@ -81,26 +88,28 @@ final class BatchSearch {
   private volatile Optional<String> problem = Optional.empty();
   private volatile boolean hasFailed;
 
-  // For the thread that calls compare.
+  // Only the thread that calls compare uses the next two fields.
   private Optional<Round> round = Optional.empty();
   private OtherLogs undecided = OtherLogs.NOT_COMPARED;
 
-  // For the worker.
+  // Only the worker thread uses the following fields.
   private int failedRounds;
   private List<OffsetRange> missingAtFailure = List.of();
 
   /**
-   * Of each broker that has supplied all it can, whether it has further batches in the holes. It is
-   * not asked again until it restarts, because each request makes it scan a segment.
+   * The brokers that have supplied all the batches that they can, each with whether it has other,
+   * unusable batches at the missing offsets. Such a broker is not asked again until it restarts,
+   * because each request makes it scan a segment.
    */
   private final Map<BrokerStart, Boolean> exhausted = new HashMap<>();
 
   private record BrokerStart(int broker, long epoch) {}
 
   /**
-   * Starts no round yet.
+   * Creates a search, whose first round begins with the first call of {@link #compare}.
    *
-   * @param repair empty if the log will be copied again in any case
+   * @param repair collects the copied batches; empty if the whole log will be copied again in any
+   *     case
    */
   BatchSearch(
       Context node,
@@ -119,37 +128,43 @@ final class BatchSearch {
     summary = repair.map(it -> it.summary(condition));
   }
 
-  /** The health of the replica for which the search was begun. */
+  /** Returns the health that the replica had when this search was created. */
   ReplicaHealth health() {
     return health;
   }
 
-  /** The repair with all that was copied. Only for use after a round that has a final result. */
+  /**
+   * Returns the repair with all batches that were copied. Use it only after a round has given a
+   * final result.
+   */
   LogRepair repair() {
     return repair.orElseThrow();
   }
 
-  /** What the replica's own files have. */
+  /** Returns a summary of what the replica's own files contain; empty if they are not scanned. */
   Optional<ReplicaLog> summary() {
     return summary;
   }
 
-  /** What the last round is waiting for, as a sentence for the operator. */
+  /** Returns what keeps the search from a final result, as a sentence for the operator. */
   Optional<String> problem() {
     return problem;
   }
 
-  /** Whether the last round could not read all that the running replicas have. */
+  /** Whether the last round has failed to read something that a running replica may have. */
   boolean hasFailed() {
     return hasFailed;
   }
 
-  /** Ends the present round soon. */
+  /** Makes the running round end soon, and all later rounds fail. */
   void cancel() {
     signal.close();
   }
 
-  /** The result so far. Starts a round unless one is running or has a final result. */
+  /**
+   * Returns what is known so far about whether other replicas have the missing batches. It starts a
+   * new round unless one is running or the result is final.
+   */
   OtherLogs compare(PartitionImage known, Reliance reliance) {
     Basis basis = new Basis(known.leaderEpoch(), known.replicas(), reliance);
     if (round.isPresent() && !round.get().result().isDone()) {
@@ -165,7 +180,7 @@ final class BatchSearch {
       undecided = result;
     }
     OtherLogs before = undecided;
-    // A worker with a full queue refuses the round, and the caller's next attempt repeats it.
+    // If the worker's queue is full, this round fails, and the next call starts another.
     CompletableFuture<OtherLogs> next =
         node.workers().submit(directory, () -> search(known, reliance));
     round = Optional.of(new Round(basis, next));
@@ -184,7 +199,10 @@ final class BatchSearch {
         || (result == OtherLogs.MAY_HAVE_THEM && health == ReplicaHealth.LOSS_ACCEPTED);
   }
 
-  /** One round, on the worker. */
+  /**
+   * Runs one round on the worker: it scans the damaged log, and then asks the leader or all other
+   * replicas for the missing batches.
+   */
   private OtherLogs search(PartitionImage known, Reliance reliance) {
     boolean isFollower =
         health == ReplicaHealth.SUPERSEDED
@@ -210,7 +228,11 @@ final class BatchSearch {
     }
   }
 
-  /** An operator's election does not wait for a repair that keeps failing. */
+  /**
+   * Returns the result of a round that has failed. After an operator's unclean election the round
+   * is retried only a few times, because the partition should not wait for a repair that keeps
+   * failing.
+   */
   private OtherLogs afterFailure() {
     hasFailed = true;
     return health == ReplicaHealth.LOSS_ACCEPTED && !isFailingForGood()
@@ -218,7 +240,10 @@ final class BatchSearch {
         : OtherLogs.MAY_HAVE_THEM;
   }
 
-  /** Counts a failed round. One that has copied something before it failed does not count. */
+  /**
+   * Counts a failed round, and returns whether the limit is reached. A round that has copied
+   * something before it failed restarts the count.
+   */
   private boolean isFailingForGood() {
     List<OffsetRange> missing = repair.map(LogRepair::missing).orElse(List.of());
     failedRounds = missing.equals(missingAtFailure) ? failedRounds + 1 : 1;
@@ -239,11 +264,16 @@ final class BatchSearch {
         return OtherLogs.HAVE_THEM;
       }
     }
-    // The leader may have found its own log corrupt meanwhile, and would then need these files.
+    // The leader is checked again, because it may have found its own log corrupt meanwhile, and
+    // would then need these files.
     return isServed(known) ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }
 
-  /** A leader of an earlier release supplies no batches, but its log can still be copied. */
+  /**
+   * Returns the result of a follower's failed round. After several failures the follower fetches
+   * the log again, which also works with a leader of an earlier release that cannot supply single
+   * batches.
+   */
   private OtherLogs afterFollowersFailure(PartitionImage known) {
     return isServed(known) && isFailingForGood() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }
@@ -265,7 +295,7 @@ final class BatchSearch {
             .flatMap(each -> image.broker(each).stream())
             .toList();
     if (condition == LogCondition.OUTDATED && health == ReplicaHealth.CORRUPT) {
-      // The controller elects the follower that has proved the loss.
+      // Nothing is copied, because the controller will elect the follower that has proved the loss.
       return brokers.isEmpty() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
     }
     List<String> awaited = new ArrayList<>();
@@ -300,7 +330,10 @@ final class BatchSearch {
     return awaited.isEmpty() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }
 
-  /** As {@link LogRepair#fetchFrom}. */
+  /**
+   * Copies the missing batches that a broker has, unless it was asked since its last restart.
+   * Returns whether it has other batches at those offsets that could not be used.
+   */
   private boolean fetchFrom(BrokerImage broker) throws IOException {
     BrokerStart start = new BrokerStart(broker.id(), broker.epoch());
     Boolean hasOthers = exhausted.get(start);
@@ -317,7 +350,7 @@ final class BatchSearch {
     }
   }
 
-  /** Waits for each response of another broker. */
+  /** Reads another broker's files for a repair, and blocks until each response has arrived. */
   private final class PeerFiles implements BatchSource {
     private final int broker;
 

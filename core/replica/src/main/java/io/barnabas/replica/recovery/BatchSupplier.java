@@ -17,17 +17,18 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
 /**
- * Reads batches from this node's files for other replicas that repair their logs. It has threads of
- * its own, because two nodes may each wait for the other's response in a repair. Thread-safe.
+ * Reads batches from this node's files for other brokers that are repairing their logs. It has its
+ * own threads, because two nodes may repair from each other at the same time, and would otherwise
+ * deadlock. Thread-safe.
  */
 public final class BatchSupplier {
   private final DiskWorkers workers;
   private final Function<TopicIdPartition, Optional<Located>> replicas;
 
   /**
-   * A replica on this node.
+   * Where a replica is on this node, and what the metadata says about it.
    *
-   * @param served its log, if that is in use
+   * @param served the replica's open log, if it is in service
    */
   public record Located(
       LogDirectory directory, int leaderEpoch, boolean isInSync, Optional<PartitionLog> served) {}
@@ -37,16 +38,20 @@ public final class BatchSupplier {
   }
 
   /**
-   * Starts no thread yet.
+   * Creates a supplier, whose threads start with the first request.
    *
-   * @param replicas finds a replica; empty while its directory is unknown or gone
+   * @param replicas finds a replica; the result is empty while its data directory is unknown or
+   *     gone
    */
   public BatchSupplier(World world, Function<TopicIdPartition, Optional<Located>> replicas) {
     workers = new DiskWorkers(world, "barnabas-repair-reads");
     this.replicas = replicas;
   }
 
-  /** As {@link BatchSource#find}. Fails with an {@code ApiException} if that cannot be told now. */
+  /**
+   * Finds the first run of readable batches that this node's replica has in a range of offsets. The
+   * future fails with an {@code ApiException} if the files cannot be read now.
+   */
   public CompletableFuture<Optional<ReadableBatches>> find(
       TopicIdPartition id, OffsetRange offsets) {
     return submit(
@@ -56,15 +61,18 @@ public final class BatchSupplier {
               files.isEmpty() ? Optional.empty() : files.get().find(offsets);
           if (replica.served().isPresent()
               && found.filter(it -> it.fromOffset() <= offsets.fromOffset()).isEmpty()) {
-            // If this log is damaged there too, the other replica must not discard its files for
-            // it.
+            // This detects corruption at the same offset here, so that the other replica does not
+            // discard its files in favor of this log.
             var _ = replica.served().get().verify(offsets.fromOffset(), 1);
           }
           return found.map(it -> it.withLostOffsets(lostOffsets(replica.directory(), id, it)));
         });
   }
 
-  /** The receiver reports these too, so that consumers stop there whichever replica leads. */
+  /**
+   * Returns the ranges of lost offsets within the given batches. The receiver records them too, so
+   * that consumers stop there whichever replica leads.
+   */
   private static List<OffsetRange> lostOffsets(
       LogDirectory directory, TopicIdPartition id, ReadableBatches batches) {
     return Stream.iterate(
@@ -79,7 +87,7 @@ public final class BatchSupplier {
         .toList();
   }
 
-  /** As {@link BatchSource#read}. */
+  /** Reads part of the bytes of batches that {@link #find} has located. */
   public CompletableFuture<ByteBuffer> read(
       TopicIdPartition id, ReadableBatches batches, int skippedBytes, int sizeBytes) {
     return submit(

@@ -12,15 +12,15 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
 /**
- * A worker for each data directory, so that a hung disk delays only its own tasks. A worker starts
- * with its first task, because most nodes never repair a log. Thread-safe.
+ * One worker thread for each data directory, so that a hung disk delays only its own tasks. A
+ * worker starts with its first task, because most nodes never repair a log. Thread-safe.
  */
 final class DiskWorkers {
   private final World world;
   private final String threadName;
   private final Mutex lock = new Mutex();
 
-  // Guarded by the lock.
+  // The following fields are guarded by the lock.
   private final Map<LogDirectory, Worker> workers = new LinkedHashMap<>();
   private boolean isStopped;
 
@@ -29,7 +29,10 @@ final class DiskWorkers {
     this.threadName = threadName;
   }
 
-  /** As {@link Worker#submit}. */
+  /**
+   * Queues a task on the worker of a data directory. The future fails if the queue is full or the
+   * node is stopping.
+   */
   <T> CompletableFuture<T> submit(LogDirectory directory, Supplier<T> task) {
     return lock.locked(() ->
         isStopped
@@ -37,7 +40,7 @@ final class DiskWorkers {
             : workers.computeIfAbsent(directory, _ -> new Worker(world, threadName)).submit(task));
   }
 
-  /** Waits for the running tasks, and refuses all others. */
+  /** Refuses all waiting and future tasks, and waits for the running ones. */
   void stop() {
     lock.locked(
             () -> {

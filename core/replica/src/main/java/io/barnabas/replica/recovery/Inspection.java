@@ -4,7 +4,7 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.LogCondition;
 
-/** The result of loading a log without changing its tail. */
+/** What loading a log has found. The load does not truncate or otherwise change a damaged log. */
 sealed interface Inspection {
   LogCondition condition();
 
@@ -16,7 +16,7 @@ sealed interface Inspection {
     }
   }
 
-  /** The log cannot be served as it is. */
+  /** The log is damaged, and cannot be served until recovery has dealt with the finding. */
   record Damaged(CorruptLogException finding) implements Inspection {
     @Override
     public LogCondition condition() {

@@ -1,20 +1,23 @@
 package io.barnabas.replica.recovery;
 
 /**
- * Whether other replicas have the records that a log cannot read. An ambiguous tail is compared
- * with the ISR and the ELR. A corrupt replica asks the leader, or all others if it has no leader to
- * expect.
+ * The result of asking other replicas whether they have the records that this log cannot read. A
+ * log with an ambiguous tail asks the ISR and the ELR. A corrupt replica asks the leader, or all
+ * other replicas if none of them can lead.
  */
 enum OtherLogs {
-  /** They have not been asked yet, or the comparison is still running. */
+  /** The other replicas have not been asked yet, or the comparison is still running. */
   NOT_COMPARED,
-  /** They have the records. */
+  /** Other replicas have the records that this log cannot read. */
   HAVE_THEM,
   /**
-   * A replica that may have them has not responded, or has records that cannot be proved to be the
-   * same. For a follower it means that no leader serves the partition.
+   * A replica that may have the records has not responded, or has records there that cannot be
+   * proved to be the same. For a follower it means that no leader is serving the partition.
    */
   MAY_HAVE_THEM,
-  /** All have responded without supplying the records. For a follower, a leader is serving. */
+  /**
+   * All replicas that were asked have responded without supplying the records. For a follower it
+   * means that a leader is serving, from which the log can be fetched again.
+   */
   LACK_THEM
 }

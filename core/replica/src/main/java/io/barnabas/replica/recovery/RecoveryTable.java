@@ -31,23 +31,24 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides what a broker does with a replica that it opens or has found damaged. Every combination
- * of the inputs matches exactly one row. The manual's table is generated from these rows.
+ * Decides what a broker does with a replica that it is opening or has found damaged. Every
+ * combination of the inputs matches exactly one row, and the manual's table is generated from these
+ * rows.
  *
- * <p>The inputs are the replica's health in the cluster metadata, the condition of its files, how
- * far an election would rely on it, and what the other replicas have. The last in-sync replica is
- * {@code SOLE} if no replica is eligible, and {@code SHARED} otherwise. A row matches any value of
- * an input that it does not name.
+ * <p>The inputs are the replica's health in the metadata, the condition of its files, how much an
+ * election would rely on it, and what the other replicas have. For the last in-sync replica the
+ * reliance is {@code SOLE} if the ELR is empty, and {@code SHARED} otherwise. A row matches any
+ * value of an input that it does not name.
  *
  * <p>The table does not decide which replica leads. A replica that is served after a crash leads
- * only if the controller's comparison ({@code LogComparison}) finds none with newer records, and it
- * becomes {@code OUTDATED} as soon as a follower proves that it has lost acknowledged ones.
+ * only if the controller's {@code LogComparison} finds none with newer records. It becomes {@code
+ * OUTDATED} as soon as a follower proves that it has lost acknowledged records.
  */
 final class RecoveryTable {
   /**
-   * The inputs of one decision.
+   * The inputs of one recovery decision.
    *
-   * @param skipsLostRecords whether the node may go on without records that no replica has
+   * @param skipsLostRecords whether the node may continue without records that no replica has
    */
   record Situation(
       ReplicaHealth health,
@@ -56,7 +57,10 @@ final class RecoveryTable {
       OtherLogs others,
       boolean skipsLostRecords) {}
 
-  /** The situations with any of the given values of each input. */
+  /**
+   * The left side of a row in the recovery table. It matches each situation whose inputs are all
+   * among the given values.
+   */
   record Pattern(
       ReplicaHealth health,
       Set<LogCondition> logs,
@@ -92,7 +96,10 @@ final class RecoveryTable {
     }
   }
 
-  /** One case, with a sentence that says why its action is right. */
+  /**
+   * One row of the recovery table: a pattern, its action, and a sentence that says why the action
+   * is right.
+   */
   record Row(Pattern when, RecoveryAction action, String reason) {}
 
   private static final Pattern TRUSTED = any(ReplicaHealth.INTACT);
@@ -100,17 +107,20 @@ final class RecoveryTable {
   private static final Pattern SUPERSEDED = any(ReplicaHealth.SUPERSEDED);
   private static final Pattern ACCEPTED = any(ReplicaHealth.LOSS_ACCEPTED);
 
-  /** A corrupt replica without another one that is known to have all acknowledged records. */
+  /** Matches a corrupt replica when no other replica is known to have all acknowledged records. */
   private static final Pattern LAST_COPY =
       REPORTED.reliance(SOLE).log(AMBIGUOUS_TAIL, LOST_TAIL, OUTDATED, CORRUPT);
 
-  /** A corrupt replica for which another one can lead. */
+  /**
+   * Matches a corrupt replica that is not needed as the leader, so that it can be repaired from
+   * one.
+   */
   private static final Pattern FOLLOWER =
       REPORTED.reliance(SHARED, NONE).log(AMBIGUOUS_TAIL, LOST_TAIL, OUTDATED, CORRUPT, MISSING);
 
   static final List<Row> ROWS =
       List.of(
-          // The metadata knows of no damage.
+          // In these rows the metadata lists the replica as intact.
           TRUSTED.log(INTACT).then(SERVE, "Nothing is wrong."),
           TRUSTED.log(TORN_TAIL).then(TRUNCATE, "An interrupted write was never acknowledged."),
           TRUSTED
@@ -145,7 +155,7 @@ final class RecoveryTable {
               .log(LOST_TAIL, OUTDATED, CORRUPT, MISSING)
               .then(REPORT_CORRUPTION, "No election may rely on the replica."),
 
-          // The broker has reported the damage.
+          // In these rows the broker has reported the replica as corrupt.
           REPORTED.log(INTACT).then(SERVE, "An operator has put good files back."),
           REPORTED
               .log(TORN_TAIL)
@@ -180,7 +190,7 @@ final class RecoveryTable {
               .others(LACK_THEM)
               .then(COPY_AGAIN, "The log cannot be repaired in place."),
 
-          // An operator has accepted a loss.
+          // In these rows an operator has accepted a loss by an unclean election.
           SUPERSEDED
               .others(NOT_COMPARED)
               .then(COMPARE, "The elected replica may not have finished its salvage."),

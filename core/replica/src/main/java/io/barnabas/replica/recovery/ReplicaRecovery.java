@@ -34,24 +34,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the logs of this node's replicas. It gathers the inputs of {@link RecoveryTable}, and
- * carries out the action that the table names. Thread-safe, except for two calls about one replica
- * at a time.
+ * Opens the logs of this node's replicas, and recovers damaged ones. It gathers the inputs of
+ * {@link RecoveryTable}, and carries out the action that the table names. Different replicas may be
+ * opened concurrently, but each by only one thread at a time.
  */
 public final class ReplicaRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
 
-  /** The result of {@link #open}. */
+  /** The result of an attempt to open a replica's log: it is either open or offline. */
   public sealed interface Outcome {}
 
-  /** The log may be served. */
+  /** The log is open and may be served. */
   public record Opened(PartitionLog log) implements Outcome {}
 
   /**
-   * The log must stay closed.
+   * The log must stay closed for now.
    *
-   * @param reason follows "is offline:" in a sentence for the operator
-   * @param isRetried whether to try again soon, even without a change of the metadata
+   * @param reason the words that follow "is offline:" in a message for the operator
+   * @param isRetried whether the caller should try again soon, even if the metadata does not change
    */
   public record Offline(String reason, boolean isRetried) implements Outcome {}
 
@@ -61,13 +61,16 @@ public final class ReplicaRecovery {
   private final DirectoryReporter reporter;
   private final Map<TopicIdPartition, UnservedReplica> unserved = new ConcurrentHashMap<>();
 
-  /** The version in which each replica was repaired. The metadata may not have the report yet. */
+  /**
+   * For each repaired replica, the version of its health in which it was repaired. The metadata may
+   * still list it as damaged until the controller has got the report.
+   */
   private final Map<TopicIdPartition, ReplicaVersion> repaired = new ConcurrentHashMap<>();
 
   /**
-   * Starts no thread yet.
+   * Creates the recovery of a node, whose threads start with the first repair.
    *
-   * @param wake makes the caller {@link #open} a topic's offline replicas again; must not block
+   * @param wake makes the caller try to open a topic's offline replicas again; it must not block
    */
   public ReplicaRecovery(
       World world,
@@ -84,7 +87,10 @@ public final class ReplicaRecovery {
             world, nodeId, links, images, new DiskWorkers(world, "barnabas-repairs"), wake);
   }
 
-  /** Opens a log if that is allowed, and creates it if the replica is new. */
+  /**
+   * Opens a replica's log, or creates it if the replica is new. A damaged log is recovered as the
+   * recovery table says, and stays offline if it must wait.
+   */
   public Outcome open(
       LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
       throws IOException {
@@ -96,8 +102,8 @@ public final class ReplicaRecovery {
       try {
         return carryOut(decide(replica, known, config), replica, known, config);
       } catch (CorruptLogException further) {
-        // The action has met damage that the inspection did not reach. No action opens such a log
-        // again before a new comparison, so this ends.
+        // The action has found damage that the inspection did not reach. The loop ends, because no
+        // action opens such a log again before a new comparison.
         replica = note(directory, id, new Inspection.Damaged(further), known);
       }
     }
@@ -177,7 +183,10 @@ public final class ReplicaRecovery {
     return completeCopies(known).isEmpty() ? Reliance.SOLE : Reliance.SHARED;
   }
 
-  /** The other replicas that should have all acknowledged records. */
+  /**
+   * Returns the other replicas that should have all acknowledged records: the members of the ISR
+   * and the ELR that are not marked as damaged.
+   */
   private List<Integer> completeCopies(PartitionImage known) {
     return Stream.concat(known.isr().stream(), known.elr().stream())
         .filter(broker -> broker != nodeId && !known.needsRepair(broker))
@@ -291,7 +300,10 @@ public final class ReplicaRecovery {
     return log;
   }
 
-  /** The command comes before the details, because reports shorten the text. */
+  /**
+   * Explains to the operator why a damaged replica is offline and what to do. The command comes
+   * before the details, because reports shorten the text.
+   */
   private String whyOffline(UnservedReplica replica, PartitionImage known) {
     String command =
         "'barnabas cluster elect-unclean %s:%s'"
@@ -320,21 +332,26 @@ public final class ReplicaRecovery {
   }
 
   /**
-   * Notes damage that was found in an open log. The next {@link #open} decides about it.
+   * Records and reports corruption that was found in an open log. The next {@link #open} decides
+   * how to recover it.
    *
-   * @return the reason why the replica is offline
+   * @return the reason why the replica is now offline
    */
   public String found(
       LogDirectory directory,
       TopicIdPartition id,
       CorruptLogException finding,
       PartitionImage known) {
-    // At once, because the leader is replaced only after this report.
+    // This is reported immediately, because the controller elects another leader only after this
+    // report.
     reporter.corrupt(id);
     return whyOffline(note(directory, id, new Inspection.Damaged(finding), known), known);
   }
 
-  /** Reports a damaged replica whose directory has failed, so that {@link #open} is not called. */
+  /**
+   * Reports a replica as corrupt if it is known to be damaged. It is for replicas in a failed data
+   * directory, which are never opened and so would not be reported otherwise.
+   */
   public void reportIfDamaged(TopicIdPartition id) {
     UnservedReplica replica = unserved.get(id);
     if (replica != null && replica.summary().filter(log -> !log.isDamaged()).isEmpty()) {
@@ -347,23 +364,34 @@ public final class ReplicaRecovery {
     return version != null && known.isCurrent(nodeId, version);
   }
 
-  /** Whether the metadata has a replica as damaged, and this node has not repaired it since. */
+  /**
+   * Whether the metadata lists this node's replica as damaged and the node has not repaired it
+   * since, so that it must be closed and recovered.
+   */
   public boolean mustReopen(TopicIdPartition id, PartitionImage known) {
     return known.healthOf(nodeId) != ReplicaHealth.INTACT && !isRepaired(id, known);
   }
 
-  /** What a replica has that is not served. For any thread. */
+  /**
+   * Returns a summary of the log of a replica that is not served, for other nodes' comparisons. Any
+   * thread may call this.
+   */
   public Optional<ReplicaLog> summary(TopicIdPartition id) {
     return Optional.ofNullable(unserved.get(id)).flatMap(UnservedReplica::summary);
   }
 
-  /** Forgets a replica that has left its directory. */
+  /**
+   * Cancels the recovery of a replica that was deleted or has left its data directory, and forgets
+   * its state.
+   */
   public void left(TopicIdPartition id) {
     Optional.ofNullable(unserved.remove(id)).ifPresent(UnservedReplica::cancel);
     repaired.remove(id);
   }
 
-  /** Ends the comparisons. No log may be opened afterwards. */
+  /**
+   * Cancels all comparisons and repairs, and stops their threads. No log may be opened afterwards.
+   */
   public void stop() {
     unserved.values().forEach(UnservedReplica::cancel);
     node.workers().stop();

@@ -11,13 +11,17 @@ import java.util.concurrent.Future;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Compares a log that has an ambiguous tail with the other members of the ISR and the ELR. Each of
- * them has had all acknowledged records. So if one is intact and no longer than this log's readable
- * part, the tail was never acknowledged. If all are ambiguous, as after a power loss of all nodes,
- * the longest readable log has all acknowledged records. For one thread at a time.
+ * Finds out whether a log's ambiguous tail was acknowledged, by comparing it with the other members
+ * of the ISR and the ELR. Each of them has had all acknowledged records. So if one is intact and no
+ * longer than this log's readable part, the tail was never acknowledged. If all have ambiguous
+ * tails, as after a power failure of all nodes, the longest readable log has all acknowledged
+ * records. Only one thread at a time may use this.
  */
 final class TailComparison {
-  /** One start of a broker. Before the next one, an operator may have put files back. */
+  /**
+   * Identifies one run of a broker. It is asked again after a restart, because an operator may have
+   * put files back in between.
+   */
   private record Asked(int broker, long brokerEpoch) {}
 
   private final LogEnds others;
@@ -27,9 +31,9 @@ final class TailComparison {
   private final Map<Asked, CompletableFuture<Optional<ReplicaLog>>> responses = new HashMap<>();
 
   /**
-   * Asks no broker yet.
+   * Creates a comparison, which asks the brokers at the first call of {@link #compare}.
    *
-   * @param onResponse is called when {@link #compare} may have a new result; must not block
+   * @param onResponse is called when {@link #compare} may have a new result; it must not block
    */
   TailComparison(LogEnds others, TopicIdPartition id, ReplicaLog own, Runnable onResponse) {
     this.others = others;
@@ -38,7 +42,10 @@ final class TailComparison {
     this.onResponse = onResponse;
   }
 
-  /** The result as far as these brokers have responded. Asks those again that have failed to. */
+  /**
+   * Returns the result of the comparison from the responses that have arrived so far. It asks each
+   * broker that has not been asked yet, or whose last request has failed.
+   */
   OtherLogs compare(Collection<Integer> brokers) {
     boolean haveAllResponded = true;
     boolean isAnyIntact = false;
@@ -66,7 +73,9 @@ final class TailComparison {
   }
 
   /**
-   * An intact leader reports its own epoch even if that has no record, so only its length counts.
+   * Whether another replica's log has records beyond this log's readable part. An intact leader
+   * reports its own leader epoch even if that has no records yet, so only its end offset is
+   * compared.
    */
   private boolean isLonger(ReplicaLog other) {
     return other.isIntact()

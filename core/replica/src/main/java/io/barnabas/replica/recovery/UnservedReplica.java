@@ -20,9 +20,9 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * What this start of the node knows about a replica that it does not serve yet: the inspection of
- * its log, and the comparison with the other replicas. For one thread at a time, except for {@link
- * #summary} and {@link #cancel}.
+ * The recovery state of a replica that is not served yet: the inspection of its log, and the
+ * comparison with the other replicas. It is kept only in memory. Only one thread at a time may use
+ * it, except that any thread may call {@link #summary} and {@link #cancel}.
  */
 final class UnservedReplica {
   private final BatchSearch.Context node;
@@ -30,10 +30,16 @@ final class UnservedReplica {
   private final TopicIdPartition id;
   private final Inspection inspection;
 
-  /** The version in which this node found damage that the metadata's mark would be about. */
+  /**
+   * The version of the replica's health in which this node has found the damage itself. It is empty
+   * if the metadata marked the replica for another reason, such as an unclean election.
+   */
   private final Optional<ReplicaVersion> ownDamage;
 
-  /** Up to which the log has had records. A repair closes the log, which forgets that. */
+  /**
+   * The end offset that the log is known to have reached. It is kept here because a repair closes
+   * the log, which then forgets it.
+   */
   private final long knownEndOffset;
 
   private boolean wasMarked;
@@ -72,14 +78,20 @@ final class UnservedReplica {
     return knownEndOffset;
   }
 
-  /** The health on which the node acts. */
+  /**
+   * Returns the replica's health as the recovery table needs it. Below feature level 4 the metadata
+   * does not distinguish corrupt from superseded, so this uses what the node has observed.
+   */
   ReplicaHealth health(PartitionImage known) {
     wasMarked |= known.needsRepair(node.nodeId());
     boolean isOwnDamage = ownDamage.filter(it -> known.isCurrent(node.nodeId(), it)).isPresent();
     return LegacyRecoveryCodec.healthForBroker(known, node.nodeId(), isOwnDamage, wasMarked);
   }
 
-  /** Notes a decision, and returns whether it differs from the one before. */
+  /**
+   * Records the action that was decided, and returns whether it differs from the previous one, so
+   * that each is logged once.
+   */
   boolean isNew(RecoveryAction action) {
     boolean differs = !lastAction.equals(Optional.of(action));
     lastAction = Optional.of(action);
@@ -89,7 +101,7 @@ final class UnservedReplica {
   /**
    * Begins or continues the comparison with the other replicas, and returns its result so far.
    *
-   * @param completeCopies the other members of the ISR and the ELR
+   * @param completeCopies the other members of the ISR and the ELR that are not marked as damaged
    */
   OtherLogs compare(
       PartitionImage known, Reliance reliance, List<Integer> completeCopies, LogConfig config)
@@ -122,7 +134,11 @@ final class UnservedReplica {
     return search.get().compare(known, reliance);
   }
 
-  /** After an accepted loss the other replicas copy the whole log, so all of it is checked. */
+  /**
+   * Prepares the repair of the log's damaged range; empty if there are no files to repair. After an
+   * accepted loss the whole log is checked, because the other replicas will replace their logs with
+   * it.
+   */
   private Optional<LogRepair> beginRepair(
       ReplicaHealth health, PartitionImage known, LogConfig config) throws IOException {
     OffsetRange suspect;
@@ -142,22 +158,25 @@ final class UnservedReplica {
   }
 
   /**
-   * Whether an operator has accepted the loss that the repair leaves. The election's preview
-   * counted on the running replicas, so a loss that one of them might have prevented is not
-   * accepted.
+   * Whether an operator has accepted the loss that remains after the repair. The preview of the
+   * unclean election counted on the running replicas, so the loss is not accepted if one of them
+   * could not be read.
    */
   boolean isLossAccepted(PartitionImage known) {
     return health(known) == ReplicaHealth.LOSS_ACCEPTED && !search.orElseThrow().hasFailed();
   }
 
-  /** Hands over the repair that the comparison has prepared. A later comparison begins anew. */
+  /**
+   * Returns the repair that the comparison has prepared, and discards the comparison. A later
+   * comparison starts from the beginning.
+   */
   LogRepair takeRepair() {
     LogRepair repair = search.orElseThrow().repair();
     search = Optional.empty();
     return repair;
   }
 
-  /** What was found and what the comparison is waiting for, as sentences for the operator. */
+  /** Describes the damage and what the comparison is waiting for, in sentences for the operator. */
   String describe() {
     String found =
         inspection instanceof Inspection.Damaged(CorruptLogException finding)
@@ -166,7 +185,10 @@ final class UnservedReplica {
     return found + search.flatMap(BatchSearch::problem).map(problem -> ". " + problem).orElse("");
   }
 
-  /** What the replica has, for other nodes; empty if it has nothing, or that is not known yet. */
+  /**
+   * Returns a summary of this replica's log for other nodes. It is empty if the replica has no
+   * records, or if its files have not been scanned yet.
+   */
   Optional<ReplicaLog> summary() {
     Optional<ReplicaLog> surveyed = search.flatMap(BatchSearch::summary);
     return switch (inspection) {
@@ -192,7 +214,7 @@ final class UnservedReplica {
     };
   }
 
-  /** Ends the comparison. */
+  /** Cancels the search for missing batches, if one is running. */
   void cancel() {
     search.ifPresent(BatchSearch::cancel);
   }

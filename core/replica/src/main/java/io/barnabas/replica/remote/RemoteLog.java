@@ -3,20 +3,24 @@ package io.barnabas.replica.remote;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** Tiered storage as the replicas of a node see it. No method blocks. Thread-safe. */
+/**
+ * The interface through which a node's replicas use tiered storage. No method blocks. Thread-safe.
+ */
 public interface RemoteLog {
   RemoteReader reader();
 
   /**
-   * Reports that this node is the elected leader of a tiered partition, and lacks the range for its
-   * leader epoch. Clients wait for it. May be repeated.
+   * Requests the committed range of tiered offsets for a partition of which this node is the
+   * elected leader. Clients wait until the replica has got it. The call may be repeated.
    */
   void elected(TopicIdPartition id);
 
   /**
-   * Commits a higher log start offset, which may lie above the tiered end.
+   * Commits a higher log start offset for a tiered partition. The offset may be above the end of
+   * the tiered records.
    *
-   * @return the committed range; fails with an {@code ApiException} in bounded time otherwise
+   * @return the new committed range; otherwise the future fails with an {@code ApiException} within
+   *     a bounded time
    */
   CompletableFuture<TieredRange> raiseStart(TopicIdPartition id, int leaderEpoch, long offset);
 }

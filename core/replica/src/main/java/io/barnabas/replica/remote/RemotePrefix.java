@@ -3,18 +3,28 @@ package io.barnabas.replica.remote;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import java.util.Optional;
 
-/** What local reads need to know of a partition's records in remote storage, if it has any. */
+/**
+ * What reads of the local log need to know about a partition's older records in tiered storage, if
+ * it has any.
+ */
 public interface RemotePrefix {
-  /** The partition's log start offset. A follower may know only a lower bound. */
+  /**
+   * Returns the partition's log start offset, including the records in tiered storage. A follower
+   * may know only a lower bound.
+   */
   long startOffset(long localStart);
 
   /**
-   * The last remote offset, or the next one to upload. Only the leader knows them.
+   * Returns the last tiered offset, or the next offset to upload, for a ListOffsets request. It is
+   * empty on followers, which do not know them.
    *
-   * @param kind the special timestamp of ListOffsets that asks for one of them
+   * @param kind the special timestamp of ListOffsets that selects one of the two
    */
   Optional<OffsetAndTimestamp> boundary(long kind);
 
-  /** The bytes that a new replica copies from this leader; all bytes of a follower. */
+  /**
+   * Returns the bytes that a new replica would have to copy. On a leader those are the bytes that
+   * are not uploaded yet, and on a follower the size of the whole local log.
+   */
   long bytesToCopy();
 }

@@ -11,29 +11,40 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where a leader epoch ends in tiered storage, by a binary search of the batches. A log
- * forgets its epochs below the local start. Thread-safe, and never waits for a download.
+ * Finds the offset at which a leader epoch ends in tiered storage, by a binary search of the
+ * batches. That is needed because a log drops the epochs below its local start offset. It is
+ * thread-safe, and never waits for a download.
  */
 public final class TieredEpochs {
   private record EpochQuery(int epoch, long startOffset, long endOffset) {}
 
-  /** The batches below {@code found} are not of a later epoch, and those from {@code high} are. */
+  /**
+   * The state of a binary search. The batches below {@code found} have at most the queried leader
+   * epoch, and those from {@code high} on have a later one.
+   */
   private record Search(EpochQuery query, EpochEnd found, long high) {}
 
   private final LongFunction<LogSlice> batchAt;
 
-  /** Kept, so that a search ends even if the cache cannot hold all its downloads. */
+  /**
+   * The most recent unfinished search. It is resumed by the next call, so that it finishes even if
+   * the cache cannot hold all its downloads at once.
+   */
   private volatile @Nullable Search last;
 
-  /** The function reads the first batch from an offset on, or returns {@link LogSlice#PENDING}. */
+  /**
+   * Creates a search over a function that reads the first batch at or above an offset, or returns
+   * {@link LogSlice#PENDING} while that is being downloaded.
+   */
   public TieredEpochs(LongFunction<LogSlice> batchAt) {
     this.batchAt = batchAt;
   }
 
   /**
-   * The latest epoch up to the given one, and its end within these offsets.
+   * Finds the latest leader epoch that is at most the given one, and the offset at which it ends
+   * within the given range.
    *
-   * @return empty while a download is under way
+   * @return empty while a download is in progress, in which case the caller repeats the call later
    */
   public Optional<EpochEnd> endOf(int epoch, long startOffset, long endOffset) throws IOException {
     EpochQuery query = new EpochQuery(epoch, startOffset, endOffset);

@@ -5,10 +5,12 @@ import io.barnabas.replica.isr.Role;
 import java.util.Optional;
 
 /**
- * What a replica knows of its partition in tiered storage. Immutable.
+ * What a replica knows about its partition in tiered storage. Immutable.
  *
  * @param elected this node's role in the metadata, if that is to lead a tiered partition
- * @param rangeEpoch the leader epoch in which the range was last taken; -1 if never
+ * @param rangeEpoch the leader epoch in which the range was last confirmed, or -1 if it is
+ *     unconfirmed
+ * @param range the committed range of tiered offsets
  */
 public record TieredLeadership(Optional<Role.Leader> elected, int rangeEpoch, TieredRange range) {
   public static final TieredLeadership NONE =
@@ -21,7 +23,10 @@ public record TieredLeadership(Optional<Role.Leader> elected, int rangeEpoch, Ti
         range);
   }
 
-  /** Takes a committed range, unless it was overtaken by a newer one. */
+  /**
+   * Returns this state with a newly committed range, or unchanged if it already has a later range
+   * of the same leader epoch.
+   */
   public TieredLeadership with(int leaderEpoch, TieredRange committed) {
     boolean isOlder =
         leaderEpoch == rangeEpoch
@@ -34,14 +39,18 @@ public record TieredLeadership(Optional<Role.Leader> elected, int rangeEpoch, Ti
     return elected.isPresent() && elected.get().leaderEpoch() == leaderEpoch;
   }
 
-  /** Whether this node is elected, and no other can have changed the range. */
+  /**
+   * Whether this node is the elected leader and has got the range in its current leader epoch, so
+   * that no other node can have changed the range.
+   */
   public boolean isCurrent() {
     return isElectedIn(rangeEpoch);
   }
 
   /**
-   * The role that the replica takes. If another node may have led, it may have uploaded records
-   * that this log lacks. The elected leader then serves no client until it has compared the two.
+   * Returns the role that the replica may take now. If another node may have led in between, it may
+   * have uploaded records that this log lacks. An elected leader therefore acts as a follower
+   * without a leader until it has compared its log with the tiered range.
    */
   public Role admit(Role present, Role assigned) {
     boolean continues =

@@ -4,9 +4,9 @@ import io.barnabas.world.Clock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Paces a leader's copy of one partition to one new replica. What is written to the partition
- * meanwhile is allowed on top, so the replica gains on its leader at this rate whatever producers
- * do. A single response may overdraw the allowance. Thread-safe.
+ * Limits the rate at which a leader sends one partition to one new replica. Bytes that producers
+ * append meanwhile are allowed in addition, so the replica gains on its leader at this rate
+ * whatever the producers do. A single response may exceed the allowance. Thread-safe.
  */
 public final class MoveThrottle {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -16,7 +16,7 @@ public final class MoveThrottle {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile long bytesPerSecond;
 
-  // Under the lock.
+  // The following fields are guarded by the lock.
   private double allowedBytes;
   private long lastNanos;
   private long lastLogBytes = UNKNOWN;
@@ -31,9 +31,10 @@ public final class MoveThrottle {
   }
 
   /**
-   * Whether a response may be sent now. If so, it is counted.
+   * Whether a response of this size may be sent now. If so, its bytes are deducted from the
+   * allowance.
    *
-   * @param logBytes the present size of the leader's log
+   * @param logBytes the current size of the leader's log, whose growth is added to the allowance
    */
   public boolean admits(long responseBytes, long logBytes) {
     lock.lock();
@@ -41,7 +42,7 @@ public final class MoveThrottle {
       long now = clock.nanoTime();
       double seconds = (now - lastNanos) / NANOS_PER_SECOND;
       long written = lastLogBytes == UNKNOWN ? 0 : Math.max(0, logBytes - lastLogBytes);
-      // A replica that pauses saves up no more than one second of the rate.
+      // A replica that pauses accumulates at most one second's worth of allowance.
       double earned = Math.min(seconds * bytesPerSecond, bytesPerSecond - allowedBytes);
       allowedBytes += Math.max(0, earned) + written;
       lastNanos = now;

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The throttles of the balancer's running moves. They follow from the metadata image alone, so no
- * setting is changed and none is left behind. The copies that a broker sends or receives share its
- * rate. Thread-safe, with one thread that updates.
+ * The throttles of the balancer's running moves. They are derived from the metadata image alone, so
+ * no setting is changed and none can be left behind. The copies that one broker sends or receives
+ * share the rate. Thread-safe, as long as only one thread calls {@code update}.
  */
 public final class MoveThrottles {
   private record Key(PartitionId partition, int follower) {}
@@ -61,7 +61,10 @@ public final class MoveThrottles {
     return copies;
   }
 
-  /** The throttle of a follower that a move is filling; empty for all others. */
+  /**
+   * Returns the throttle for a follower that a balancer's move is adding to the partition, or empty
+   * for any other follower.
+   */
   public Optional<MoveThrottle> of(TopicIdPartition id, int follower) {
     Map<Key, MoveThrottle> now = throttles;
     return now.isEmpty()

@@ -1,16 +1,18 @@
 package io.barnabas.replica.throttle;
 
-/** Whether a copy quota applies to one replica, in one direction. Thread-safe. */
+/**
+ * Applies one of the node's replication throttles to one replica, if the topic's settings list that
+ * replica as throttled. Thread-safe.
+ */
 public final class ReplicaThrottle {
   private final ReplicationQuota quota;
   private volatile boolean applies;
 
-  /** Does not apply at first. */
   public ReplicaThrottle(ReplicationQuota quota) {
     this.quota = quota;
   }
 
-  /** As the topic's settings say. */
+  /** Sets whether the throttle applies to this replica, as the topic's settings say. */
   public void apply(boolean nowApplies) {
     applies = nowApplies;
   }
@@ -19,7 +21,10 @@ public final class ReplicaThrottle {
     return applies;
   }
 
-  /** Whether copying this replica's records must pause now. */
+  /**
+   * Whether this replica is throttled and the node has exceeded its rate, so that copying must
+   * pause.
+   */
   public boolean isExceeded() {
     return applies && quota.isExceeded();
   }

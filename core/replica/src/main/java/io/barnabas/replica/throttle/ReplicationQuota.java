@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits the rate at which records are copied. Counts bytes in windows of time, after they were
- * copied. So the rate holds on average, and a single response may exceed it. Thread-safe.
+ * Limits the rate at which a node copies records. It counts bytes in time windows after they were
+ * copied, so the rate holds on average, and a single response may exceed it. Thread-safe.
  */
 public final class ReplicationQuota {
   private final Clock clock;
@@ -16,7 +16,8 @@ public final class ReplicationQuota {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile long bytesPerSecond = Long.MAX_VALUE;
 
-  // Under the lock. A window's bytes are at its number modulo the length.
+  // The following fields are guarded by the lock. The array is a ring with the bytes of each time
+  // window.
   private final long[] bytes;
   private long newest;
   private long total;
@@ -43,7 +44,10 @@ public final class ReplicationQuota {
     }
   }
 
-  /** Whether copying should pause now. */
+  /**
+   * Whether more bytes were copied in the recent time windows than the rate allows, so that copying
+   * should pause.
+   */
   public boolean isExceeded() {
     long rate = bytesPerSecond;
     if (rate == Long.MAX_VALUE) {
@@ -76,7 +80,8 @@ public final class ReplicationQuota {
   }
 
   /**
-   * The time since the first counted window with copied bytes, at least the length of one window.
+   * Returns the time over which the rate is measured: since the oldest remembered window in which
+   * bytes were copied, and at least one window.
    */
   private long countedNanos(long now) {
     long first = Math.max(0, newest - bytes.length + 1);

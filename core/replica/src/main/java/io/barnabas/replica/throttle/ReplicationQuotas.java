@@ -3,7 +3,10 @@ package io.barnabas.replica.throttle;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.Clock;
 
-/** The copy quotas of this node. Thread-safe. */
+/**
+ * The replication throttles of this node: for sending, for fetching, for moves between disks and
+ * for the balancer. Thread-safe.
+ */
 public final class ReplicationQuotas {
   private final ThrottleSettings settings;
   private final ReplicationQuota sending;
@@ -27,22 +30,24 @@ public final class ReplicationQuotas {
     balancing.update(image);
   }
 
-  /** For records sent to the new replicas of the balancer's moves. */
+  /**
+   * Returns the throttles for records that are sent to the new replicas of the balancer's moves.
+   */
   public MoveThrottles balancing() {
     return balancing;
   }
 
-  /** For records sent to followers. */
+  /** Returns the throttle for records that this node sends to followers. */
   public ReplicationQuota sending() {
     return sending;
   }
 
-  /** For records fetched from leaders. */
+  /** Returns the throttle for records that this node fetches from leaders. */
   public ReplicationQuota fetching() {
     return fetching;
   }
 
-  /** For moves between this node's directories. */
+  /** Returns the throttle for moves between this node's data directories. */
   public ReplicationQuota moving() {
     return moving;
   }

@@ -4,23 +4,23 @@ import io.barnabas.metadata.ClusterImage;
 import java.util.function.Function;
 
 /**
- * The rates at which this node may copy replicas: to and from other nodes for those that their
- * topics name as throttled, and between its own directories for all.
+ * The settings of this node's replication throttles. The rates between nodes apply to replicas that
+ * their topics list as throttled, and the rate between data directories applies to all moves.
  *
- * @param rates returns the rates in an image
- * @param windows the number of time windows in which bytes are counted, including the present one
- *     (replication.quota.window.num)
- * @param windowSeconds the length of a window (replication.quota.window.size.seconds)
+ * @param rates returns the rates that a metadata image sets
+ * @param windows the number of time windows in which bytes are counted, including the current one
+ *     ({@code replication.quota.window.num})
+ * @param windowSeconds the length of a window ({@code replication.quota.window.size.seconds})
  */
 public record ThrottleSettings(
     Function<ClusterImage, Rates> rates, int windows, int windowSeconds) {
 
   /**
-   * Rates in bytes a second, 0 or more.
+   * The rates of the replication throttles, in bytes per second.
    *
-   * @param sending to followers (leader.replication.throttled.rate)
-   * @param fetching from leaders (follower.replication.throttled.rate)
-   * @param moving between directories (replica.alter.log.dirs.io.max.bytes.per.second)
+   * @param sending to followers ({@code leader.replication.throttled.rate})
+   * @param fetching from leaders ({@code follower.replication.throttled.rate})
+   * @param moving between data directories ({@code replica.alter.log.dirs.io.max.bytes.per.second})
    */
   public record Rates(long sending, long fetching, long moving) {
     public static final Rates UNLIMITED = new Rates(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);

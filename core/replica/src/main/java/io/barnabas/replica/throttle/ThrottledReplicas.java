@@ -5,13 +5,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The replicas that a topic's setting names as throttled.
+ * The replicas that a topic's setting lists as throttled.
  *
- * @param all whether all replicas are throttled
- * @param some the throttled replicas otherwise
+ * @param all whether the setting is {@code *}, which throttles all replicas
+ * @param some the listed replicas otherwise
  */
 public record ThrottledReplicas(boolean all, Set<Id> some) {
-  /** A replica as the setting names it. It need not exist. */
+  /** A replica as the setting names it, by partition and broker ID. It need not exist. */
   record Id(long partition, long broker) {
     static Id parse(String text) {
       String[] parts = text.trim().split(":", -1);
@@ -25,9 +25,9 @@ public record ThrottledReplicas(boolean all, Set<Id> some) {
   static final ThrottledReplicas NONE = new ThrottledReplicas(false, Set.of());
 
   /**
-   * Reads {@code *}, or {@code partition:broker,partition:broker,...}.
+   * Parses a setting of the form {@code *} or {@code partition:broker,partition:broker,...}.
    *
-   * @throws IllegalArgumentException if the text is neither
+   * @throws IllegalArgumentException if the text has neither form
    */
   public static ThrottledReplicas parse(String setting) {
     String text = setting.trim();
