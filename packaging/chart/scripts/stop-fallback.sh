@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # stop.sh has set id.
-# Sourced by stop.sh for an image that lacks `barnabas pod await-stop`. It does the same, except that it takes the sidecar of a service mesh
-# for a pod that is stopping.
+# Sourced by stop.sh for an image that lacks `barnabas pod await-stop`. It follows the same steps, which the class PodStop explains.
 
 # A busy node may miss a request, or be fenced for some seconds.
 serves() {
@@ -22,11 +21,20 @@ claim() {
   done
 }
 
+# That command responds with a word, and this script keeps the connection open in silence. The sidecar of a service mesh accepts the
+# connection and closes it. nc serves one connection at a time, so connecting may take as long as another pod's wait for the word.
+has_claim() {
+  local response status=0
+  nc -z -w 5 "$1" 9096 2>/dev/null || return
+  response=$(timeout 3 nc "$1" 9096 <<<"Is this pod stopping?" 2>/dev/null) || status=$?
+  [ "$status" = 124 ] || [ "$response" = stopping ]
+}
+
 is_only_claim() {
   local pods address
   pods=$(getent ahosts "$NAME-pods.$DOMAIN") || return
   for address in $(cut -d ' ' -f 1 <<<"$pods" | sort -u); do
-    if [ "$address" != "$POD_IP" ] && nc -z -w 1 "$address" 9096 2>/dev/null; then
+    if [ "$address" != "$POD_IP" ] && has_claim "$address"; then
       echo "The pod at $address is stopping too."
       return 1
     fi

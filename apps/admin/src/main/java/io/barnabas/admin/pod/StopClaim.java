@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * connection, and closes it if the target does not listen. So the two sides exchange a line.
  */
 final class StopClaim {
-  /** The client writes first, because some sidecars connect to the target only after that. */
+  /**
+   * The client writes first, because some sidecars connect to the target only after that. The
+   * chart's stop-fallback.sh has the same request and response.
+   */
   private static final String REQUEST = "Is this pod stopping?\n";
 
   private static final String RESPONSE = "stopping\n";
