@@ -226,7 +226,7 @@ class SecurityPagesTest {
     openAs(SecuredNode.SUPER_USER, "users");
     browser.click("Create user");
     browser.fill("User", "dave");
-    savePassword("first", "dave is created");
+    savePassword("first", "dave will be created");
     browser.click("Change the password of dave");
     savePassword("second", "The password of dave will be replaced");
     try (Admin dave = scram("dave", "second").admin()) {

@@ -6,9 +6,11 @@ import { Icon } from './icon.js';
 import { Empty } from './layout.js';
 
 const NAMES = new Intl.Collator('en', { numeric: true });
+const LAYOUTS = ['', 'tight', 'stacked'];
 
 /**
- * A table whose order and page are in the address. Where its columns do not fit, each row becomes a block of labelled values.
+ * A table whose order and page are in the address. Where its columns do not fit, their text wraps. If that is not
+ * enough, each row becomes a block of labelled values.
  *
  * id       tells the tables of one page apart in the address
  * columns  {key, title, cell(row), sort, numeric, wide}; false ones are left out. `cell` defaults to row[key].
@@ -34,7 +36,7 @@ export function Table({
   const shown = columns.filter(Boolean);
   const sorting = query[sortKey] ?? order ?? '';
   const sorted = useMemo(() => sort(rows, shown, sorting), [rows, sorting]);
-  const [holder, isStacked] = useStacking(rows.length > 0);
+  const [holder, layout] = useLayout(rows.length > 0);
   if (rows.length === 0) return html`<div class="card"><${Empty}>${empty}<//>${footer}</div>`;
 
   const page = pageOf(query[pageKey], rows.length, pageSize);
@@ -42,7 +44,7 @@ export function Table({
   const keyOf = (row, index) => (typeof rowKey === 'function' ? rowKey(row) : rowKey ? row[rowKey] : index);
   return html`<div class="card">
     <div class="scroll" ref=${holder}>
-      <table class="table ${isStacked ? 'stacked' : ''}" aria-label=${label}>
+      <table class="table ${layout}" aria-label=${label}>
         <thead>
           <tr>
             ${detail && html`<td class="unfold" />`}
@@ -65,23 +67,25 @@ export function Table({
   </div>`;
 }
 
-/** Returns the ref of a table's holder, and whether that is narrower than the table was with its columns. */
-function useStacking(hasTable) {
+/** Returns the ref of a table's holder, and the class of the first of the LAYOUTS that fits into it. */
+function useLayout(hasTable) {
   const holder = useRef();
-  const [neededWidth, setNeededWidth] = useState(0);
+  // The width that each layout needed when it did not fit.
+  const [neededWidths, setNeededWidths] = useState([]);
   useLayoutEffect(() => {
     if (!hasTable) return undefined;
     const element = holder.current;
     function measure() {
-      if (neededWidth === 0 && element.scrollWidth > element.clientWidth + 1) setNeededWidth(element.scrollWidth);
-      if (neededWidth > 0 && element.clientWidth >= neededWidth) setNeededWidth(0);
+      const overflows = element.scrollWidth > element.clientWidth + 1;
+      if (overflows && neededWidths.length < LAYOUTS.length - 1) setNeededWidths([...neededWidths, element.scrollWidth]);
+      else if (element.clientWidth >= neededWidths.at(-1)) setNeededWidths(neededWidths.slice(0, -1));
     }
     const resizes = new ResizeObserver(measure);
     [element, element.firstElementChild].forEach((each) => resizes.observe(each));
     measure();
     return () => resizes.disconnect();
-  }, [hasTable, neededWidth]);
-  return [holder, neededWidth > 0];
+  }, [hasTable, neededWidths]);
+  return [holder, LAYOUTS[neededWidths.length]];
 }
 
 /** The page, from 1, that the address asks for, or the nearest that exists. */

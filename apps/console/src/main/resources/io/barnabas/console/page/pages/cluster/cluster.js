@@ -55,12 +55,12 @@ export function ClusterPage() {
 function Summary({ cluster: { nodes, activeController, quorum, topics, partitions, rates } }) {
   const running = nodes.filter((each) => each.state === 'OK').length;
   // The counts come from the metadata, which changes only when the controller has fenced such a broker.
-  const silent = nodes.filter((each) => each.broker && each.state === 'SILENT');
+  const hasSilentBroker = nodes.some((each) => each.broker && each.state === 'SILENT');
   const problems = (label, count, tone) =>
     count > 0
       ? { label, tone, value: format.number(count), note: html`<a href=${href(['partitions'])}>Show</a>` }
-      : silent.length > 0
-        ? { label, value: '?', note: `${format.count(silent.length, 'broker does', 'brokers do')} not respond` }
+      : hasSilentBroker
+        ? { label, value: 'Unknown' }
         : { label, value: 0 };
   return html`<${Stats}
     items=${[
@@ -123,7 +123,7 @@ function Nodes({ cluster: { nodes, activeController, balancer }, findings }) {
       key: 'rack',
       title: 'Rack',
       sort: true,
-      cell: ({ rack }) => html`<span class="nowrap">${rack}</span>`,
+      cell: ({ rack }) => html`<span class="nowrap rack">${rack}</span>`,
     },
     {
       ...numeric('leads', 'Leaders', (node) => node.leads),

@@ -26,7 +26,7 @@ export function DiskUse({ disk: { directory, state, totalBytes, usableBytes } })
   if (state !== 'OK') return html`<${Status} tone="bad">${format.words(state)}<//>`;
   if (totalBytes === null || usableBytes === null) return format.bytes(null);
   const used = 1 - Number(usableBytes) / Number(totalBytes);
-  return html`<span class="status" title=${directory}>
+  return html`<span class="status disk-use" title=${directory}>
     <${Meter} label="Used" value=${used} tone=${used > NEARLY_FULL ? 'warn' : undefined} /><span class="muted">
       ${format.bytes(usableBytes)} free
     </span>
