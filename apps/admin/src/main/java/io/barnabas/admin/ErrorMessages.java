@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
@@ -48,10 +49,15 @@ public final class ErrorMessages {
     while (root.getCause() != null) {
       root = root.getCause();
     }
+    if (root instanceof CertificateExpiredException) {
+      return "The TLS handshake failed: the node's certificate has expired (%s)."
+          .formatted(root.getMessage());
+    }
     String advice =
         root instanceof CertPathBuilderException || root instanceof CertPathValidatorException
-            ? " Set ssl.truststore.location in --client-config to the certificate that signed the"
-                + " node's."
+            ? " Set ssl.truststore.location to the certificate that signed the node's. A command"
+                + " takes that setting from its client configuration file, and the console from"
+                + " the settings of its node."
             : "";
     return sentence("The TLS handshake failed: " + root.getMessage()) + advice;
   }

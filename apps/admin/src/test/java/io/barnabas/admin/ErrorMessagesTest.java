@@ -3,6 +3,7 @@ package io.barnabas.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateExpiredException;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -20,5 +21,13 @@ class ErrorMessagesTest {
     Exception cause = new SSLHandshakeException("PKIX", new CertPathBuilderException("no path"));
     assertThat(ErrorMessages.of(new SslAuthenticationException("SSL handshake failed", cause)))
         .startsWith("The TLS handshake failed: no path. Set ssl.truststore.location ");
+  }
+
+  @Test
+  void anExpiredCertificateIsCalledExpired() {
+    Exception cause =
+        new SSLHandshakeException("PKIX", new CertificateExpiredException("NotAfter"));
+    assertThat(ErrorMessages.of(new SslAuthenticationException("SSL handshake failed", cause)))
+        .contains("the node's certificate has expired");
   }
 }

@@ -160,7 +160,7 @@ class MembershipCommandsTest {
     assertThat(terminal.errors(2, "cluster drain")).contains("--from-node");
     assertThat(terminal.output("cluster disks")).doesNotContain("cordoned");
 
-    assertThat(terminal.output("cluster drain 2")).endsWith("1 broker is drained.\n");
+    assertThat(terminal.output("cluster drain 2")).contains("1 broker is drained.\n");
     terminal.await(0, "cluster ready-to-remove 2 --json", "\"nodes\":[2]");
     terminal.output("cluster drain --from-node 2");
     terminal.output("topics create u --partitions 2 --replicas 1");
@@ -255,8 +255,11 @@ class MembershipCommandsTest {
     try (Admin admin = findingNoTopic(Integer.MAX_VALUE);
         Reports reports = new Reports(clientConfig())) {
       assertThat(TopicSummary.list(admin, true)).isEmpty();
+      // Only the client pretends that the topic is deleted. The cluster metadata still has it.
       assertThat(BrokerDrain.check(admin, reports, List.of(2)).reasons())
-          .containsExactly("Node 2 is not cordoned, so it may get new replicas.");
+          .singleElement()
+          .asString()
+          .startsWith("Node 2 has 1 replica of topics that you may not describe.");
     }
   }
 
@@ -265,7 +268,16 @@ class MembershipCommandsTest {
     return removeSecond(Admin.create(clientConfig()), operator);
   }
 
-  private BrokerRemoval removeSecond(Admin admin, Consumer<String> operator) {
+  /** The cordon is ended at once, so that new topics get replicas on the leaving broker. */
+  private BrokerRemoval removeSecond(Admin admin, Consumer<String> reaction) {
+    Iterator<String> once = List.of("cluster config unset --node 2 cordoned.log.dirs").iterator();
+    Consumer<String> operator =
+        line -> {
+          if (once.hasNext() && nodes.containsKey(2)) {
+            terminal.output(once.next());
+          }
+          reaction.accept(line);
+        };
     try (admin;
         Reports reports = new Reports(clientConfig())) {
       return BrokerRemoval.run(new MoveExecutor(admin, reports, 0, 1, operator), 2, List.of(2));

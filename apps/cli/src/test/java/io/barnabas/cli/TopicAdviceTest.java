@@ -3,11 +3,14 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.TopicCause;
+import io.barnabas.admin.explain.mirror.MirrorCause;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.Operator.Advice;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,123 @@ class TopicAdviceTest {
       advice.isNoWorse();
       assertThat(terminal.output("explain topic t")).contains("cannot read t-0 before offset 1");
       assertThat(terminal.output("consume t --from beginning --max 1")).isEqualTo("new\n");
+    }
+  }
+
+  @Test
+  @Follows(cause = "RETENTION_FUTURE_TIMESTAMP", command = "topics trim", in = "RetentionFindings")
+  @Follows(
+      cause = "RETENTION_FUTURE_TIMESTAMP",
+      command = "topics config set",
+      in = "RetentionFindings")
+  void aTimestampInTheFuture() throws Exception {
+    try (ServedNode node = start("data")) {
+      Terminal terminal = node.terminal();
+      terminal.output("topics create t -c segment.bytes=1048576");
+      produce(terminal, "x".repeat(600_000), inMinutes(30));
+      assertThat(
+              operator.sees(terminal, "topic t", TopicCause.RETENTION_FUTURE_TIMESTAMP).commands())
+          .noneMatch(command -> command.startsWith("topics trim"));
+      produce(terminal, "x".repeat(600_000), inMinutes(0));
+      Advice advice = operator.sees(terminal, "topic t", TopicCause.RETENTION_FUTURE_TIMESTAMP);
+
+      advice.follow("topics config set");
+      advice.follow("topics trim", "--execute");
+      produce(terminal, "early again", inMinutes(30));
+
+      advice.isResolved();
+    }
+  }
+
+  /** Starts a node whose only replicas of t-0 and t-1 each have a corrupt record among three. */
+  private ServedNode withCorruptRecords(Map<String, String> settings) throws Exception {
+    try (ServedNode node = start("data")) {
+      node.terminal().output("topics create t --partitions 2");
+      for (String value : List.of("first", "second", "third")) {
+        Path line = Files.writeString(directory.resolve("in"), value + "\n");
+        node.terminal().output("produce t --partition 0 " + line);
+        node.terminal().output("produce t --partition 1 " + line);
+      }
+    }
+    for (String folder : List.of("data/t-0", "data/t-1")) {
+      Path segment = directory.resolve(folder).resolve("0".repeat(20) + ".log");
+      String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
+      Files.writeString(segment, content.replace("second", "Second"), StandardCharsets.ISO_8859_1);
+    }
+    return ServedNode.start(directory.resolve("data"), settings);
+  }
+
+  @Test
+  @Follows(
+      cause = "REPLICA_OFFLINE",
+      command = "cluster elect-unclean",
+      in = "UncleanElectionAdvice")
+  void eachCorruptPartitionHasItsOwnCommand() throws Exception {
+    try (ServedNode node = withCorruptRecords(Map.of("log.recovery.skip.lost.records", "false"))) {
+      Terminal terminal = node.terminal();
+      terminal.await(3, "explain cluster", "elect-unclean t:0", "elect-unclean t:1");
+      Advice advice = operator.sees(terminal, "topic t", TopicCause.REPLICA_OFFLINE);
+
+      advice.follow("cluster elect-unclean t:0");
+      advice.follow("cluster elect-unclean");
+
+      advice.isResolved();
+      assertThat(terminal.output("consume t --from beginning --max 4")).contains("first", "third");
+    }
+  }
+
+  @Test
+  @Follows(cause = "RECORDS_LOST", command = "cluster accept-loss", in = "RecordLosses")
+  void aLossIsAccepted() throws Exception {
+    try (ServedNode node = withCorruptRecords(Map.of())) {
+      for (String subject : List.of("partition t 0", "cluster")) {
+        Advice advice = operator.sees(node.terminal(), subject, TopicCause.RECORDS_LOST);
+        advice.follow("cluster accept-loss");
+        advice.isResolved();
+      }
+    }
+  }
+
+  private Terminal mirroring(ServedNode source, ServedNode target) throws IOException {
+    source.terminal().output("topics create t");
+    produce(source.terminal(), "copied", inMinutes(0));
+    target.terminal().output("mirror create m --from " + source.address());
+    target.terminal().await(0, "consume t", "copied");
+    return target.terminal();
+  }
+
+  @Test
+  @Follows(cause = "MIRROR_PAUSED", command = "mirror resume", in = "MirrorFindings")
+  @Follows(cause = "MIRROR_COPYING", command = "mirror promote", in = "MirrorFindings")
+  void aMirrorIsResumedAndPromoted() throws Exception {
+    try (ServedNode source = start("source");
+        ServedNode target = start("target")) {
+      Terminal terminal = mirroring(source, target);
+      terminal.output("mirror pause m");
+      Advice paused = operator.sees(terminal, "cluster", MirrorCause.MIRROR_PAUSED);
+      paused.follow("mirror resume");
+      paused.isResolved();
+
+      terminal.await(0, "mirror status m --json", "\"caughtUp\":true");
+      Advice copying = operator.sees(terminal, "topic t", MirrorCause.MIRROR_COPYING);
+      copying.follow("mirror promote", "--execute");
+      copying.isResolved();
+      produce(terminal, "own", inMinutes(0));
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  @Follows(cause = "MIRROR_SOURCE_FAILS", command = "mirror promote", in = "MirrorFindings")
+  void aMirrorWithoutItsSourceIsPromotedByForce() throws Exception {
+    try (ServedNode target = start("target")) {
+      try (ServedNode source = start("source")) {
+        var _ = mirroring(source, target);
+      }
+      Advice advice = operator.sees(target.terminal(), "cluster", MirrorCause.MIRROR_SOURCE_FAILS);
+      advice.follow("mirror promote", "--execute");
+      advice.isResolved();
+      produce(target.terminal(), "own", inMinutes(0));
     }
   }
 }

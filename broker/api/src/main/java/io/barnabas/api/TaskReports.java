@@ -4,6 +4,7 @@ import io.barnabas.net.Access;
 import io.barnabas.reports.node.TasksReport;
 import io.barnabas.world.Printable;
 import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.CertificateExpiry;
 import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.regex.Pattern;
@@ -24,7 +25,20 @@ public final class TaskReports {
 
   public static TasksReport of(TaskBoard board, boolean keepsKafkaFiles, Access access) {
     return new TasksReport(
-        board.outcomes().stream().map(each -> of(each, access)).toList(), keepsKafkaFiles);
+        board.outcomes().stream().map(each -> of(each, access)).toList(),
+        keepsKafkaFiles,
+        board.certificates().stream()
+            .filter(it -> it.state() != CertificateExpiry.State.VALID)
+            .map(TaskReports::of)
+            .toList());
+  }
+
+  private static TasksReport.DueCertificate of(CertificateExpiry expiry) {
+    return new TasksReport.DueCertificate(
+        expiry.listener(),
+        Printable.line(expiry.subject()),
+        expiry.expiresMs(),
+        expiry.state() == CertificateExpiry.State.EXPIRED);
   }
 
   private static TasksReport.Task of(TaskStatus.Outcomes outcomes, Access access) {

@@ -19,6 +19,7 @@ import io.barnabas.reports.node.HeapUse;
 import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.NodeReport;
 import io.barnabas.reports.node.NodeReport.Assignment;
+import io.barnabas.reports.node.NodeReport.OverriddenSetting;
 import io.barnabas.reports.node.NodeReport.TopicRates;
 import io.barnabas.reports.node.PartitionCounts;
 import io.barnabas.reports.node.Rates;
@@ -45,6 +46,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Serves queries about this node's replicas, disks and traffic. It serves no API of its own. */
 public final class DiagnosticsFeature implements Feature {
@@ -158,7 +162,17 @@ public final class DiagnosticsFeature implements Feature {
             .limit(MAX_BUSIEST_TOPICS)
             .toList(),
         disks.report(image, shows),
-        world.heap().all().stream().map(DiagnosticsFeature::useOf).toList());
+        world.heap().all().stream().map(DiagnosticsFeature::useOf).toList(),
+        overriddenSettings(access, image));
+  }
+
+  private List<OverriddenSetting> overriddenSettings(Access access, ClusterImage image) {
+    if (!access.shows(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      return List.of();
+    }
+    return settings.overridden(image).stream()
+        .map(it -> new OverriddenSetting(it.name(), it.value(), it.atStart(), it.isOfAllNodes()))
+        .toList();
   }
 
   private static HeapUse useOf(HeapAllowance heap) {

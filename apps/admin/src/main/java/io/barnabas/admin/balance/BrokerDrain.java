@@ -1,12 +1,18 @@
 package io.barnabas.admin.balance;
 
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.cluster.UnregisterBroker;
+import io.barnabas.reports.node.NodeQuery;
+import io.barnabas.reports.node.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +23,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Brokers that were emptied, and take no new replicas. They keep running. */
 public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
+  private static final long PAUSE_MS = 500;
+
   public BrokerDrain {
     nodes = List.copyOf(nodes);
   }
@@ -28,21 +36,65 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
   public static BrokerDrain run(MoveExecutor executor, List<Integer> ids) {
     Admin admin = executor.admin();
     BalanceInput before = executor.input();
-    // If too few brokers would remain, this refuses before anything has changed.
-    for (int id : ids) {
-      var _ = planner(id, ids).apply(before);
-    }
-    for (int id : ids) {
-      if (Brokers.runs(admin, id)) {
-        ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER, id)
-            .alter(admin, Map.of(UnregisterBroker.CORDONED_LOG_DIRS, "*"), List.of());
-      }
-    }
+    ids.forEach(id -> requireSpareBrokers(before, id, ids));
+    ids.forEach(id -> cordon(admin, id));
     int moved = 0;
     for (int id : ids) {
       moved += empty(executor, executor.input(), id, ids);
     }
+    ids.forEach(id -> requireNoHiddenReplicas(executor, id));
     return new BrokerDrain(ids, moved);
+  }
+
+  /** If too few brokers would remain, this refuses before anything has changed. */
+  static void requireSpareBrokers(BalanceInput input, int id, List<Integer> leaving) {
+    var _ = planner(id, leaving).apply(input);
+  }
+
+  /** Keeps new replicas off a broker, if it runs. */
+  static void cordon(Admin admin, int id) {
+    if (Brokers.runs(admin, id)) {
+      ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER, id)
+          .alter(admin, Map.of(UnregisterBroker.CORDONED_LOG_DIRS, "*"), List.of());
+    }
+  }
+
+  /**
+   * Refuses if the cluster metadata assigns a broker more replicas than this user sees on it. The
+   * two numbers may come from different brokers, so a difference counts only if it lasts.
+   */
+  static void requireNoHiddenReplicas(MoveExecutor executor, int id) {
+    long hidden = assigned(executor.reports(), id);
+    for (long waitedMs = 0; hidden > 0; waitedMs += PAUSE_MS) {
+      if (waitedMs > Brokers.METADATA_LAG_MS) {
+        throw new AdminException(hiddenReplicas(id, hidden));
+      }
+      Blocking.sleep(PAUSE_MS);
+      hidden = assigned(executor.reports(), id) - executor.input().replicasOn(id);
+    }
+  }
+
+  /**
+   * A broker's replicas in the newest metadata that a broker has, whatever the ACLs hide. It is 0
+   * for Apache Kafka, which has no such report.
+   */
+  private static long assigned(Reports reports, int id) {
+    Responses<NodeReport> responses = reports.askAll(new NodeQuery());
+    if (responses.byNode().isEmpty()
+        && responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      return 0;
+    }
+    NodeReport newest = responses.highest(it -> it.cluster().metadataVersion()).getValue();
+    return newest.cluster().assignments().stream()
+        .filter(it -> it.node() == id)
+        .mapToLong(NodeReport.Assignment::replicas)
+        .sum();
+  }
+
+  private static String hiddenReplicas(int id, long count) {
+    return ("Node %s has %s of topics that you may not describe. Run the command as a user with"
+            + " Describe on all topics.")
+        .formatted(id, Amounts.count(count, "replica"));
   }
 
   /**
@@ -78,8 +130,11 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
     List<String> reasons = new ArrayList<>();
     for (int id : ids) {
       long replicas = input.replicasOn(id);
+      long assigned = assigned(reports, id);
       if (replicas > 0) {
         reasons.add("Node %s has %s.".formatted(id, Amounts.count(replicas, "replica")));
+      } else if (assigned > 0) {
+        reasons.add(hiddenReplicas(id, assigned));
       } else if (running.getOrDefault(id, Map.of()).values().stream()
           .anyMatch(each -> each.error() == null && !each.isCordoned())) {
         reasons.add("Node %s is not cordoned, so it may get new replicas.".formatted(id));

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /** A broker that was removed from the cluster. */
 public record BrokerRemoval(int node, int movedPartitions) {
@@ -22,8 +23,8 @@ public record BrokerRemoval(int node, int movedPartitions) {
   private static final long LAGGING_LOOKS = Brokers.METADATA_LAG_MS / PAUSE_MS;
 
   /**
-   * Moves a broker's replicas away, removes it from the voters, waits until it is stopped, and
-   * unregisters it. May be repeated after an interruption.
+   * Cordons a broker, moves its replicas away, removes it from the voters, waits until it is
+   * stopped, and unregisters it. May be repeated after an interruption.
    *
    * @param leaving this broker, and others that are to get none of its replicas
    */
@@ -35,6 +36,14 @@ public record BrokerRemoval(int node, int movedPartitions) {
     // Partitions stay assigned to a broker that was unregistered.
     if (!wasRegistered && input.replicasOn(id) == 0) {
       throw new AdminException("The cluster has no broker %s.".formatted(id));
+    }
+    BrokerDrain.requireSpareBrokers(input, id, leaving);
+    try {
+      BrokerDrain.cordon(admin, id);
+    } catch (ClusterAuthorizationException e) {
+      progress.accept(
+          "Node %s may get new replicas meanwhile: a cordon needs AlterConfigs on the cluster."
+              .formatted(id));
     }
     int moved = BrokerDrain.empty(executor, input, id, leaving);
     moved += moveNewReplicas(executor, id, leaving);
@@ -73,6 +82,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
       }
       moved += BrokerDrain.empty(executor, executor.input(), id, leaving);
     }
+    BrokerDrain.requireNoHiddenReplicas(executor, id);
     return moved;
   }
 

@@ -13,6 +13,11 @@ import java.util.function.UnaryOperator;
 
 /** The plans for one broker or one topic. They also change partitions that are moving. */
 record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
+  /** Fewer replicas are no remedy: at min.insync.replicas, each restart would stop the writes. */
+  private static final String INSTEAD =
+      " To stop a broker only for a while, use 'barnabas cluster maintenance'. To replace a lost"
+          + " one, start a node with the same settings and an empty directory.";
+
   /**
    * The moves that leave a broker without replicas.
    *
@@ -46,9 +51,8 @@ record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
             among, partitions.stream().map(wanted).toList(), Set.of(goal), Integer.MAX_VALUE);
     if (!plan.unplaced().isEmpty()) {
       throw new AdminException(
-          "There is no other broker for a replica of %s. Start another broker, or give"
-                  .formatted(plan.unplaced().getFirst())
-              + " the topic fewer replicas: 'barnabas topics replicas'.");
+          "There is no other broker for a replica of %s. Start another broker first.%s"
+              .formatted(plan.unplaced().getFirst(), goal == Goal.REPLACE ? INSTEAD : ""));
     }
     return plan.moves();
   }

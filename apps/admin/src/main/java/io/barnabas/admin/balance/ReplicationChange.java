@@ -1,13 +1,36 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.topics.TopicConfigs;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 
 /** A topic with its new replication factor. */
 public record ReplicationChange(String topic, int replicas, int changedPartitions) {
+  /** What a restart of a broker would do to a topic with this many replicas; empty if nothing. */
+  public static Optional<String> risk(Admin admin, String name, int count) {
+    return TopicConfigs.read(admin, List.of(name))
+        .value(name, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
+        .filter(minimum -> count <= Integer.parseInt(minimum))
+        .map(minimum ->
+            ("With %s and min.insync.replicas=%s, %s refuses %s whenever one of its brokers is"
+                    + " down, as in each restart.")
+                .formatted(
+                    Amounts.count(count, "replica"),
+                    minimum,
+                    name,
+                    name.equals(Topic.GROUP_METADATA_TOPIC_NAME)
+                        ? "offset commits"
+                        : "writes with acks=all"));
+  }
+
   /** Adds or removes replicas, and waits until the new ones are in the ISR. */
   public static ReplicationChange run(MoveExecutor executor, String name, int count) {
     BalanceInput input = executor.input();

@@ -16,7 +16,7 @@ public record MissingNode(
   }
 
   public enum Reason {
-    /** The node is down, paused or unreachable. */
+    /** The node is down, paused or unreachable, or the handshake with it fails. */
     SILENT,
     /** The node runs a release without this query, or Apache Kafka. */
     TOO_OLD,

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,9 @@ public final class NodeClient implements Closeable {
 
   /** The ids of the nodes for which a wait has run out. */
   private final Set<String> late = new HashSet<>();
+
+  /** By node id, why the last TLS handshake or authentication failed. */
+  private final Map<String, AuthenticationException> failedHandshakes = new HashMap<>();
 
   private long waitedNanos;
 
@@ -106,8 +110,7 @@ public final class NodeClient implements Closeable {
    * seconds for its handshake and authentication.
    *
    * @param silenceLimitMs how long to wait for a node's first byte
-   * @return the nodes that are ready for a request
-   * @throws RuntimeException if a node does not trust this client
+   * @return the nodes that are ready for a request; for the others see {@link #failedHandshake}
    */
   public List<Node> connect(Collection<Node> nodes, int silenceLimitMs) {
     List<Node> ready = new ArrayList<>();
@@ -131,8 +134,32 @@ public final class NodeClient implements Closeable {
     return ready;
   }
 
+  /**
+   * Connects to one node, and returns whether it is ready for a request.
+   *
+   * @throws AuthenticationException if the TLS handshake or the authentication fails
+   */
+  public boolean connect(Node node, int silenceLimitMs) {
+    boolean isReady = !connect(List.of(node), silenceLimitMs).isEmpty();
+    throwFailedHandshake(node);
+    return isReady;
+  }
+
+  /** Why the TLS handshake or the authentication failed in the last attempt to reach the node. */
+  public Optional<AuthenticationException> failedHandshake(Node node) {
+    return Optional.ofNullable(failedHandshakes.get(node.idString()));
+  }
+
+  private void throwFailedHandshake(Node node) {
+    Optional<AuthenticationException> failure = failedHandshake(node);
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
   /** Also forgets that an earlier connection failed. Returns the nodes. */
   private Set<Node> beginToConnect(Collection<Node> nodes) {
+    nodes.forEach(node -> failedHandshakes.remove(node.idString()));
     nodes.forEach(node -> client.ready(node, time.milliseconds()));
     return new HashSet<>(nodes);
   }
@@ -170,6 +197,7 @@ public final class NodeClient implements Closeable {
     long beganMs = waitedMs();
     AbstractResponse body = askAll(List.of(node), () -> request, limitMs).get(node.id());
     if (body == null) {
+      throwFailedHandshake(node);
       String problem = "%s:%s does not respond".formatted(node.host(), node.port());
       throw waitedMs() - beganMs >= limitMs
           ? new SocketTimeoutException(problem)
@@ -246,7 +274,7 @@ public final class NodeClient implements Closeable {
   private boolean hasFailed(Node node) {
     AuthenticationException refusal = client.authenticationException(node);
     if (refusal != null) {
-      throw refusal;
+      failedHandshakes.put(node.idString(), refusal);
     }
     return client.connectionFailed(node);
   }

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -37,6 +37,8 @@ final class NodeLink implements AutoCloseable {
   private OptionalLong lastHeardMs = OptionalLong.empty();
   private OptionalLong silentAtNanos = OptionalLong.empty();
 
+  private volatile boolean failedHandshake;
+
   NodeLink(Properties config, String host, int port) {
     this.config = config;
     node = new Node(0, host, port);
@@ -48,7 +50,7 @@ final class NodeLink implements AutoCloseable {
 
   /** Whether the last request got no response. */
   synchronized boolean wasSilent() {
-    return silentAtNanos.isPresent();
+    return silentAtNanos.isPresent() || failedHandshake;
   }
 
   /**
@@ -71,6 +73,10 @@ final class NodeLink implements AutoCloseable {
     Optional<AbstractResponse> response;
     try {
       response = Optional.of(exchange(request, silenceLimitMs, responseLimitMs));
+      failedHandshake = false;
+    } catch (AuthenticationException e) {
+      failedHandshake = true;
+      throw e;
     } catch (IOException silent) {
       response = Optional.empty();
     }
@@ -106,7 +112,7 @@ final class NodeLink implements AutoCloseable {
         // A node that throttles this client is alive.
         int limitMs = silenceLimitMs + Math.min(client.throttleDelayMs(node), RESPONSE_LIMIT_MS);
         AbstractResponse _ = client.ask(node, new ApiVersionsRequest.Builder(), limitMs);
-      } else if (client.connect(List.of(node), silenceLimitMs).isEmpty()) {
+      } else if (!client.connect(node, silenceLimitMs)) {
         throw new SocketTimeoutException();
       }
       AbstractResponse response = client.ask(node, request, responseLimitMs);

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -85,6 +87,14 @@ public final class Reports implements AutoCloseable {
   /** Leaves out the fenced brokers, which neither lead nor coordinate anything. */
   public List<MissingNode> unfenced(List<MissingNode> missing) {
     return missing.stream().filter(it -> find(it.node()).filter(Node::isFenced).isEmpty()).toList();
+  }
+
+  /**
+   * Whether no unfenced broker failed to respond to its last query. Kafka's admin client chooses
+   * any broker, and would wait for a silent one, or fail with its handshake.
+   */
+  public boolean reachesAll() {
+    return known.stream().noneMatch(it -> !it.isFenced() && link(it).wasSilent());
   }
 
   /** A client for Kafka's own requests with the same settings, to be closed by the caller. */
@@ -194,6 +204,10 @@ public final class Reports implements AutoCloseable {
           .orElseGet(() -> tooOld(id, link));
     } catch (UnsupportedVersionException e) {
       return tooOld(id, link);
+    } catch (AuthenticationException e) {
+      String message = "Node %s cannot be asked. %s".formatted(id, ErrorMessages.of(e));
+      String error = e instanceof SaslAuthenticationException ? Errors.forException(e).name() : "";
+      return missing(id, link, Reason.SILENT, error, message);
     } catch (ApiException e) {
       String message = ErrorMessages.sentence("Node %s refused: %s".formatted(id, e.getMessage()));
       Errors error = Errors.forException(e);
@@ -240,8 +254,12 @@ public final class Reports implements AutoCloseable {
       return;
     }
     for (Node node : likeliestFirst(known)) {
-      if (learnFrom(link(node), silenceLimitMs(node))) {
-        return;
+      try {
+        if (learnFrom(link(node), silenceLimitMs(node))) {
+          return;
+        }
+      } catch (AuthenticationException _) {
+        // Another node may respond. A query to this one reports the failure.
       }
     }
   }
@@ -249,13 +267,21 @@ public final class Reports implements AutoCloseable {
   private void bootstrap() {
     List<String> servers =
         new AdminClientConfig(config).getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
+    List<AuthenticationException> failedHandshakes = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
       String server = servers.get(i);
       NodeLink link = link(new Node(0, Utils.getHost(server), Utils.getPort(server)));
       int limitMs = i == servers.size() - 1 ? BOOTSTRAP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
-      if (learnFrom(link, limitMs)) {
-        return;
+      try {
+        if (learnFrom(link, limitMs)) {
+          return;
+        }
+      } catch (AuthenticationException e) {
+        failedHandshakes.add(e);
       }
+    }
+    if (!failedHandshakes.isEmpty()) {
+      throw failedHandshakes.getFirst();
     }
     throw new AdminException("No broker responds at %s.".formatted(String.join(", ", servers)));
   }

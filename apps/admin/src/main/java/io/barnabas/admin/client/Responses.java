@@ -66,7 +66,7 @@ public record Responses<R>(SortedMap<Integer, R> byNode, List<MissingNode> missi
 
   private RuntimeException failure() {
     for (MissingNode node : missing) {
-      if (node.reason() == MissingNode.Reason.REFUSED) {
+      if (!node.error().isEmpty()) {
         return Errors.valueOf(node.error()).exception(node.message());
       }
     }

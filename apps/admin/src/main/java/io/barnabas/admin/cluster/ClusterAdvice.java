@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,7 +29,13 @@ import java.util.stream.Stream;
 public final class ClusterAdvice {
   /** Follows each advice to remove a broker that is down. */
   public static final String REMOVAL_NEEDS =
-      "For that, each of its partitions needs a leader and a spare broker.";
+      "That works only if each of its partitions has a leader, and a running broker without a"
+          + " replica of that partition.";
+
+  /** Takes the place of the advice to remove a broker, if no other could take its replicas. */
+  public static final String REPLACEMENT =
+      "If its disk or its machine is lost, start a node with the same settings and an empty"
+          + " directory. Too few brokers run to take over its replicas.";
 
   private static final int MOST_NAMED = 3;
   private static final int USUAL_REPLICAS = 3;
@@ -150,16 +157,20 @@ public final class ClusterAdvice {
               TopicCause.BROKER_FENCED,
               "Node %s is fenced.",
               toStart(ids(fenced))
-                  + " A node that lost its disk starts with an empty directory; for one that will"
-                  + " not return, run 'barnabas cluster remove-broker NODE'. "
-                  + REMOVAL_NEEDS
+                  + " "
+                  + (fenced.stream().anyMatch(it -> view.hasSpareBrokersFor(it.id()))
+                      ? "A node that lost its disk starts with an empty directory; for one that"
+                          + " will not return, run 'barnabas cluster remove-broker NODE'. "
+                          + REMOVAL_NEEDS
+                      : REPLACEMENT)
                   + healing(view, fenced)));
     }
     findings.addAll(aboutVoters(view));
     findings.addAll(aboutUnregistered(view));
+    findings.addAll(aboutHandshakes(view));
     findings.addAll(
         silent(
-            view.members(Member.State.SILENT).stream().filter(Member::isBroker).toList(),
+            withoutResponse(view).filter(Member::isBroker).toList(),
             "If the cluster does not fence the node soon, see advertised.listeners there."));
     for (Member member : view.members()) {
       member.disks().ifPresent(its -> findings.addAll(aboutDisks(member.id(), its, disks)));
@@ -196,13 +207,31 @@ public final class ClusterAdvice {
                     : List.of("Voters without a response: %s.".formatted(Amounts.nodes(voters))));
     // A frozen node still takes connections, so the asked node does not report it as missing.
     List<Member> frozen =
-        view.members(Member.State.SILENT).stream()
-            .filter(member -> !view.quorum().isSilent(member.id()))
-            .toList();
+        withoutResponse(view).filter(member -> !view.quorum().isSilent(member.id())).toList();
     return Stream.concat(
-            Stream.of(finding),
+            Stream.concat(Stream.of(finding), aboutHandshakes(view).stream()),
             silent(frozen, "See the log output there, and restart a node that hangs.").stream())
         .toList();
+  }
+
+  private static Stream<Member> withoutResponse(ClusterView view) {
+    return view.members(Member.State.SILENT).stream()
+        .filter(it -> !view.failedHandshakes().containsKey(it.id()));
+  }
+
+  /** The step has the reason, because the status prints only steps. */
+  private static List<Finding> aboutHandshakes(ClusterView view) {
+    List<Finding> findings = new ArrayList<>(view.tasks().certificates());
+    new TreeMap<>(view.failedHandshakes())
+        .forEach((id, reason) ->
+            findings.addAll(
+                each(
+                    List.of(id),
+                    ClusterCause.NODE_HANDSHAKE_FAILS,
+                    "Node %s runs, but clients with these settings cannot connect to it.",
+                    "Compare the certificate and the SASL settings of node %s with the others'. %s"
+                        .formatted(id, reason))));
+    return findings;
   }
 
   private static List<Finding> silent(List<Member> members, String step) {
@@ -345,8 +374,10 @@ public final class ClusterAdvice {
     return List.of(
         Finding.of(ClusterCause.SINGLE_REPLICA, "Some topics have only one replica.")
             .step(
-                "Give %s a second replica, with 'barnabas topics replicas': a single replica"
-                        .formatted(Amounts.count(single.size(), "topic"))
+                "Give %s a second replica%s, with 'barnabas topics replicas': a single replica"
+                        .formatted(
+                            Amounts.count(single.size(), "topic"),
+                            brokers < USUAL_REPLICAS ? "" : " and a third")
                     + " is lost with its disk (%s%s).".formatted(named, more)
                     + (brokers < USUAL_REPLICAS ? "" : " Begin with '%s'.".formatted(command))));
   }

@@ -1,6 +1,8 @@
 package io.barnabas.admin.cluster;
 
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.explain.ClusterCause;
+import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.node.TasksReport;
@@ -17,9 +19,11 @@ import java.util.TreeMap;
  * The background tasks of the nodes that report them.
  *
  * @param withKafkaFiles the brokers whose takeover from Kafka is not finished
+ * @param certificates the findings about certificates that have expired or soon will
  */
-public record ClusterTasks(List<OnNode> all, List<Integer> withKafkaFiles) {
-  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of());
+public record ClusterTasks(
+    List<OnNode> all, List<Integer> withKafkaFiles, List<Finding> certificates) {
+  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of(), List.of());
 
   /** One task of one node. */
   public record OnNode(int node, @Json.Inline Task task) {
@@ -43,6 +47,7 @@ public record ClusterTasks(List<OnNode> all, List<Integer> withKafkaFiles) {
   public ClusterTasks {
     all = List.copyOf(all);
     withKafkaFiles = List.copyOf(withKafkaFiles);
+    certificates = List.copyOf(certificates);
   }
 
   static ClusterTasks of(Map<Integer, TasksReport> ofBrokers, QuorumView quorum) {
@@ -56,7 +61,12 @@ public record ClusterTasks(List<OnNode> all, List<Integer> withKafkaFiles) {
         byNode.entrySet().stream()
             .filter(node -> node.getValue().keepsKafkaFiles())
             .map(Map.Entry::getKey)
-            .toList());
+            .toList(),
+        CertificateFindings.of(byNode));
+  }
+
+  boolean hasExpiredCertificate() {
+    return certificates.stream().anyMatch(it -> it.is(ClusterCause.CERTIFICATE_EXPIRED));
   }
 
   /** Empty if no broker keeps files of Kafka. */

@@ -32,6 +32,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param unsupportedSchemaRecords how many records of {@code _schemas} are not served in full. They
  *     do not make the cluster unhealthy, because a mirror's copy cannot be changed
  * @param late the brokers that did not report all of their state in time
+ * @param failedHandshakes by broker, why TLS or the authentication with it failed
  */
 public record ClusterView(
     String clusterId,
@@ -46,11 +47,13 @@ public record ClusterView(
     ClusterTasks tasks,
     RecordLosses losses,
     long unsupportedSchemaRecords,
-    List<Integer> late) {
+    List<Integer> late,
+    Map<Integer, String> failedHandshakes) {
   public ClusterView {
     topics = List.copyOf(topics);
     members = List.copyOf(members);
     late = List.copyOf(late);
+    failedHandshakes = Map.copyOf(failedHandshakes);
   }
 
   record Topic(String name, boolean isInternal, List<TopicPartitionInfo> partitions) {
@@ -167,7 +170,8 @@ public record ClusterView(
         node.tasks(responding, quorum),
         node.losses(responding),
         node.unsupportedSchemaRecords(responding),
-        node.late(brokers.values()));
+        node.late(brokers.values()),
+        node.failedHandshakes(brokers.values()));
   }
 
   private static long copying(List<Topic> topics, Map<TopicPartition, List<Integer>> adding) {
@@ -285,6 +289,24 @@ public record ClusterView(
         .toList();
   }
 
+  /**
+   * Whether, for each replica of a broker, there may be a running broker that could take it. During
+   * a reassignment that cannot be ruled out, because its targets are already listed as replicas.
+   */
+  public boolean hasSpareBrokersFor(int node) {
+    if (reassigning.orElse(0) > 0) {
+      return true;
+    }
+    List<Integer> running =
+        members.stream()
+            .filter(it -> it.isBroker() && it.state() != Member.State.FENCED)
+            .map(Member::id)
+            .toList();
+    return partitions().stream()
+        .filter(partition -> isOn(partition, node))
+        .allMatch(partition -> running.stream().anyMatch(id -> !isOn(partition, id)));
+  }
+
   /** As in Kafka, a new replica that is being copied does not count. */
   public long underReplicated() {
     return TopicSummary.underReplicated(partitions()) - copying;
@@ -325,8 +347,8 @@ public record ClusterView(
 
   /**
    * Whether a controller is active, no broker is fenced, and no voter, leader or replica is
-   * missing. On the nodes that respond, the disks, tiered storage and the background tasks work,
-   * and no loss of records waits to be accepted.
+   * missing. On the nodes that respond, the disks, tiered storage and the background tasks work, no
+   * certificate has expired, no handshake fails, and no loss of records waits to be accepted.
    */
   public boolean showsNoProblem() {
     return withoutLeader() == 0
@@ -338,6 +360,8 @@ public record ClusterView(
         && activeController.isPresent()
         && tiering.flatMap(TieringView::failure).isEmpty()
         && tasks.failing().isEmpty()
+        && !tasks.hasExpiredCertificate()
+        && failedHandshakes.isEmpty()
         && losses.isEmpty()
         && quorum.isComplete();
   }

@@ -1,11 +1,14 @@
 package io.barnabas.admin.cluster;
 
+import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Brokers;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -30,11 +33,19 @@ public record LogDirView(
     Map<String, Long> bytesByTopic) {
   /** The directories of all unfenced brokers, by node and path. */
   public static List<LogDirView> list(Admin admin) {
+    return of(Brokers.logDirs(admin));
+  }
+
+  /** The directories of these brokers only. */
+  public static List<LogDirView> list(Admin admin, Collection<Integer> brokers) {
+    return of(new TreeMap<>(Blocking.await(admin.describeLogDirs(brokers).allDescriptions())));
+  }
+
+  private static List<LogDirView> of(SortedMap<Integer, Map<String, LogDirDescription>> byNode) {
     List<LogDirView> all = new ArrayList<>();
-    Brokers.logDirs(admin)
-        .forEach((node, directories) ->
-            new TreeMap<>(directories)
-                .forEach((path, directory) -> all.add(of(node, path, directory))));
+    byNode.forEach((node, directories) ->
+        new TreeMap<>(directories)
+            .forEach((path, directory) -> all.add(of(node, path, directory))));
     return all;
   }
 

@@ -4,6 +4,7 @@ import static org.apache.kafka.clients.CommonClientConfigs.SECURITY_PROTOCOL_CON
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.PortProtocol;
@@ -33,14 +34,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
@@ -142,7 +148,7 @@ public final class NodeProbe implements Closeable {
 
   private void connect(NodeClient by) {
     int limitMs = port == PortProtocol.BROKER ? RESPONSE_LIMIT_MS : deadline.beginWait();
-    if (by.connect(List.of(node), limitMs).isEmpty()) {
+    if (!by.connect(node, limitMs)) {
       throw silence();
     }
   }
@@ -274,6 +280,51 @@ public final class NodeProbe implements Closeable {
         .toList();
   }
 
+  /** By broker, a sentence on why the TLS handshake or the authentication with it failed. */
+  Map<Integer, String> failedHandshakes(Collection<Node> brokers) {
+    Map<Integer, String> reasons = new HashMap<>();
+    for (Node each : brokers) {
+      client.failedHandshake(each).ifPresent(it -> reasons.put(each.id(), ErrorMessages.of(it)));
+    }
+    return reasons;
+  }
+
+  /** The setting of each of these topics, unless it was deleted meanwhile. */
+  Map<String, Integer> minInsyncReplicas(List<String> topics) {
+    var request = new DescribeConfigsRequestData();
+    for (String topic : topics) {
+      request
+          .resources()
+          .add(
+              new DescribeConfigsRequestData.DescribeConfigsResource()
+                  .setResourceType(ConfigResource.Type.TOPIC.id())
+                  .setResourceName(topic)
+                  .setConfigurationKeys(List.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)));
+    }
+    Map<String, Integer> settings = new HashMap<>();
+    try {
+      var response =
+          (DescribeConfigsResponse)
+              client.ask(node, new DescribeConfigsRequest.Builder(request), RESPONSE_LIMIT_MS);
+      for (var each : response.data().results()) {
+        Errors error = Errors.forCode(each.errorCode());
+        if (error == Errors.NONE) {
+          settings.put(each.resourceName(), Integer.parseInt(each.configs().getFirst().value()));
+        } else if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+          throw error.exception(each.errorMessage());
+        }
+      }
+    } catch (IOException e) {
+      throw silence();
+    }
+    return settings;
+  }
+
+  /** Whether this node completes its handshake, with a first byte within the limit. */
+  public boolean connects(int silenceLimitMs) {
+    return !client.connect(List.of(node), silenceLimitMs).isEmpty();
+  }
+
   private <R> Map<Integer, R> reports(Collection<Node> nodes, Query<R> query) {
     return present(responses(nodes, query));
   }
@@ -305,7 +356,7 @@ public final class NodeProbe implements Closeable {
     DescribeLogDirsRequestData everything = new DescribeLogDirsRequestData().setTopics(null);
     Map<Integer, BrokerDisks> disks = new HashMap<>();
     List<Node> connected = client.connect(brokers, deadline.beginWait());
-    if (connected.size() < brokers.size()) {
+    if (connected.size() + failedHandshakes(brokers).size() < brokers.size()) {
       deadline.waitRanOut();
     }
     client

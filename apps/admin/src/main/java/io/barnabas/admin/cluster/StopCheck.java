@@ -1,21 +1,15 @@
 package io.barnabas.admin.cluster;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.Blocking;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.units.Amounts;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** Finds the reasons not to stop a node now. */
 public final class StopCheck {
@@ -42,12 +36,8 @@ public final class StopCheck {
     this.minInsyncReplicas = Map.copyOf(minInsyncReplicas);
   }
 
-  /**
-   * Asks the cluster.
-   *
-   * @param admins opens an admin client, which would wait in vain for a starting node
-   */
-  public static Readiness read(NodeProbe asked, Supplier<Admin> admins, int node, Harm harm) {
+  /** Asks the probe's node. Another node that is broken does not keep it from a result. */
+  public static Readiness read(NodeProbe asked, int node, Harm harm) {
     QuorumView quorum = asked.quorum();
     if (quorum.isStarting()) {
       return new Readiness(node, false, List.of(quorum.sentence()));
@@ -56,25 +46,9 @@ public final class StopCheck {
     if (view.members().stream().noneMatch(each -> each.id() == node)) {
       throw new AdminException("The cluster has no node %s.".formatted(node));
     }
-    try (Admin admin = admins.get()) {
-      List<String> reasons = obstacles(view, node, minInsyncReplicas(admin, view), harm);
-      return new Readiness(node, reasons.isEmpty(), reasons);
-    }
-  }
-
-  private static Map<String, Integer> minInsyncReplicas(Admin admin, ClusterView view) {
-    List<ConfigResource> topics =
-        view.topics().stream()
-            .map(each -> new ConfigResource(ConfigResource.Type.TOPIC, each.name()))
-            .toList();
-    Map<String, Integer> settings = new HashMap<>();
-    for (Map.Entry<ConfigResource, Config> each :
-        Blocking.await(admin.describeConfigs(topics).all()).entrySet()) {
-      settings.put(
-          each.getKey().name(),
-          Integer.parseInt(each.getValue().get("min.insync.replicas").value()));
-    }
-    return settings;
+    List<String> topics = view.topics().stream().map(ClusterView.Topic::name).toList();
+    List<String> reasons = obstacles(view, node, asked.minInsyncReplicas(topics), harm);
+    return new Readiness(node, reasons.isEmpty(), reasons);
   }
 
   /**

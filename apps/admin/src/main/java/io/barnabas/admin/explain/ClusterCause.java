@@ -16,6 +16,10 @@ public enum ClusterCause implements Cause {
    * The cluster's verdict is then "cannot tell": only this machine may be cut off from the node.
    */
   NODE_SILENT(WARNING),
+  /** The node responds, but the TLS handshake or the authentication with it fails. */
+  NODE_HANDSHAKE_FAILS(WARNING),
+  CERTIFICATE_EXPIRED(ERROR),
+  CERTIFICATE_EXPIRES(WARNING),
   /** No report names the cause. */
   PARTITIONS_OFFLINE(ERROR),
   /** No report names the cause. */
@@ -34,6 +38,9 @@ public enum ClusterCause implements Cause {
 
   LEADERS_ON_ONE_NODE(NOTE),
   SINGLE_REPLICA(NOTE),
+  BROKER_CORDONED(NOTE),
+  /** The cluster metadata has another value than the one that a node was started with. */
+  SETTING_OVERRIDDEN(NOTE),
   /** For the cluster this is a note, because it is a forecast. */
   DISK_FILLING(WARNING),
   DISK_USAGE(NOTE),

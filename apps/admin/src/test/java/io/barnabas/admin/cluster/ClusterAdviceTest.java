@@ -8,6 +8,7 @@ import io.barnabas.admin.cluster.QuorumView.Controller;
 import io.barnabas.admin.cluster.QuorumView.State;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -82,7 +83,8 @@ class ClusterAdviceTest {
         ClusterTasks.NONE,
         RecordLosses.NONE,
         0,
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   @Test
@@ -208,7 +210,8 @@ class ClusterAdviceTest {
         ClusterTasks.NONE,
         RecordLosses.NONE,
         0,
-        late);
+        late,
+        Map.of());
   }
 
   private static ClusterView withDisks(BrokerDisks disks) {
@@ -230,7 +233,8 @@ class ClusterAdviceTest {
         ClusterTasks.NONE,
         RecordLosses.NONE,
         0,
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   @Test
@@ -335,8 +339,8 @@ class ClusterAdviceTest {
         .containsExactly(
             "Start node 2 again, or see its log output if it runs. A node that lost its disk starts"
                 + " with an empty directory; for one that will not return, run 'barnabas cluster"
-                + " remove-broker NODE'. For that, each of its partitions needs a leader and a"
-                + " spare broker.");
+                + " remove-broker NODE'. "
+                + ClusterAdvice.REMOVAL_NEEDS);
     assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 2, 3), topic("t", 2), members)))
         .hasSize(2)
         .first()

@@ -78,7 +78,8 @@ class StopCheckTest {
         ClusterTasks.NONE,
         RecordLosses.NONE,
         0,
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   private static ClusterView three(List<Node> replicas, List<Node> isr, Member.State third) {

@@ -17,7 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 /** The addresses of the cluster, as the user gave them. */
 record Addresses(List<String> all) {
   /** Long enough to send a lost first packet again. */
-  private static final int CONNECT_LIMIT_MS = 1_200;
+  static final int CONNECT_LIMIT_MS = 1_200;
 
   Addresses {
     all = List.copyOf(all);

@@ -10,6 +10,7 @@ import io.barnabas.cli.text.Output;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,8 +143,20 @@ public final class ClientFactory {
   /** Finds a node that takes connections, and returns a client that asks only this node. */
   public NodeProbe askedNode() {
     Deadline deadline = Deadline.ofThisProcess();
-    Addresses.Found found = awaitBroker();
-    return new NodeProbe(found.address(), found.port().orElseThrow(), unchecked(), deadline);
+    List<String> left = new ArrayList<>(addresses().all());
+    while (true) {
+      Addresses.Found found = new Addresses(left).awaitBroker(file().protocol().endsWith("SSL"));
+      NodeProbe probe =
+          new NodeProbe(found.address(), found.port().orElseThrow(), unchecked(), deadline);
+      // With TLS or SASL, only a handshake shows whether a node is usable.
+      if (left.size() == 1
+          || file().protocol().equals("PLAINTEXT")
+          || probe.connects(Addresses.CONNECT_LIMIT_MS)) {
+        return probe;
+      }
+      probe.close();
+      left.remove(found.index());
+    }
   }
 
   /** A broker at one of the addresses, under an id that no real node has. */

@@ -26,7 +26,8 @@ import picocli.CommandLine.Command;
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
       "The exit code is 0 if all brokers and voters are up and none hangs, no disk is full,"
           + " failed or hung, tiered storage and the background tasks work, no partition is"
-          + " offline or under-replicated, and no loss of records waits to be accepted;"
+          + " offline or under-replicated, no certificate has expired,"
+          + " and no loss of records waits to be accepted;"
           + " 3 if not; 1 if no node responds."
     })
 final class ClusterStatus extends ClientCommand {
@@ -91,6 +92,7 @@ final class ClusterStatus extends ClientCommand {
     view.tasks().backupSentence().ifPresent(out::line);
     view.tasks().takeoverSentence().ifPresent(out::line);
     view.tasks().failing().forEach(it -> out.line(it.what() + " " + it.why().orElseThrow()));
+    view.tasks().certificates().forEach(it -> out.line(it.what()));
     out.line(controller(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
     out.line(nodes(view));
@@ -172,7 +174,8 @@ final class ClusterStatus extends ClientCommand {
               ? "maintenance"
               : "ok";
       case FENCED -> "fenced";
-      case SILENT -> "no response";
+      case SILENT ->
+          view.failedHandshakes().containsKey(member.id()) ? "handshake fails" : "no response";
     };
   }
 }

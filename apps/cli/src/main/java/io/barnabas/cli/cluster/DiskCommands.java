@@ -3,7 +3,9 @@ package io.barnabas.cli.cluster;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.balance.DiskMove;
 import io.barnabas.admin.balance.ReplicaMove;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.cluster.LogDirView;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,11 +40,21 @@ final class DiskCommands {
     @Option(names = "--topics", description = "Show each topic in each directory, largest first.")
     private boolean byTopic;
 
+    private boolean isComplete;
+
     @Override
     protected void run(Admin admin, Reports reports, Output out) {
-      List<LogDirView> views = LogDirView.list(admin);
-      Map<Integer, NodeReport> nodes =
-          reports.ask(views.stream().map(LogDirView::node).toList(), new NodeQuery()).byNode();
+      List<Integer> brokers =
+          new ArrayList<>(
+              reports.brokers().stream().filter(it -> !it.isFenced()).map(Node::id).toList());
+      Responses<NodeReport> responses = reports.ask(brokers, new NodeQuery());
+      List<MissingNode> silent =
+          responses.missing().stream().filter(MissingNode::isSilent).toList();
+      silent.forEach(it -> out.warn(it.message()));
+      brokers.removeAll(silent.stream().map(MissingNode::node).toList());
+      isComplete = silent.isEmpty();
+      List<LogDirView> views = LogDirView.list(admin, brokers);
+      Map<Integer, NodeReport> nodes = responses.byNode();
       List<Row> rows = views.stream().map(view -> new Row(view, strays(view, nodes))).toList();
       out.show(
           rows,
@@ -49,6 +62,11 @@ final class DiskCommands {
             out.line(byTopic ? topics(views) : directories(views));
             rows.forEach(row -> row.strays().ifPresent(it -> out.line(line(row.view(), it))));
           });
+    }
+
+    @Override
+    protected int exitCode() {
+      return isComplete ? 0 : 1;
     }
 
     private static Optional<DiskReport.Strays> strays(

@@ -52,7 +52,7 @@ final class MembershipCommands {
     protected void run(ClientFactory cluster, Output out) {
       try (NodeProbe node = cluster.askedNode()) {
         StopCheck.Harm harm = isOnlyAvoidable ? StopCheck.Harm.AVOIDABLE : StopCheck.Harm.ANY;
-        StopCheck.Readiness readiness = StopCheck.read(node, cluster::admin, id, harm);
+        StopCheck.Readiness readiness = StopCheck.read(node, id, harm);
         isReady = readiness.isReady();
         out.show(
             readiness,
@@ -124,7 +124,20 @@ final class MembershipCommands {
           new MoveExecutor(
               admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
       BrokerDrain drain = BrokerDrain.run(executor, brokers.registered(admin));
-      out.show(drain, Amounts.countIs(drain.nodes().size(), "broker") + " drained.");
+      out.show(
+          drain,
+          () -> {
+            out.line(Amounts.countIs(drain.nodes().size(), "broker") + " drained.");
+            if (!drain.nodes().isEmpty()) {
+              out.line(
+                  "A drained broker stays cordoned. To take it out of the cluster, run '%s'."
+                      .formatted(
+                          ShellCommand.of("cluster remove-broker", drain.nodes().toArray())));
+              out.line(
+                  "To use it again, run 'barnabas cluster config unset cordoned.log.dirs --node"
+                      + " NODE'.");
+            }
+          });
     }
   }
 
@@ -170,8 +183,8 @@ final class MembershipCommands {
   @Command(
       name = "remove-broker",
       description = {
-        "Remove a broker permanently: copy its replicas to other brokers, remove it from the voters"
-            + " if it is a controller, wait until it is stopped, and unregister it.",
+        "Remove a broker permanently: cordon it, copy its replicas to other brokers, remove it from"
+            + " the voters if it is a controller, wait until it is stopped, and unregister it.",
         "The command can be repeated if it was interrupted."
       })
   static final class RemoveBroker extends ClientCommand.WithReports {

@@ -63,8 +63,8 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--schema-registry",
       description =
-          "Turn on the schema registry, on the ports from 8081 on if these are free and --port is"
-              + " not given.")
+          "Turn on the schema registry, on the ports from 8081 on if these are free. With --port,"
+              + " its ports follow the console's.")
   private boolean hasSchemaRegistry;
 
   /** Refuses a wrong number while arguments are read, before the launcher prepares anything. */

@@ -139,8 +139,11 @@ final class DevLayout {
    */
   static List<DevMember> addSchemaRegistry(
       Path directory, List<DevMember> members, boolean prefersUsualPorts) throws IOException {
-    List<Integer> ports = following(members.size(), USUAL_REGISTRY_PORT);
-    if (!prefersUsualPorts || !areFree(ports)) {
+    int console = consolePort(members);
+    List<Integer> ports =
+        following(members.size(), prefersUsualPorts ? USUAL_REGISTRY_PORT : console + 1);
+    boolean isChosen = prefersUsualPorts || (console != ANY_PORT && ports.getLast() <= MAX_PORT);
+    if (!isChosen || !areFree(ports)) {
       ports = freeBeside(members);
     }
     for (DevMember member : members) {

@@ -126,7 +126,7 @@ public final class PodCommand extends CommandGroup {
 
     private StopCheck.Readiness readiness(ClientFactory cluster) {
       try (NodeProbe node = cluster.askedNode()) {
-        return StopCheck.read(node, cluster::admin, id, StopCheck.Harm.AVOIDABLE);
+        return StopCheck.read(node, id, StopCheck.Harm.AVOIDABLE);
       }
     }
   }

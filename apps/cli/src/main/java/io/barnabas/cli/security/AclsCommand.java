@@ -3,6 +3,7 @@ package io.barnabas.cli.security;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.security.Acl;
 import io.barnabas.admin.security.AclPreset;
+import io.barnabas.admin.security.AclRules;
 import io.barnabas.admin.security.Acls;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
@@ -37,6 +38,14 @@ import picocli.CommandLine.Parameters;
       AclsCommand.Check.class
     })
 public final class AclsCommand extends CommandGroup {
+  private static final String NOT_ENFORCED =
+      "The cluster does not enforce its ACLs yet: authorizer.class.name is not set.";
+
+  private static void warnIfNotEnforced(Admin admin, Output out) {
+    if (AclRules.readIfAllowed(admin).filter(rules -> !rules.isEnforced()).isPresent()) {
+      out.warn(NOT_ENFORCED);
+    }
+  }
 
   private static void print(List<Acl> acls, String ifNone, Output out) {
     Table table = new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "HOST");
@@ -59,6 +68,7 @@ public final class AclsCommand extends CommandGroup {
       Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
         print(Acls.list(admin, resources, principal), "There are no such ACLs.", out);
+        warnIfNotEnforced(admin, out);
       }
     }
   }
@@ -109,6 +119,7 @@ public final class AclsCommand extends CommandGroup {
               .toList();
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
         print(Acls.create(admin, rules), "", out);
+        warnIfNotEnforced(admin, out);
       }
     }
   }
@@ -154,6 +165,7 @@ public final class AclsCommand extends CommandGroup {
           AclPreset.of(program).rules(Acl.principalOf(user), host, Optional.ofNullable(name));
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
         print(Acls.create(admin, rules), "", out);
+        warnIfNotEnforced(admin, out);
       }
     }
   }
@@ -232,7 +244,7 @@ public final class AclsCommand extends CommandGroup {
                     Acl.text(pattern),
                     reason(decision)));
         if (!decision.isEnforced() && !out.isJson()) {
-          out.line("The cluster does not enforce its ACLs yet: authorizer.class.name is not set.");
+          out.line(NOT_ENFORCED);
         }
       }
     }

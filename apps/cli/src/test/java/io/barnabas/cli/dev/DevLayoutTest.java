@@ -121,4 +121,15 @@ class DevLayoutTest {
         .isInstanceOf(InvalidArgumentException.class)
         .hasMessage("The option --port must leave 9 ports below 65536.");
   }
+
+  @Test
+  void thePortsOfTheRegistryFollowTheGivenPort(@TempDir Path place) throws Exception {
+    // Below the range from which the system gives out ports, so that no other test takes them.
+    List<DevMember> members = DevLayout.open(place, OptionalInt.of(2), OptionalInt.of(25_310));
+
+    List<DevMember> changed = DevLayout.addSchemaRegistry(place, members, false);
+
+    assertThat(Files.readString(changed.getFirst().settings())).contains("127.0.0.1:25317");
+    assertThat(Files.readString(changed.getLast().settings())).contains("127.0.0.1:25318");
+  }
 }

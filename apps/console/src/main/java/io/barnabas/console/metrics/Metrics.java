@@ -16,6 +16,7 @@ import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Counters;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.CertificateExpiry;
 import io.barnabas.world.tasks.TaskStatus.Outcomes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ public final class Metrics {
     MetricText text = new MetricText(target);
     node(text);
     tasks(text);
+    certificates(text);
     new ProcessMetrics(files, world.heap()).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
@@ -287,6 +289,16 @@ public final class Metrics {
       if (each.successAgeMs().isPresent()) {
         text.sample(ofTask(each), each.successAgeMs().getAsLong() / 1e3);
       }
+    }
+  }
+
+  private void certificates(MetricText text) throws IOException {
+    text.begin(
+        "barnabas_certificate_expiry_timestamp_seconds",
+        MetricType.GAUGE,
+        "When the first certificate in a listener's chain expires, in seconds since 1970.");
+    for (CertificateExpiry each : world.tasks().certificates()) {
+      text.sample(Labels.of("listener", each.listener()), each.expiresMs() / 1_000);
     }
   }
 

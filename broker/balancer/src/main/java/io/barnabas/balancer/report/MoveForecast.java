@@ -74,7 +74,7 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
         new Reason(
             "SETTLING",
             OptionalInt.empty(),
-            "the cluster has not been still for balancer.settle.ms");
+            "the cluster has changed too recently (balancer.settle.ms)");
     return stillAtMs.getAsLong() <= nowMs
         ? Optional.empty()
         : work(now)

@@ -8,12 +8,12 @@ import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.tasks.TaskBoard;
-import io.barnabas.world.tasks.TaskStatus;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -72,11 +72,11 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     if (!status.conflicting().isEmpty()) {
       TaggedField.CONFLICTING_NODES.putInts(response, status.conflicting());
     }
-    if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
+    TasksReport own = TaskReports.of(tasks, /* keepsKafkaFiles= */ false, call.access());
+    if (own.tasks().stream().anyMatch(TasksReport.Task::isFailing)
+        || !own.dueCertificates().isEmpty()) {
       // A node that is only a controller serves no queries.
-      TaggedField.CONTROLLER_TASKS.put(
-          response,
-          Json.bytesOf(TaskReports.of(tasks, /* keepsKafkaFiles= */ false, call.access())));
+      TaggedField.CONTROLLER_TASKS.put(response, Json.bytesOf(own));
     }
     call.respond(response);
   }

@@ -222,6 +222,11 @@ public final class ControllerPort implements AutoCloseable {
     certificates.ifPresent(each -> each.renew(world.tasks()));
   }
 
+  /** Publishes when the listener's certificates expire. The quorum's are in the same files. */
+  public void checkCertificates() {
+    tls.ifPresent(TlsNetwork::checkExpiry);
+  }
+
   /** Must follow the quorum's end. */
   @Override
   public void close() {

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /**
  * Reloads the files with keys and certificates when they change, so that new ones need no restart.
+ * It also checks when they expire.
  */
 public final class CertificateReloader implements AutoCloseable {
   private static final long PAUSE_NANOS = 30_000_000_000L;
@@ -24,6 +25,8 @@ public final class CertificateReloader implements AutoCloseable {
     networks = all.withTls();
     port = all.port();
     signal = new Signal(world);
+    networks.forEach(TlsNetwork::checkExpiry);
+    port.ifPresent(ControllerPort::checkCertificates);
     if (!networks.isEmpty() || SecuritySettings.of(settings).controller().tls().isPresent()) {
       world.threads().startPlatform("barnabas-certificates", this::run);
     }
@@ -34,6 +37,7 @@ public final class CertificateReloader implements AutoCloseable {
     networks = List.of(network);
     port = Optional.empty();
     signal = new Signal(world);
+    network.checkExpiry();
     world.threads().startPlatform("barnabas-certificates", this::run);
   }
 

@@ -4,6 +4,7 @@ import io.barnabas.world.Connection;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateExpiredException;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -46,7 +47,7 @@ final class Handshake {
     } catch (SSLException e) {
       sayWhy();
       if (all.end(stream)) {
-        throw new TlsException("no TLS with it: " + e.getMessage(), e, reader.beganWithZero());
+        throw new TlsException("no TLS with it: " + reason(e), e, reader.beganWithZero());
       }
     } catch (IOException e) {
       // Otherwise the time limit closed the connection, which is reported below.
@@ -62,6 +63,16 @@ final class Handshake {
           "no TLS with it: its part of the handshake did not come in time, or too many others began"
               + " one");
     }
+  }
+
+  /** For an expired certificate, the JDK's own message says only that a validity check failed. */
+  private static String reason(SSLException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
+        return "its certificate has expired (%s)".formatted(cause.getMessage());
+      }
+    }
+    return String.valueOf(failure.getMessage());
   }
 
   private void toTheEnd() throws IOException {

@@ -35,6 +35,7 @@ public final class TlsNetwork implements Network {
   private final Handshakes opening;
   private final Handshakes accepting;
   private final TlsFiles files;
+  private final ExpiryCheck expiry;
 
   /** The reason of the last failure by address, so that a repeated one is logged once. */
   private final Map<String, String> failures = new ConcurrentHashMap<>();
@@ -46,6 +47,7 @@ public final class TlsNetwork implements Network {
     this.world = world;
     this.engines = engines;
     files = new TlsFiles(engines);
+    expiry = new ExpiryCheck(world);
     opening = new Handshakes(world, MAX_HANDSHAKES);
     accepting = new Handshakes(world, MAX_HANDSHAKES);
   }
@@ -56,6 +58,12 @@ public final class TlsNetwork implements Network {
    */
   public void renew() {
     files.renew(world.tasks(), renewed -> engines = renewed);
+    checkExpiry();
+  }
+
+  /** Publishes when the certificates in use expire. For the thread that calls {@link #renew}. */
+  public void checkExpiry() {
+    expiry.run(engines);
   }
 
   /** The keys and certificates for new connections. */

@@ -11,6 +11,8 @@ import java.util.Set;
  * @param version of Barnabas; empty from an older release, or if the node runs unpackaged classes
  * @param busiest the topics with the most bytes in and out here
  * @param heap the shares that borrow; empty from a node of an earlier release
+ * @param overriddenSettings empty from a node of an earlier release, and without DescribeConfigs on
+ *     the cluster
  */
 public record NodeReport(
     long timeMs,
@@ -20,7 +22,16 @@ public record NodeReport(
     Rates rates,
     List<TopicRates> busiest,
     List<DiskReport> disks,
-    List<HeapUse> heap) {
+    List<HeapUse> heap,
+    List<OverriddenSetting> overriddenSettings) {
+  /**
+   * A setting for which the cluster metadata has another value than the node was started with.
+   *
+   * @param isOfAllNodes whether the metadata's value is for all nodes, and not only for this one
+   */
+  public record OverriddenSetting(
+      String name, String value, String atStart, boolean isOfAllNodes) {}
+
   /**
    * The cluster, as this node knows it.
    *

@@ -7,8 +7,18 @@ import java.util.OptionalLong;
  * The background tasks that have run on a node.
  *
  * @param keepsKafkaFiles whether an unfinished takeover keeps retention from freeing old space
+ * @param dueCertificates empty from a node of an earlier release
  */
-public record TasksReport(List<Task> tasks, boolean keepsKafkaFiles) {
+public record TasksReport(
+    List<Task> tasks, boolean keepsKafkaFiles, List<DueCertificate> dueCertificates) {
+  /**
+   * A certificate that has expired or soon will, by the node's clock.
+   *
+   * @param subject empty if it has none
+   */
+  public record DueCertificate(
+      String listener, String subject, long expiresMs, boolean isExpired) {}
+
   /**
    * One task. It brings its own sentences, so that commands of an earlier release can show it.
    *

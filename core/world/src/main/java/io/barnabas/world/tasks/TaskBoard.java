@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 public final class TaskBoard {
   private final LongSupplier nanoTime;
   private final Map<BackgroundTask, TaskStatus> statuses = new ConcurrentHashMap<>();
+  private final Map<String, CertificateExpiry> certificates = new ConcurrentHashMap<>();
 
   public TaskBoard(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -25,6 +26,18 @@ public final class TaskBoard {
     return statuses.values().stream()
         .map(TaskStatus::outcomes)
         .sorted(Comparator.comparing(TaskStatus.Outcomes::task))
+        .toList();
+  }
+
+  /** Replaces what the last check of the listener's certificates found. */
+  public void note(CertificateExpiry expiry) {
+    certificates.put(expiry.listener(), expiry);
+  }
+
+  /** One entry for each listener with TLS, by its name. */
+  public List<CertificateExpiry> certificates() {
+    return certificates.values().stream()
+        .sorted(Comparator.comparing(CertificateExpiry::listener))
         .toList();
   }
 }

@@ -46,6 +46,7 @@ import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.SetAsideQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
@@ -142,6 +143,7 @@ public final class ClusterExplainer {
         .forEach(out::finding);
     List<Finding> notes = new ArrayList<>();
     health.balancer().map(BalancerFindings::ofCluster).ifPresent(notes::addAll);
+    notes.addAll(SettingFindings.of(nodes.byNode()));
     nodes
         .byNode()
         .forEach((id, report) ->
@@ -263,7 +265,7 @@ public final class ClusterExplainer {
         && problems.stream().allMatch(it -> it.is(ClusterCause.NO_ACTIVE_CONTROLLER))) {
       out.finding(
           member.state() == Member.State.FENCED
-              ? brokers.fenced(id)
+              ? brokers.fenced(id, view.hasSpareBrokersFor(id))
               : Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
                   .step(ClusterAdvice.toStart(List.of(id))));
     }
@@ -272,6 +274,7 @@ public final class ClusterExplainer {
         .ifPresent(it -> out.findings(BalancerFindings.ofNode(it, id)));
     Optional<NodeReport> report = Optional.ofNullable(nodes.byNode().get(id));
     report.ifPresent(it -> addUsage(id, it));
+    report.ifPresent(it -> out.findings(SettingFindings.of(Map.of(id, it))));
     out.fact(
         "The node is a %s%s."
             .formatted(

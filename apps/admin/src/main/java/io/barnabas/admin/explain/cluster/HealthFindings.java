@@ -58,7 +58,9 @@ record HealthFindings(
   }
 
   private static boolean isEffect(Finding effect, Finding cause) {
-    boolean isSilence = cause.is(ClusterCause.NODE_SILENT) && effect.is(TopicCause.LEADER_SILENT);
+    boolean isSilence =
+        (cause.is(ClusterCause.NODE_SILENT) || cause.is(ClusterCause.NODE_HANDSHAKE_FAILS))
+            && effect.is(TopicCause.LEADER_SILENT);
     return effect.node().equals(cause.node())
         && (isSilence
             || cause.is(ClusterCause.METADATA_CONFLICT)
@@ -83,7 +85,7 @@ record HealthFindings(
 
   private Finding fenced(int node) {
     return brokers
-        .fenced(node)
+        .fenced(node, view.hasSpareBrokersFor(node))
         .at(OptionalInt.of(node))
         .details(view.balancer().flatMap(it -> BalancerText.healing(it, node)).stream().toList());
   }
@@ -137,6 +139,7 @@ record HealthFindings(
     List<Severity> severities =
         found.stream()
             .filter(finding -> !finding.is(ClusterCause.NODE_SILENT))
+            .filter(finding -> !view.tasks().certificates().contains(finding))
             .map(Finding::severity)
             .toList();
     long offline = view.withoutLeader();

@@ -63,7 +63,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             notCopied(),
             failingSteps(),
             source().or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
-            nearRetention(TopicConfigs.read(admin, lagging)),
+            nearRetention(TopicConfigs.read(admin, reports.reachesAll() ? lagging : List.of())),
             skippedRecords(),
             paused(),
             promoting())

@@ -6,8 +6,10 @@ import io.barnabas.admin.cluster.ClusterAdvice;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.metadata.Cause;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.events.EventsQuery;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 
 /**
@@ -26,6 +30,16 @@ import org.apache.kafka.common.Node;
 public record BrokerStates(List<Node> brokers, List<Event> events) {
   private static final Set<EventKind> LIFECYCLE =
       Set.of(EventKind.BROKER_REGISTERED, EventKind.BROKER_UNFENCED, EventKind.BROKER_FENCED);
+
+  /** The causes of a fencing after which the process is probably not running. */
+  private static final Set<String> DOWN =
+      Stream.of(
+              Cause.Type.CONNECTION_LOST,
+              Cause.Type.CONNECTION_REFUSED,
+              Cause.Type.SESSION_TIMEOUT,
+              Cause.Type.CONTROLLED_SHUTDOWN)
+          .map(Cause.Type::name)
+          .collect(Collectors.toUnmodifiableSet());
 
   public static BrokerStates read(Reports reports) {
     Set<EventKind> kinds = EnumSet.of(EventKind.DISK_IMPAIRED, EventKind.DISK_RECOVERED);
@@ -60,23 +74,33 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
     return fencing(node)
         .map(event ->
             event.kind() == EventKind.BROKER_FENCED
-                ? "Node %s is fenced, because %s."
+                ? (DOWN.contains(event.cause())
+                        ? "Node %s is down or unreachable. It is fenced, because %s."
+                        : "Node %s is fenced, because %s.")
                     .formatted(node, event.reason().replaceFirst("^broker " + node + " ", "it "))
                 : "Node %s is fenced: it has started, but has not become ready since."
                     .formatted(node))
         .orElse("Node %s is fenced.".formatted(node));
   }
 
-  /** The finding about a fenced broker itself. */
-  public Finding fenced(int node) {
-    Finding finding =
-        Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
-            .step(ClusterAdvice.toStart(List.of(node)))
-            .step(
+  /**
+   * The finding about a fenced broker itself.
+   *
+   * @param isRemovable whether other brokers could take its replicas
+   */
+  public Finding fenced(int node, boolean isRemovable) {
+    Step ifLost =
+        isRemovable
+            ? Step.of(
                 "If it has lost its disk, start it with an empty directory. If it will not return,"
                     + " remove it. "
                     + ClusterAdvice.REMOVAL_NEEDS,
-                ShellCommand.of("cluster remove-broker", node));
+                ShellCommand.of("cluster remove-broker", node))
+            : Step.of(ClusterAdvice.REPLACEMENT);
+    Finding finding =
+        Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
+            .step(ClusterAdvice.toStart(List.of(node)))
+            .steps(List.of(ifLost));
     return fencing(node).map(event -> finding.since(event.timeMs())).orElse(finding);
   }
 

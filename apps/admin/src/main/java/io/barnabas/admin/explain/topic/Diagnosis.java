@@ -144,13 +144,16 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
           Step.of("See all reassignments.", ShellCommand.of("cluster moves")));
     }
     if (replica.isThrottled()) {
+      ShellCommand unset =
+          ShellCommand.of("cluster config unset", "follower.replication.throttled.rate");
       return new Diagnosis(
           TopicCause.FOLLOWER_THROTTLED,
           behind + ", and its replication is throttled.",
-          Step.of(
-              "If no reassignment needs the throttle, remove it.",
-              ShellCommand.of("cluster config unset", "follower.replication.throttled.rate")
-                  .option("--node", node)));
+          List.of(
+              Step.of(
+                  "If no reassignment needs the throttle, remove it.",
+                  unset.option("--node", node)),
+              Step.of("The throttle may also be set for all nodes. Remove it there too.", unset)));
     }
     if (replica.sinceFetchMs().isPresent() && replica.lag().orElse(0L) > 0) {
       return new Diagnosis(

@@ -1,5 +1,7 @@
 package io.barnabas.admin.explain.topic;
 
+import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
+
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
@@ -157,8 +159,12 @@ public final class ReplicaFindings {
     Case first = cases.getFirst();
     Key key = first.key();
     PartitionNames names = new PartitionNames(cases.stream().map(Case::id).toList());
+    boolean stopsCommits =
+        severity(key.symptom()) == Severity.ERROR
+            && cases.stream().anyMatch(it -> it.id().topic().equals(GROUP_METADATA_TOPIC_NAME));
+    String commits = stopsCommits ? " Consumer groups cannot commit their offsets there." : "";
     Finding finding =
-        Finding.of(key.cause(), what(key, names))
+        Finding.of(key.cause(), what(key, names) + commits)
             .as(severity(key.symptom()))
             .since(
                 cases.stream()

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
@@ -153,6 +154,18 @@ record RetentionFindings(
     if (timestampMs - nowMs <= CLOCK_SKEW_MS) {
       return Optional.empty();
     }
+    boolean isActive = log.oldest().baseOffset() == log.active().baseOffset();
+    Step trim =
+        isActive
+            ? Step.of(
+                "A trim cannot delete that segment while it is the active one. Ask again once it"
+                    + " has rolled, at %s (segment.bytes)."
+                        .formatted(Amounts.bytes(log.settings().segmentBytes())))
+            : Step.of(
+                "See what deleting the present records would remove. Use an offset to keep the"
+                    + " newer ones.",
+                ShellCommand.of("topics trim", topic + ":" + log.partition())
+                    .option("--before", "end"));
     return Optional.of(
         Finding.of(
                 TopicCause.RETENTION_FUTURE_TIMESTAMP,
@@ -165,11 +178,7 @@ record RetentionFindings(
             .step(
                 "Correct the producer's timestamps, or let the leader set them.",
                 set("message.timestamp.type=LogAppendTime"))
-            .step(
-                "See what deleting the present records would remove. Use an offset to keep the"
-                    + " newer ones.",
-                ShellCommand.of("topics trim", topic + ":" + log.partition())
-                    .option("--before", "end")));
+            .steps(List.of(trim)));
   }
 
   private Finding wholeSegment(Finding finding, PartitionRetention log) {

@@ -244,7 +244,10 @@ public final class TopicExplainer {
             .toList();
     return partitions.isEmpty()
         ? List.of()
-        : TieringFindings.of(partitions, TopicConfigs.read(admin, List.of(topic)), nowMs);
+        : TieringFindings.of(
+            partitions,
+            TopicConfigs.read(admin, reports.reachesAll() ? List.of(topic) : List.of()),
+            nowMs);
   }
 
   private RetentionFindings retention(Explanation.Builder out, BrokerStates brokers) {

@@ -79,7 +79,8 @@ class HealthFindingsTest {
             ClusterTasks.NONE,
             RecordLosses.NONE,
             0,
-            List.of());
+            List.of(),
+            Map.of());
     return new HealthFindings(view, new BrokerStates(List.of(), List.of()), reports, replicas)
         .all();
   }
@@ -141,7 +142,15 @@ class HealthFindingsTest {
     DiskReport disk = UsageFindingsTest.disk(90, Duration.ZERO, Duration.ZERO);
     NodeReport report =
         new NodeReport(
-            0, 0, Optional.empty(), cluster, Rates.NONE, List.of(), List.of(disk), List.of());
+            0,
+            0,
+            Optional.empty(),
+            cluster,
+            Rates.NONE,
+            List.of(),
+            List.of(disk),
+            List.of(),
+            List.of());
     Member full =
         member(1, Member.State.OK, Optional.of(new BrokerDisks(0, List.of(), List.of("/data"))));
 
@@ -175,7 +184,15 @@ class HealthFindingsTest {
             Optional.empty());
     NodeReport report =
         new NodeReport(
-            0, 0, Optional.empty(), cluster, Rates.NONE, List.of(), List.of(disk), List.of());
+            0,
+            0,
+            Optional.empty(),
+            cluster,
+            Rates.NONE,
+            List.of(),
+            List.of(disk),
+            List.of(),
+            List.of());
 
     assertThat(findings(OptionalInt.of(1), List.of(), Map.of(1, report)))
         .extracting(Finding::what)

@@ -72,12 +72,12 @@ class ReplicaFindingsTest {
 
   @Test
   void theAdviceToRemoveABrokerSaysWhatThatNeeds() {
-    assertThat(BROKERS.fenced(3).steps().getLast().text())
-        .contains("empty directory", "a leader and a spare broker");
+    assertThat(BROKERS.fenced(3, true).steps().getLast().text())
+        .contains("empty directory", "has a leader, and a running broker");
     PartitionView onUnregistered =
         partition(0, "'leader':1,'isr':[1]", LEADER + ",{'node':4,'source':'NONE'}");
     assertThat(findings(List.of(), onUnregistered).getFirst().steps().getFirst().text())
-        .contains("a leader and a spare broker");
+        .contains("has a leader, and a running broker");
   }
 
   @Test
