@@ -43,7 +43,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
             .limit(SetAsideReport.MAX_FOLDERS)
             .map(each -> folder(each, showsFiles))
             .toList(),
-        Optional.of(losses(UnacceptedLoss.among(selected, image), showsFiles)));
+        Optional.of(losses(UnacceptedLoss.findIn(selected, image), showsFiles)));
   }
 
   /** Lists the newest of some losses. */

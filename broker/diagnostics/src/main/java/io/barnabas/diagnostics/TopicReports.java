@@ -248,7 +248,7 @@ record TopicReports(
         view.logEndOffset(),
         replica.log().sizeBytes(),
         storage.stateOf(directory),
-        replica.fetching().applies(),
+        replica.followerThrottle().applies(),
         replica.replication().fetchError().map(reason),
         followers.stream().map(TopicReports::follower).toList());
   }
@@ -263,7 +263,7 @@ record TopicReports(
             ? OptionalLong.empty()
             : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(position.sinceFetchNanos())),
         TimeUnit.NANOSECONDS.toMillis(position.sinceCaughtUpNanos()),
-        position.refuses());
+        position.isStuck());
   }
 
   RetentionReport retention(RetentionQuery query, Call call) {

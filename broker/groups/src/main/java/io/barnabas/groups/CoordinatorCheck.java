@@ -134,7 +134,7 @@ final class CoordinatorCheck {
   /** The partitions that a broker does not confirm: all of them if it does not respond. */
   private CompletableFuture<Set<TopicIdPartition>> doubtsOf(
       int broker, Map<TopicIdPartition, Integer> epochs) {
-    return inTime(replicas.withoutNewerEpoch(broker, epochs))
+    return inTime(replicas.partitionsWithoutNewerEpoch(broker, epochs))
         .thenApply(confirmed -> {
           Set<TopicIdPartition> doubted = new HashSet<>(epochs.keySet());
           confirmed.ifPresent(doubted::removeAll);

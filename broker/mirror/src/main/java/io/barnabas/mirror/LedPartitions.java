@@ -68,7 +68,9 @@ final class LedPartitions implements AutoCloseable {
   private MirrorPartition describe(Replica replica, int leaderEpoch, boolean withSealedEnd) {
     TopicIdPartition id = replica.id();
     Optional<Long> sealedEnd =
-        withSealedEnd ? replica.mirror().sealedEnd().stream().boxed().findAny() : Optional.empty();
+        withSealedEnd
+            ? replica.mirror().sealedEndOffset().stream().boxed().findAny()
+            : Optional.empty();
     long highWatermark = replica.highWatermark();
     long lastStableOffset = replica.lastStableOffset();
     LogView log = replica.view();

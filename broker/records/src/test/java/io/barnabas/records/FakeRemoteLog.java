@@ -68,7 +68,7 @@ final class FakeRemoteLog implements RemoteLog, RemoteReader {
           id, new TieredRange(range(id).startOffset(), upload.endOffset(), upload.lastEpoch()));
       ends.put(id, new TieredEnd(upload.endOffset(), upload.producers()));
     }
-    replica.tiering().take(replica.leaderEpoch(), range(id));
+    replica.tiering().applyRange(replica.leaderEpoch(), range(id));
   }
 
   @Override
@@ -77,12 +77,12 @@ final class FakeRemoteLog implements RemoteLog, RemoteReader {
   }
 
   @Override
-  public void elected(TopicIdPartition id) {
+  public void requestTieredRange(TopicIdPartition id) {
     elected.add(id);
   }
 
   @Override
-  public CompletableFuture<TieredRange> raiseStart(
+  public CompletableFuture<TieredRange> raiseLogStart(
       TopicIdPartition id, int leaderEpoch, long offset) {
     ranges.put(
         id,
@@ -122,7 +122,7 @@ final class FakeRemoteLog implements RemoteLog, RemoteReader {
   }
 
   @Override
-  public CompletableFuture<Optional<TieredEnd>> end(TopicIdPartition id) {
+  public CompletableFuture<Optional<TieredEnd>> fetchTieredEnd(TopicIdPartition id) {
     return CompletableFuture.completedFuture(Optional.ofNullable(ends.get(id)));
   }
 }

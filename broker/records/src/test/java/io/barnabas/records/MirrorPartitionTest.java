@@ -80,7 +80,7 @@ class MirrorPartitionTest {
   private static void copy(Replica replica, long offset, int epoch, MemoryRecords batch) {
     ByteBuffer bytes = batch.buffer().putLong(0, offset).putInt(BatchFormat.LEADER_EPOCH, epoch);
     AppendTicket ticket = replica.mirror().append(bytes, replica.leaderEpoch());
-    ticket.makeSafe();
+    ticket.startFlushAndReplication();
     CompletableFuture<Errors> replicated = new CompletableFuture<>();
     ticket.whenAcknowledged(replicated::complete);
     assertThat(replicated.join()).isEqualTo(Errors.NONE);
@@ -113,10 +113,10 @@ class MirrorPartitionTest {
   @Test
   void itsStartFollowsTheSourceUntilItIsPromoted() {
     run((node, replica) -> {
-      replica.mirror().startAt(101, COPYING);
+      replica.mirror().skipToOffset(101, COPYING);
       MemoryRecords batch = Wire.batch("deleted", "a", "b");
       copy(replica, 100, 7, batch);
-      replica.mirror().raiseStart(101, COPYING);
+      replica.mirror().raiseLogStart(101, COPYING);
       node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
       assertThat(replica.view().logStartOffset()).isEqualTo(101);
       assertThat(only(node.fetch(Wire.fetch(replica.id().topicId(), at(0, 101)))).records())
@@ -137,7 +137,7 @@ class MirrorPartitionTest {
           1,
           7,
           MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
-      replica.mirror().raiseStart(2, COPYING);
+      replica.mirror().raiseLogStart(2, COPYING);
       assertThat(replica.view().logStartOffset()).isEqualTo(1);
       EndTransactionMarker commit = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
       copy(
@@ -145,7 +145,7 @@ class MirrorPartitionTest {
           2,
           7,
           MemoryRecords.withEndTransactionMarker(Wire.FIRST_TIMESTAMP, 5, (short) 9, commit));
-      replica.mirror().raiseStart(2, COPYING);
+      replica.mirror().raiseLogStart(2, COPYING);
       assertThat(replica.view().logStartOffset()).isEqualTo(2);
     });
   }
@@ -179,11 +179,11 @@ class MirrorPartitionTest {
           7,
           MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
       enter(node, replica, Phase.SEALED, COPYING + 1);
-      assertThat(replica.mirror().sealedEnd()).isEmpty();
+      assertThat(replica.mirror().sealedEndOffset()).isEmpty();
       assertThat(replica.mirror().abortOpenTransactions(COPYING + 1)).hasSize(1);
       assertThat(replica.mirror().abortOpenTransactions(COPYING + 1)).isEmpty();
       node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-      assertThat(replica.mirror().sealedEnd()).hasValue(1);
+      assertThat(replica.mirror().sealedEndOffset()).hasValue(1);
       enter(node, replica, Phase.PROMOTED, COPYING + 2);
       MemoryRecords sameId =
           MemoryRecords.withIdempotentRecords(Compression.NONE, 5, (short) 0, 0, record);

@@ -76,7 +76,7 @@ class TieredPartitionTest {
                 "300"));
     for (int partition = 0; partition < partitions; partition++) {
       Replica replica = node.replicas.require(topic, partition);
-      replica.tiering().take(0, TieredRange.NONE);
+      replica.tiering().applyRange(0, TieredRange.NONE);
       for (int i = 0; i < 7; i++) {
         node.append(topic, partition, Integer.toString(i));
       }
@@ -209,7 +209,7 @@ class TieredPartitionTest {
         (node, topic) -> {
           Replica replica = node.replicas.require(topic, 0);
           lead(node, topic, DataNode.led(1, 1));
-          replica.tiering().take(1, replica.tiering().range());
+          replica.tiering().applyRange(1, replica.tiering().range());
           for (int i = 7; i < 15; i++) {
             node.append(topic, 0, "x");
           }
@@ -251,7 +251,7 @@ class TieredPartitionTest {
           lead(node, topic, DataNode.led(1, 3));
           assertThat(remote.elections()).containsExactly(replica.id());
           assertThat(fetchError(node, topic, 4)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(replica.tiering().take(3, new TieredRange(1, 6, 0))).isTrue();
+          assertThat(replica.tiering().applyRange(3, new TieredRange(1, 6, 0))).isTrue();
           assertThat(offsets(node)).containsExactly(1L, 4L, 5L, 6L, 7L);
         });
   }
@@ -265,9 +265,9 @@ class TieredPartitionTest {
           Replica replica = node.replicas.require(topic, 0);
           lead(node, topic, DataNode.led(1, 2));
           TieredRange range = new TieredRange(0, end, 1);
-          assertThat(replica.tiering().take(2, range)).isFalse();
+          assertThat(replica.tiering().applyRange(2, range)).isFalse();
           assertThat(replica.isLeader()).isFalse();
-          replica.tiering().continueFrom(2, range, Optional.empty());
+          replica.tiering().applyRangeOrRestartLog(2, range, Optional.empty());
           assertThat(offsets(node)).containsExactly(0L, end, end - 1, end, end);
           assertThat(node.append(topic, 0, "next")).isEqualTo(end);
         });

@@ -356,7 +356,7 @@ public final class Node implements AutoCloseable {
    * connections whose requests wait for the disk.
    */
   private void standAside(Health disk) {
-    replicas.standAside(disk.isHung());
+    replicas.setDiskHung(disk.isHung());
     if (disk.isHung()) {
       server.endStuck(new StuckAppends(replicas), "the disk holds its request up");
     } else {

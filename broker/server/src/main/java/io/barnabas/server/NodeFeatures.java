@@ -154,7 +154,8 @@ record NodeFeatures(
   }
 
   private MetadataWriter writer() {
-    return new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
+    return new MetadataWriter(
+        world, controller, () -> replicas.whenReconciled(DiskHealth.HUNG_NANOS));
   }
 
   private Optional<ReplicaEndOffsets> replicaEnds() {

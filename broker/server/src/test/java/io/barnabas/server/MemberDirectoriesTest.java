@@ -85,7 +85,7 @@ class MemberDirectoriesTest {
       Uuid id = Requests.createTopicOn(client, topic, List.of(node.nodeId()));
       // Another node may have responded, before this one has opened the replica.
       Objects.requireNonNull(replicas.get(node.nodeId()))
-          .reconciled(TimeUnit.MINUTES.toNanos(1))
+          .whenReconciled(TimeUnit.MINUTES.toNanos(1))
           .join();
       assertThat(Requests.produce(client, id, 0, -1, -1, List.of(topic)).errorCode()).isZero();
       return id;

@@ -223,7 +223,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isAbandoned() {
       return countdown.isOver();
     }
 

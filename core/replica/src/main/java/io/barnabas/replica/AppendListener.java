@@ -13,7 +13,7 @@ public interface AppendListener extends Consumer<Errors> {
    * Whether the caller no longer needs the outcome, for example because its request has timed out.
    * The replica may then drop this listener. Once true, it stays true.
    */
-  default boolean hasGivenUp() {
+  default boolean isAbandoned() {
     return false;
   }
 }

@@ -28,10 +28,10 @@ public final class AppendTicket {
   /**
    * Starts the flush of the appended records, and wakes the followers' waiting fetches. It does not
    * wait for either. Only appends that were made without starting a flush need this, such as those
-   * of {@link Replica#appendPart}.
+   * of {@link Replica#appendWithoutFlush}.
    */
-  public void makeSafe() {
-    replication.makeSafe();
+  public void startFlushAndReplication() {
+    replication.startFlushAndReplication();
   }
 
   /**

@@ -24,7 +24,7 @@ public final class CompactedEnds {
   private record Report(int leaderEpoch, long offset) {
     static final Report MISSING = new Report(-1, NONE);
 
-    long in(Role role) {
+    long offsetIfInEpochOf(Role role) {
       return leaderEpoch == role.leaderEpoch() ? Math.max(0, offset) : 0;
     }
   }
@@ -32,8 +32,8 @@ public final class CompactedEnds {
   private final PartitionLog log;
   private final int nodeId;
   private final Supplier<Role> role;
-  private final Map<Integer, Report> ofFollowers = new ConcurrentHashMap<>(0);
-  private volatile Report ofLeader = Report.MISSING;
+  private final Map<Integer, Report> followerReports = new ConcurrentHashMap<>(0);
+  private volatile Report leaderReport = Report.MISSING;
 
   CompactedEnds(PartitionLog log, int nodeId, Supplier<Role> role) {
     this.log = log;
@@ -45,16 +45,16 @@ public final class CompactedEnds {
    * Records the offset below which a follower has compacted its log. Call it only if the follower's
    * log does not diverge from this leader's.
    */
-  public void takeFromFollower(int broker, int leaderEpoch, long offset) {
-    ofFollowers.put(broker, new Report(leaderEpoch, offset));
+  public void recordFollowerReport(int broker, int leaderEpoch, long offset) {
+    followerReports.put(broker, new Report(leaderEpoch, offset));
   }
 
   /**
    * Records, on a follower, the offset below which the leader says that all other replicas have
    * compacted their logs.
    */
-  public void takeFromLeader(int leaderEpoch, long offset) {
-    ofLeader = offset == NONE ? Report.MISSING : new Report(leaderEpoch, offset);
+  public void recordLeaderReport(int leaderEpoch, long offset) {
+    leaderReport = offset == NONE ? Report.MISSING : new Report(leaderEpoch, offset);
   }
 
   /**
@@ -62,15 +62,18 @@ public final class CompactedEnds {
    * compacted, whether they are in the ISR or not. A follower knows this only if the broker is its
    * own node, and otherwise returns 0.
    */
-  public long ofOthers(int broker) {
+  public long compactedEndOfOtherReplicas(int broker) {
     Role now = role.get();
     if (!(now instanceof Role.Leader leader)) {
-      return broker == nodeId ? ofLeader.in(now) : 0;
+      return broker == nodeId ? leaderReport.offsetIfInEpochOf(now) : 0;
     }
     long lowest = broker == nodeId ? Long.MAX_VALUE : log.compactedEnd().orElse(0);
     for (int replica : leader.replicas()) {
       if (replica != nodeId && replica != broker) {
-        lowest = Math.min(lowest, ofFollowers.getOrDefault(replica, Report.MISSING).in(now));
+        lowest =
+            Math.min(
+                lowest,
+                followerReports.getOrDefault(replica, Report.MISSING).offsetIfInEpochOf(now));
       }
     }
     return lowest;

@@ -10,9 +10,10 @@ import java.util.OptionalInt;
  * @param atLeastOneBatch whether the first batch is returned even if it exceeds {@code maxBytes}
  * @param currentLeaderEpoch the leader epoch that the reader knows, if it has sent one
  * @param lastFetchedEpoch the leader epoch of the reader's last record, if it has sent one
- * @param upTo the end of the range that the reader may read
+ * @param limit the end of the range that the reader may read
  * @param leaderOnly whether only the leader may respond, and not an in-sync follower
- * @param readerStart the log start offset of a reader that is a follower; -1 for other readers
+ * @param readerLogStartOffset the log start offset of a reader that is a follower; -1 for other
+ *     readers
  */
 public record FetchSpec(
     long fetchOffset,
@@ -20,6 +21,6 @@ public record FetchSpec(
     boolean atLeastOneBatch,
     OptionalInt currentLeaderEpoch,
     OptionalInt lastFetchedEpoch,
-    ReadLimit upTo,
+    ReadLimit limit,
     boolean leaderOnly,
-    long readerStart) {}
+    long readerLogStartOffset) {}

@@ -40,19 +40,19 @@ record FollowerReads(
           ? new UnknownLeaderEpochException(message)
           : new NotLeaderOrFollowerException(message);
     }
-    if (!context.isProven(follower.broker(), follower.brokerEpoch())) {
+    if (!context.isCurrentBrokerEpoch(follower.broker(), follower.brokerEpoch())) {
       throw new NotLeaderOrFollowerException(
           "This is not from broker %s as it is registered here".formatted(follower.broker()));
     }
     try {
       ReplicaRead read = reads.readLocal(leader, spec);
-      boolean held = isHeldBack(leader, follower, read);
-      if (follower.isNew()
+      boolean held = isThrottled(leader, follower, read);
+      if (follower.isFirstRead()
           && spec.currentLeaderEpoch().isPresent()
           && read.divergingEpoch().isEmpty()) {
-        LogBounds bounds = new LogBounds(spec.readerStart(), spec.fetchOffset());
+        LogBounds bounds = new LogBounds(spec.readerLogStartOffset(), spec.fetchOffset());
         boolean sends = !held && read.records().sizeBytes() > 0;
-        if (replication.fetched(follower, bounds, leader.leaderEpoch(), sends) && sends) {
+        if (replication.onFollowerFetch(follower, bounds, leader.leaderEpoch(), sends) && sends) {
           // The follower is fetching the same records again, perhaps because they are corrupt here.
           reads.verify(spec, read);
         }
@@ -64,7 +64,7 @@ record FollowerReads(
       }
       throw e;
     } catch (IOException e) {
-      throw ReplicaErrors.storage(log.id(), e);
+      throw ReplicaErrors.storageFailure(log.id(), e);
     }
   }
 
@@ -78,7 +78,8 @@ record FollowerReads(
    * committed other records at those offsets, it stays the leader: the follower sets its own
    * records aside, and the status reports the loss.
    */
-  void checkAgainst(int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
+  void checkForLossProvedByFollower(
+      int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
     ClusterImage image = context.image().get();
     Optional<TopicImage> topic = image.topicById(log.id().topicId());
     boolean mayGiveWay =
@@ -101,13 +102,13 @@ record FollowerReads(
    * Whether a replication throttle withholds the records of this read from the follower. Followers
    * in the ISR are never throttled, because producers with acks=all wait for them.
    */
-  private boolean isHeldBack(Role.Leader leader, FollowerFetch follower, ReplicaRead read) {
+  private boolean isThrottled(Role.Leader leader, FollowerFetch follower, ReplicaRead read) {
     if (sending.isExceeded() && !leader.isr().contains(follower.broker())) {
       return true;
     }
     Optional<MoveThrottle> move = context.throttles().balancing().of(log.id(), follower.broker());
     return move.isPresent()
         && !leader.isr().contains(follower.broker())
-        && !move.get().admits(read.records().sizeBytes(), prefix.bytesToCopy());
+        && !move.get().tryAcquire(read.records().sizeBytes(), prefix.bytesToCopy());
   }
 }

@@ -10,7 +10,7 @@ import java.util.Collection;
  */
 public final class HungDiskGuard {
   private final Collection<Replica> replicas;
-  private volatile boolean asked;
+  private volatile boolean diskHung;
 
   /**
    * Creates a guard that refuses no clients yet.
@@ -25,12 +25,13 @@ public final class HungDiskGuard {
    * Whether the node's disk is hung, so that its leaders must refuse clients where another replica
    * could lead.
    */
-  boolean isAsked() {
-    return asked;
+  boolean isDiskHung() {
+    return diskHung;
   }
 
-  public boolean isSeen() {
-    return asked && replicas.stream().anyMatch(each -> each.replication().standsAside());
+  public boolean isRefusingClients() {
+    return diskHung
+        && replicas.stream().anyMatch(each -> each.replication().refusesClientsForHungDisk());
   }
 
   /**
@@ -38,10 +39,10 @@ public final class HungDiskGuard {
    * immediately. A replica whose lock is held is skipped until the next call, because the holder
    * may be waiting for the disk.
    */
-  public void ask(boolean aside) {
-    asked = aside;
-    if (aside) {
-      replicas.forEach(each -> each.replication().standAside());
+  public void setDiskHung(boolean isHung) {
+    diskHung = isHung;
+    if (isHung) {
+      replicas.forEach(each -> each.replication().failWaitersIfDiskHung());
     }
   }
 }

@@ -36,9 +36,9 @@ public final class IsrProposer {
   private static final String SHRINKS = "isr-shrinks";
 
   private static final int MAX_BATCH = 5_000;
-  private static final int LOOKS_PER_LAG = 4;
-  private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final int CHECKS_PER_LAG_TIME = 4;
+  private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MIN_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long FAILED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final World world;
@@ -60,9 +60,9 @@ public final class IsrProposer {
    * The replicas whose last proposal was refused or has an unknown outcome. They are checked again
    * after a short pause, instead of at the next regular check.
    */
-  private final Set<ReplicationState> unsettled = new LinkedHashSet<>();
+  private final Set<ReplicationState> toRecheck = new LinkedHashSet<>();
 
-  private long unsettledNanos;
+  private long recheckAtNanos;
 
   public IsrProposer(World world, IsrProposals proposals, LongSupplier brokerEpoch, long lagNanos) {
     this.world = world;
@@ -100,22 +100,25 @@ public final class IsrProposer {
   }
 
   private void run() {
-    long everyNanos = Math.clamp(lagNanos / LOOKS_PER_LAG, LEAST_NANOS, MOST_NANOS);
-    long allNanos = now() + everyNanos;
+    long everyNanos =
+        Math.clamp(
+            lagNanos / CHECKS_PER_LAG_TIME, MIN_CHECK_INTERVAL_NANOS, MAX_CHECK_INTERVAL_NANOS);
+    long nextFullCheckNanos = now() + everyNanos;
     while (true) {
-      long lookNanos = unsettled.isEmpty() ? allNanos : Math.min(allNanos, unsettledNanos);
-      Map<IsrProposal, ReplicationState> batch = next(lookNanos);
+      long nextCheckNanos =
+          toRecheck.isEmpty() ? nextFullCheckNanos : Math.min(nextFullCheckNanos, recheckAtNanos);
+      Map<IsrProposal, ReplicationState> batch = awaitProposals(nextCheckNanos);
       if (batch == null) {
         return;
       }
       if (!batch.isEmpty()) {
         propose(batch);
       }
-      if (now() - allNanos >= 0) {
-        look(watchedNow());
-        allNanos = now() + everyNanos;
-      } else if (now() - lookNanos >= 0) {
-        look(List.copyOf(unsettled));
+      if (now() - nextFullCheckNanos >= 0) {
+        proposeDueIsrChanges(watchedReplicas());
+        nextFullCheckNanos = now() + everyNanos;
+      } else if (now() - nextCheckNanos >= 0) {
+        proposeDueIsrChanges(List.copyOf(toRecheck));
       }
     }
   }
@@ -124,27 +127,27 @@ public final class IsrProposer {
    * Lets each replica propose the ISR change that is due, if any. Replicas with an earlier proposal
    * of unknown outcome are checked again after a short pause.
    */
-  private void look(List<ReplicationState> replicas) {
-    unsettled.clear();
+  private void proposeDueIsrChanges(List<ReplicationState> replicas) {
+    toRecheck.clear();
     for (ReplicationState replica : replicas) {
-      if (replica.proposeShrinking(lagNanos)) {
-        lookSoonAt(replica);
+      if (replica.proposeIsrShrink(lagNanos)) {
+        scheduleRecheck(replica);
       }
     }
   }
 
-  private void lookSoonAt(ReplicationState replica) {
-    if (unsettled.isEmpty()) {
-      unsettledNanos = now() + FAILED_PAUSE_NANOS;
+  private void scheduleRecheck(ReplicationState replica) {
+    if (toRecheck.isEmpty()) {
+      recheckAtNanos = now() + FAILED_PAUSE_NANOS;
     }
-    unsettled.add(replica);
+    toRecheck.add(replica);
   }
 
   private long now() {
     return world.clock().nanoTime();
   }
 
-  private List<ReplicationState> watchedNow() {
+  private List<ReplicationState> watchedReplicas() {
     return monitor.locked(() -> List.copyOf(watched));
   }
 
@@ -152,11 +155,11 @@ public final class IsrProposer {
    * Waits for proposals and removes a batch of them from the queue. Returns an empty map when the
    * given time of the next check has come, and null when the proposer is stopped.
    */
-  private @Nullable Map<IsrProposal, ReplicationState> next(long lookNanos) {
+  private @Nullable Map<IsrProposal, ReplicationState> awaitProposals(long nextCheckNanos) {
     monitor.lock();
     try {
-      while (!stopped && waiting.isEmpty() && now() - lookNanos < 0) {
-        monitor.awaitUntil(lookNanos);
+      while (!stopped && waiting.isEmpty() && now() - nextCheckNanos < 0) {
+        monitor.awaitUntil(nextCheckNanos);
       }
       if (stopped) {
         return null;
@@ -176,30 +179,30 @@ public final class IsrProposer {
 
   private void propose(Map<IsrProposal, ReplicationState> batch) {
     List<IsrProposal> all = List.copyOf(batch.keySet());
-    List<Integer> before = batch.values().stream().map(IsrProposer::inSync).toList();
+    List<Integer> before = batch.values().stream().map(IsrProposer::isrSize).toList();
     List<IsrResponse> responses = await(proposals.propose(brokerEpoch.getAsLong(), all));
     for (int i = 0; i < all.size(); i++) {
       IsrResponse response = i < responses.size() ? responses.get(i) : null;
       ReplicationState replica = batch.get(all.get(i));
       if (replica != null) {
-        replica.responded(all.get(i), response);
+        replica.onIsrResponse(all.get(i), response);
         if (response == null || response.error() != Errors.NONE) {
-          lookSoonAt(replica);
+          scheduleRecheck(replica);
         } else {
-          count(response.isr().size() - before.get(i));
+          countIsrChange(response.isr().size() - before.get(i));
         }
       }
     }
   }
 
   /** Returns the size of the replica's ISR, or 0 if this node does not lead the partition. */
-  private static int inSync(ReplicationState replica) {
+  private static int isrSize(ReplicationState replica) {
     return replica.role() instanceof Role.Leader leader ? leader.isr().size() : 0;
   }
 
-  private void count(int more) {
-    if (more != 0) {
-      world.counters().count(more > 0 ? EXPANSIONS : SHRINKS).increment();
+  private void countIsrChange(int sizeChange) {
+    if (sizeChange != 0) {
+      world.counters().count(sizeChange > 0 ? EXPANSIONS : SHRINKS).increment();
     }
   }
 

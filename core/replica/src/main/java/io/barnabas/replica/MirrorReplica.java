@@ -47,16 +47,16 @@ public final class MirrorReplica {
    * partition accepts batches from neither the source nor producers.
    */
   public boolean isSealed() {
-    return replica.isLeader() && isIn(Phase.SEALED);
+    return replica.isLeader() && isInPhase(Phase.SEALED);
   }
 
-  private boolean isIn(Phase phase) {
+  private boolean isInPhase(Phase phase) {
     return replica.replication().mode().mirrorPhase().equals(Optional.of(phase));
   }
 
-  private Role.Leader leader(int leaderEpoch, Phase phase) {
-    Role.Leader leader = replica.roles().leader(OptionalInt.of(leaderEpoch));
-    if (!isIn(phase)) {
+  private Role.Leader requireLeaderInPhase(int leaderEpoch, Phase phase) {
+    Role.Leader leader = replica.roleChecks().requireLeader(OptionalInt.of(leaderEpoch));
+    if (!isInPhase(phase)) {
       throw ReplicaErrors.notLeader(log.id());
     }
     return leader;
@@ -70,14 +70,16 @@ public final class MirrorReplica {
 
   /**
    * Appends whole batches from the source cluster at their original offsets. The caller must then
-   * start the flush with {@link AppendTicket#makeSafe}.
+   * start the flush with {@link AppendTicket#startFlushAndReplication}.
    *
    * @throws ApiException if {@link MirroredBatches#prepare} refuses the batches, or for any reason
    *     for which an append with acks=all is refused
    */
   public AppendTicket append(ByteBuffer batches, int leaderEpoch) {
     return replica.write(
-        leader(leaderEpoch, Phase.COPYING), Acks.ALL, _ -> write(batches, leaderEpoch));
+        requireLeaderInPhase(leaderEpoch, Phase.COPYING),
+        Acks.ALL,
+        _ -> write(batches, leaderEpoch));
   }
 
   private Appended write(ByteBuffer fetched, int leaderEpoch) throws IOException {
@@ -94,7 +96,7 @@ public final class MirrorReplica {
             && BatchFormat.baseOffset(batches, at) < end
             && BatchFormat.lastOffset(batches, at) >= end;
     if (startsInsideBatch) {
-      restartAt(BatchFormat.baseOffset(batches, at), leaderEpoch);
+      truncateFullyAndStartAt(BatchFormat.baseOffset(batches, at), leaderEpoch);
     }
     return log.append(batches, context);
   }
@@ -103,26 +105,26 @@ public final class MirrorReplica {
    * Deletes all records and lets the log continue at the given offset. Does nothing unless that
    * offset is above the log end offset.
    */
-  public void startAt(long offset, int leaderEpoch) {
-    leader(leaderEpoch, Phase.COPYING);
+  public void skipToOffset(long offset, int leaderEpoch) {
+    requireLeaderInPhase(leaderEpoch, Phase.COPYING);
     try {
       if (offset > log.view().logEndOffset()) {
-        restartAt(offset, leaderEpoch);
+        truncateFullyAndStartAt(offset, leaderEpoch);
       }
     } catch (IOException e) {
-      throw ReplicaErrors.storage(log.id(), e);
+      throw ReplicaErrors.storageFailure(log.id(), e);
     }
   }
 
-  private void restartAt(long offset, int leaderEpoch) throws IOException {
+  private void truncateFullyAndStartAt(long offset, int leaderEpoch) throws IOException {
     // Followers' progress is updated before the truncation too, because the log shows its new end
     // while it is still writing to the disk.
-    replica.replication().appended();
+    replica.replication().onAppended();
     log.truncateFullyAndStartAt(offset, leaderEpoch);
-    replica.replication().truncated();
+    replica.replication().onTruncated();
     // The log end offset has moved, so idle followers lag from now on, and not since their last
     // fetch.
-    replica.replication().appended();
+    replica.replication().onAppended();
     replica.replication().wakeListeners();
   }
 
@@ -131,8 +133,8 @@ public final class MirrorReplica {
    * offset. For a tiered topic the change is asynchronous, so the caller repeats the call while the
    * start is too low.
    */
-  public void raiseStart(long sourceLogStart, int leaderEpoch) {
-    replica.roles().leader(OptionalInt.of(leaderEpoch));
+  public void raiseLogStart(long sourceLogStart, int leaderEpoch) {
+    replica.roleChecks().requireLeader(OptionalInt.of(leaderEpoch));
     // A restarted or new replica may not know of an open transaction below its log start offset. As
     // the leader it would not abort that transaction at a promotion, and the other replicas would
     // keep it open forever.
@@ -141,7 +143,7 @@ public final class MirrorReplica {
       return;
     }
     if (replica.tiering().isEnabled()) {
-      replica.tiering().raiseStartSoon(leaderEpoch, start);
+      replica.tiering().raiseLogStartInBackground(leaderEpoch, start);
     } else {
       log.raiseStart(start);
       replica.replication().wakeListeners();
@@ -164,7 +166,7 @@ public final class MirrorReplica {
    * producers.
    */
   public List<ActiveProducer> abortOpenTransactions(int leaderEpoch) {
-    Role.Leader leader = leader(leaderEpoch, Phase.SEALED);
+    Role.Leader leader = requireLeaderInPhase(leaderEpoch, Phase.SEALED);
     List<ActiveProducer> open = openTransactions();
     for (ActiveProducer each : open) {
       TransactionEnd abort =
@@ -174,7 +176,9 @@ public final class MirrorReplica {
               Math.max(0, each.coordinatorEpoch()),
               false,
               0);
-      replica.write(leader, Acks.ALL, epoch -> log.endTransaction(abort, epoch)).makeSafe();
+      replica
+          .write(leader, Acks.ALL, epoch -> log.endTransaction(abort, epoch))
+          .startFlushAndReplication();
     }
     return open;
   }
@@ -184,7 +188,7 @@ public final class MirrorReplica {
    * promotion's abort markers. It is empty unless this node leads the sealed partition, the whole
    * log is replicated, and no transaction is open.
    */
-  public OptionalLong sealedEnd() {
+  public OptionalLong sealedEndOffset() {
     if (!isSealed()) {
       return OptionalLong.empty();
     }

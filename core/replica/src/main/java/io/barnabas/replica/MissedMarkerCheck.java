@@ -28,17 +28,17 @@ public final class MissedMarkerCheck {
    * The follower's log end offset when it was first found to be behind the leader's high watermark,
    * or {@code NOT_BEGUN} while it is caught up.
    */
-  private volatile long fromOffset = NOT_BEGUN;
+  private volatile long catchUpStartOffset = NOT_BEGUN;
 
   /**
    * Whether the log was already emptied during this catch-up. That happens only once, because a
    * slow copy might otherwise never finish.
    */
-  private volatile boolean hasBegunAgain;
+  private volatile boolean wasLogEmptied;
 
   private volatile long deleteRetentionMs;
 
-  void takeDeleteRetention(long ms) {
+  void setDeleteRetentionMs(long ms) {
     deleteRetentionMs = ms;
   }
 
@@ -47,16 +47,16 @@ public final class MissedMarkerCheck {
    * compacted away the marker of a transaction that is open here, so that the log must be emptied
    * and fetched again.
    */
-  public boolean mustBeginAgain(PartitionLog log, ByteBuffer batches, long highWatermark) {
+  public boolean mustFetchLogAgain(PartitionLog log, ByteBuffer batches, long highWatermark) {
     long end = log.view().logEndOffset();
     if (end >= highWatermark) {
       // The leader compacts only below its high watermark, and an in-sync replica must keep its
       // records.
-      done();
+      recordCaughtUp();
       return false;
     }
-    fromOffset = Math.min(fromOffset, end);
-    if (hasBegunAgain) {
+    catchUpStartOffset = Math.min(catchUpStartOffset, end);
+    if (wasLogEmptied) {
       return false;
     }
     Set<Long> ended = new HashSet<>();
@@ -64,7 +64,7 @@ public final class MissedMarkerCheck {
     for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
       boolean isEmpty = Integer.valueOf(0).equals(batch.countOrNull());
       if (batch.baseOffset() > next || (batch.isControlBatch() && isEmpty)) {
-        return !ended.containsAll(withOldTransactions(log));
+        return !ended.containsAll(producersWithOldTransactions(log));
       }
       if (batch.isControlBatch()) {
         ended.add(batch.producerId());
@@ -79,14 +79,14 @@ public final class MissedMarkerCheck {
    * If the truncation has failed, the caller omits this call, and the next response demands it
    * again.
    */
-  public void begunAgain() {
-    hasBegunAgain = true;
+  public void recordLogEmptied() {
+    wasLogEmptied = true;
   }
 
   /** Resets the check, because the follower has all records up to the leader's high watermark. */
-  public void done() {
-    fromOffset = NOT_BEGUN;
-    hasBegunAgain = false;
+  public void recordCaughtUp() {
+    catchUpStartOffset = NOT_BEGUN;
+    wasLogEmptied = false;
   }
 
   /**
@@ -94,10 +94,10 @@ public final class MissedMarkerCheck {
    * have removed its marker. A log does not know how long it was closed, so every transaction from
    * before the catch-up counts.
    */
-  private Set<Long> withOldTransactions(PartitionLog log) {
+  private Set<Long> producersWithOldTransactions(PartitionLog log) {
     Set<Long> producers = new HashSet<>();
     for (ActiveProducer each : log.producers()) {
-      if (each.currentTxnStartOffset() >= 0 && each.currentTxnStartOffset() < fromOffset) {
+      if (each.currentTxnStartOffset() >= 0 && each.currentTxnStartOffset() < catchUpStartOffset) {
         producers.add(each.producerId());
       }
     }

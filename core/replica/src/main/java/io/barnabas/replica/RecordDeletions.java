@@ -65,18 +65,21 @@ public final class RecordDeletions {
         lock.unlock();
       }
       if (first) {
-        var _ = worker.submit(this::carryOut).whenComplete((all, failure) -> refuseAfter(failure));
+        var _ =
+            worker
+                .submit(this::raiseLogStarts)
+                .whenComplete((all, failure) -> failWaitingDeletions(failure));
       }
       return deletion.lowWatermark();
     }
 
-    private void refuseAfter(@Nullable Throwable failure) {
+    private void failWaitingDeletions(@Nullable Throwable failure) {
       if (failure != null) {
-        take().forEach(deletion -> deletion.lowWatermark().completeExceptionally(failure));
+        drainWaiting().forEach(deletion -> deletion.lowWatermark().completeExceptionally(failure));
       }
     }
 
-    private List<Deletion> take() {
+    private List<Deletion> drainWaiting() {
       lock.lock();
       try {
         List<Deletion> taken = waiting;
@@ -87,23 +90,23 @@ public final class RecordDeletions {
       }
     }
 
-    private boolean carryOut() {
+    private boolean raiseLogStarts() {
       List<Raised> raised = new ArrayList<>();
-      for (Deletion deletion : take()) {
+      for (Deletion deletion : drainWaiting()) {
         try {
-          raised.add(new Raised(deletion, deletion.replica().raiseStart(deletion.offset())));
+          raised.add(new Raised(deletion, deletion.replica().raiseLogStart(deletion.offset())));
         } catch (RuntimeException e) {
           deletion.lowWatermark().completeExceptionally(e);
         }
       }
       if (!raised.isEmpty()) {
-        persist(raised);
+        persistLogStarts(raised);
       }
       return true;
     }
   }
 
-  private static void persist(List<Raised> raised) {
+  private static void persistLogStarts(List<Raised> raised) {
     try {
       PartitionLog.persistStarts(raised.stream().map(r -> r.deletion().replica().log()).toList());
     } catch (RuntimeException e) {

@@ -43,7 +43,7 @@ public final class Replica {
   private final PartitionLog log;
   private final ReplicaContext context;
   private final ReplicationState replication;
-  private final RoleChecks roles;
+  private final RoleChecks roleChecks;
   private final TieredReplica tiering;
   private final ReplicaReads reads;
   private final TieredReads tieredReads;
@@ -53,40 +53,45 @@ public final class Replica {
   private volatile boolean deletable;
 
   /** The replication throttle for sending this partition's records to followers. */
-  private final ReplicaThrottle sending;
+  private final ReplicaThrottle leaderThrottle;
 
   /** The replication throttle for fetching this partition's records from the leader. */
-  private final ReplicaThrottle fetching;
+  private final ReplicaThrottle followerThrottle;
 
   /**
    * Creates the replica for an open log, in its first role.
    *
-   * @param epochInDoubt if the replica is reopened, the leader epoch in which an ISR proposal from
-   *     before the reopening may still take effect; otherwise -1
+   * @param unresolvedProposalEpoch if the replica is reopened, the leader epoch in which an ISR
+   *     proposal from before the reopening may still take effect; otherwise -1
    */
   public Replica(
-      PartitionLog log, ReplicaContext context, Role role, TopicConfig config, int epochInDoubt) {
+      PartitionLog log,
+      ReplicaContext context,
+      Role role,
+      TopicConfig config,
+      int unresolvedProposalEpoch) {
     this.log = log;
     this.context = context;
-    sending = new ReplicaThrottle(context.throttles().sending());
-    fetching = new ReplicaThrottle(context.throttles().fetching());
-    replication = new ReplicationState(log, context, epochInDoubt);
-    roles = new RoleChecks(log.id(), replication);
+    leaderThrottle = new ReplicaThrottle(context.throttles().sending());
+    followerThrottle = new ReplicaThrottle(context.throttles().fetching());
+    replication = new ReplicationState(log, context, unresolvedProposalEpoch);
+    roleChecks = new RoleChecks(log.id(), replication);
     tiering = new TieredReplica(log, replication, context.remoteLog());
     reads = new ReplicaReads(log, replication, tiering);
     tieredReads = new TieredReads(log, replication, reads, tiering);
     RetentionHold hold = new RetentionHold(context.clock());
     log.retentionLimits().postponeIf(() -> hold.postponesCheck(replication.role()));
-    followerReads = new FollowerReads(log, context, replication, reads, tiering, sending, hold);
+    followerReads =
+        new FollowerReads(log, context, replication, reads, tiering, leaderThrottle, hold);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // This must be set before the high watermark, because compaction may begin as soon as the log
     // has that.
-    log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));
+    log.watchCompactedByOthers(() -> compactedEnds.compactedEndOfOtherReplicas(context.nodeId()));
     log.watchHighWatermark(replication::highWatermark);
-    tiering.watchLog();
+    tiering.connectToRetention();
     // The listener is added before the role is set, because a flush between the two steps would
     // otherwise be missed.
-    log.onFlushed(end -> replication.advance());
+    log.onFlushed(end -> replication.advanceHighWatermark());
     update(role, config);
   }
 
@@ -111,12 +116,12 @@ public final class Replica {
    * must not be refusing clients because of a hung disk.
    */
   public boolean isReadable() {
-    return replication.role().isReadable() && !replication.standsAside();
+    return replication.role().isReadable() && !replication.refusesClientsForHungDisk();
   }
 
   /** Whether this node leads the partition and serves clients as its leader. */
   public boolean isLeader() {
-    return replication.role() instanceof Role.Leader && !replication.standsAside();
+    return replication.role() instanceof Role.Leader && !replication.refusesClientsForHungDisk();
   }
 
   /**
@@ -133,16 +138,16 @@ public final class Replica {
    * Records that a request has waited for this replica to become the leader and has timed out.
    * {@link #mayLeadSoon} is then false for two seconds, so that further requests do not wait.
    */
-  public void doesNotLeadSoon() {
-    replication.doesNotLeadSoon();
+  public void recordLeadershipWaitTimedOut() {
+    replication.recordLeadershipWaitTimedOut();
   }
 
   /**
    * Whether this node leads the partition but refuses its clients, because its disk is hung and
    * another in-sync replica can lead. See {@link HungDiskGuard}.
    */
-  public boolean standsAside() {
-    return replication.standsAside();
+  public boolean refusesClientsForHungDisk() {
+    return replication.refusesClientsForHungDisk();
   }
 
   /**
@@ -250,18 +255,18 @@ public final class Replica {
 
   /**
    * Appends one partition's batches of a Produce request without starting their flush. The caller
-   * appends all partitions first, and then calls {@link AppendTicket#makeSafe} for each, so that
-   * they share one disk write and one response to each follower.
+   * appends all partitions first, and then calls {@link AppendTicket#startFlushAndReplication} for
+   * each, so that they share one disk write and one response to each follower.
    *
    * @throws ApiException with the error for the producer, in which case nothing was appended
    */
-  public AppendTicket appendPart(
+  public AppendTicket appendWithoutFlush(
       ByteBuffer batches,
       Acks acks,
       Optional<VerificationGuard> guard,
       Optional<RecordCheck> check) {
     return write(
-        roles.writableLeader(OptionalInt.empty()),
+        roleChecks.requireWritableLeader(OptionalInt.empty()),
         acks,
         epoch ->
             log.append(batches, AppendContext.unflushed(epoch, Origin.CLIENT, guard).with(check)));
@@ -280,17 +285,18 @@ public final class Replica {
   }
 
   interface Writing {
-    Appended in(int leaderEpoch) throws IOException;
+    Appended appendInEpoch(int leaderEpoch) throws IOException;
   }
 
   private AppendTicket append(Acks acks, OptionalInt currentLeaderEpoch, Writing writing) {
-    AppendTicket ticket = write(roles.writableLeader(currentLeaderEpoch), acks, writing);
-    replication.appended();
+    AppendTicket ticket =
+        write(roleChecks.requireWritableLeader(currentLeaderEpoch), acks, writing);
+    replication.onAppended();
     return ticket;
   }
 
   AppendTicket write(Role.Leader leader, Acks acks, Writing writing) {
-    int enough = leader.enough(replication.minInsyncReplicas());
+    int enough = leader.effectiveMinIsr(replication.minInsyncReplicas());
     if (acks == Acks.ALL && leader.isr().size() < enough) {
       throw new NotEnoughReplicasException(
           "%s has %s in-sync replicas and needs %s"
@@ -298,9 +304,9 @@ public final class Replica {
     }
     try {
       int epoch = leader.leaderEpoch();
-      return new AppendTicket(replication, acks, epoch, writing.in(epoch));
+      return new AppendTicket(replication, acks, epoch, writing.appendInEpoch(epoch));
     } catch (IOException e) {
-      throw ReplicaErrors.storage(id(), e);
+      throw ReplicaErrors.storageFailure(id(), e);
     }
   }
 
@@ -329,7 +335,7 @@ public final class Replica {
    *     OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR
    */
   public ReplicaRead read(FetchSpec spec) {
-    Role role = roles.checkReadable(spec);
+    Role role = roleChecks.checkReadable(spec);
     if (role instanceof Role.Follower && spec.fetchOffset() > log.view().logEndOffset()) {
       // This follower may merely be behind the reader, so it must not compare leader epochs and
       // report a divergence.
@@ -339,7 +345,7 @@ public final class Replica {
     try {
       return tiering.isEnabled() ? tieredReads.read(role, spec) : reads.readLocal(role, spec);
     } catch (IOException e) {
-      throw ReplicaErrors.storage(id(), e);
+      throw ReplicaErrors.storageFailure(id(), e);
     }
   }
 
@@ -359,9 +365,9 @@ public final class Replica {
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
-  public ReplicaRead readNothing(FetchSpec spec) {
-    roles.checkReadable(spec);
-    return reads.nothing(spec, highWatermark());
+  public ReplicaRead readOffsetsOnly(FetchSpec spec) {
+    roleChecks.checkReadable(spec);
+    return reads.offsetsOnly(spec, highWatermark());
   }
 
   /**
@@ -372,7 +378,7 @@ public final class Replica {
    * @param near the IDs of the brokers in the consumer's rack
    * @param offset the consumer's next offset
    */
-  public OptionalInt nearerReplica(Set<Integer> near, long offset) {
+  public OptionalInt preferredReadReplica(Set<Integer> near, long offset) {
     return near.isEmpty() || near.contains(context.nodeId())
         ? OptionalInt.empty()
         : replication.furthestFollower(near, offset);
@@ -387,7 +393,8 @@ public final class Replica {
    *     not that of its current registration
    */
   public ReplicaRead read(FetchSpec spec, FollowerFetch follower) {
-    return followerReads.read(roles.leaderOfFollowers(spec.currentLeaderEpoch()), spec, follower);
+    return followerReads.read(
+        roleChecks.requireLeaderForFollower(spec.currentLeaderEpoch()), spec, follower);
   }
 
   /**
@@ -399,7 +406,8 @@ public final class Replica {
    */
   public void checkAgainstFollower(
       int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
-    followerReads.checkAgainst(follower, itsLastEpoch, divergesAt, itsHighWatermark);
+    followerReads.checkForLossProvedByFollower(
+        follower, itsLastEpoch, divergesAt, itsHighWatermark);
   }
 
   /**
@@ -424,13 +432,13 @@ public final class Replica {
   }
 
   /** Counts bytes that were sent to a follower against the leader's replication throttle. */
-  public void sent(long bytes) {
-    sending.record(bytes);
+  public void recordBytesSentToFollower(long bytes) {
+    leaderThrottle.record(bytes);
   }
 
   /** Returns the replication throttle that applies when this replica fetches from its leader. */
-  public ReplicaThrottle fetching() {
-    return fetching;
+  public ReplicaThrottle followerThrottle() {
+    return followerThrottle;
   }
 
   /**
@@ -446,12 +454,13 @@ public final class Replica {
       long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
     try {
       if (limit != ReadLimit.LOG_END) {
-        return reads.listOffset(roles.leader(currentLeaderEpoch), timestampMs, limit);
+        return reads.listOffset(roleChecks.requireLeader(currentLeaderEpoch), timestampMs, limit);
       }
-      roles.role(currentLeaderEpoch);
-      return reads.offsetBelow(timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
+      roleChecks.requireRoleInEpoch(currentLeaderEpoch);
+      return reads.findOffsetBelow(
+          timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
     } catch (IOException e) {
-      throw ReplicaErrors.storage(id(), e);
+      throw ReplicaErrors.storageFailure(id(), e);
     }
   }
 
@@ -464,7 +473,7 @@ public final class Replica {
     OffsetAndTimestamp local = listOffset(timestampMs, limit, currentLeaderEpoch);
     return limit == ReadLimit.LOG_END
         ? CompletableFuture.completedFuture(local)
-        : tiering.search(timestampMs, local);
+        : tiering.searchByTimestamp(timestampMs, local);
   }
 
   /**
@@ -474,7 +483,7 @@ public final class Replica {
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
   public EpochEnd endOffsetForEpoch(int epoch, OptionalInt currentLeaderEpoch) {
-    return reads.endOffsetForEpoch(roles.leader(currentLeaderEpoch), epoch);
+    return reads.endOffsetForEpoch(roleChecks.requireLeader(currentLeaderEpoch), epoch);
   }
 
   /**
@@ -491,9 +500,9 @@ public final class Replica {
     }
     try {
       int epoch = leaderEpoch();
-      long start = startAfterDeletion(offset);
+      long start = logStartAfterDeletion(offset);
       return tiering
-          .raiseStart(epoch, start)
+          .raiseLogStart(epoch, start)
           .thenCompose(_ -> context.deletions().submit(this, start))
           .thenApply(_ -> view().logStartOffset());
     } catch (ApiException e) {
@@ -505,12 +514,12 @@ public final class Replica {
    * Raises the log start offset for a DeleteRecords request, and returns the new value, which is
    * not durable yet. Must run on the data directory's worker thread.
    */
-  long raiseStart(long offset) {
-    return log.raiseStart(startAfterDeletion(offset));
+  long raiseLogStart(long offset) {
+    return log.raiseStart(logStartAfterDeletion(offset));
   }
 
-  private long startAfterDeletion(long offset) {
-    roles.writableLeader(OptionalInt.empty());
+  private long logStartAfterDeletion(long offset) {
+    roleChecks.requireWritableLeader(OptionalInt.empty());
     if (!deletable) {
       throw new PolicyViolationException(
           "The cleanup.policy of " + id().topic() + " does not allow deleting records");
@@ -524,8 +533,8 @@ public final class Replica {
     return offset == -1 ? watermark : offset;
   }
 
-  RoleChecks roles() {
-    return roles;
+  RoleChecks roleChecks() {
+    return roleChecks;
   }
 
   public MirrorReplica mirror() {
@@ -552,7 +561,7 @@ public final class Replica {
    * Applies a role and the topic's settings. A role that is older than the current one is ignored.
    */
   void update(Role changed, TopicConfig config) {
-    takeSettings(config);
+    applySettings(config);
     replication.update(changed, config.minInsyncReplicas(), config.mode());
   }
 
@@ -560,20 +569,22 @@ public final class Replica {
    * Applies the topic's settings, except {@code min.insync.replicas}, which changes together with
    * the role. Must run on a platform thread.
    */
-  public void takeSettings(TopicConfig config) {
+  public void applySettings(TopicConfig config) {
     // A topic may have an empty cleanup policy. It then keeps its records until a client deletes
     // them.
     deletable = !config.log().compacted() || config.log().cleanupPolicy().contains("delete");
-    sending.apply(config.throttledSenders().contains(id().partition(), context.nodeId()));
-    fetching.apply(config.throttledFetchers().contains(id().partition(), context.nodeId()));
-    missedMarkerCheck.takeDeleteRetention(config.log().deleteRetentionMs());
+    leaderThrottle.setApplies(
+        config.throttledSenders().contains(id().partition(), context.nodeId()));
+    followerThrottle.setApplies(
+        config.throttledFetchers().contains(id().partition(), context.nodeId()));
+    missedMarkerCheck.setDeleteRetentionMs(config.log().deleteRetentionMs());
     log.updateConfig(config.log());
   }
 
   /** Applies a new role, unless it is older than the current one. It does not wait for an fsync. */
   public void changeRole(Role changed, int minInsyncReplicas, TopicMode mode) {
     replication.update(changed, minInsyncReplicas, mode);
-    tiering.askForRange();
+    tiering.requestRangeIfNeeded();
   }
 
   /** Refuses all further requests, and fails those that are waiting. */

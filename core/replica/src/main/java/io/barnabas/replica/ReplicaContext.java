@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * The objects that all replicas of a node share.
  *
  * @param image returns the newest metadata image
- * @param aside says whether the node refuses clients because of a hung disk
+ * @param hungDiskGuard says whether the node refuses clients because of a hung disk
  */
 public record ReplicaContext(
     int nodeId,
@@ -23,7 +23,7 @@ public record ReplicaContext(
     RecordDeletions deletions,
     IsrProposer isrProposer,
     ReplicationQuotas throttles,
-    HungDiskGuard aside,
+    HungDiskGuard hungDiskGuard,
     Supplier<Optional<RemoteLog>> remoteLog) {
   /**
    * Returns a broker's epoch in this node's metadata image, or -1 if the broker is not registered.
@@ -33,15 +33,15 @@ public record ReplicaContext(
   }
 
   /** Whether the given epoch is that of the broker's current registration. */
-  boolean isProven(int broker, long brokerEpoch) {
-    return brokerEpoch != FollowerFetch.NO_PROOF && brokerEpoch == brokerEpoch(broker);
+  boolean isCurrentBrokerEpoch(int broker, long brokerEpoch) {
+    return brokerEpoch != FollowerFetch.NO_BROKER_EPOCH && brokerEpoch == brokerEpoch(broker);
   }
 
   /**
    * Whether a broker may join the ISR: it is neither fenced nor shutting down, and the given epoch
    * is that of its current registration.
    */
-  boolean isEligible(int broker, long brokerEpoch) {
+  boolean mayJoinIsr(int broker, long brokerEpoch) {
     Optional<MetadataRecord.BrokerImage> known = image.get().broker(broker);
     return known.isPresent() && known.get().isActive() && brokerEpoch == known.get().epoch();
   }

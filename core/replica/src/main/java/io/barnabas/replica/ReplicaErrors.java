@@ -15,16 +15,16 @@ final class ReplicaErrors {
     return new NotLeaderOrFollowerException("This node does not lead " + id.topicPartition());
   }
 
-  static OffsetNotAvailableException unsettled(TopicIdPartition id) {
+  static OffsetNotAvailableException highWatermarkNotKnownYet(TopicIdPartition id) {
     return new OffsetNotAvailableException(
         "The new leader of %s does not know the high watermark yet".formatted(id.topicPartition()));
   }
 
-  static KafkaStorageException storage(TopicIdPartition id, IOException cause) {
+  static KafkaStorageException storageFailure(TopicIdPartition id, IOException cause) {
     return new KafkaStorageException("The log of " + id.topicPartition() + " failed", cause);
   }
 
-  static PolicyViolationException mirrored(TopicIdPartition id) {
+  static PolicyViolationException readOnlyMirror(TopicIdPartition id) {
     return new PolicyViolationException(
         "The topic %s is a read-only mirror until it is promoted with 'barnabas mirror promote'"
             .formatted(id.topic()));

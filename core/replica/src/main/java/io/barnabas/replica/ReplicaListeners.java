@@ -58,7 +58,7 @@ final class ReplicaListeners {
     return snapshot().all();
   }
 
-  List<Runnable> ofAppends() {
+  List<Runnable> appendListeners() {
     return snapshot().ofAppends();
   }
 

@@ -31,15 +31,15 @@ public record ReplicaRead(
   /** Closes this result, and returns one with the same offsets but without records. */
   ReplicaRead withoutRecords() {
     close();
-    return with(LogSlice.EMPTY, divergingEpoch);
+    return withRecords(LogSlice.EMPTY, divergingEpoch);
   }
 
-  ReplicaRead with(LogSlice others, Optional<EpochEnd> diverging) {
+  ReplicaRead withRecords(LogSlice others, Optional<EpochEnd> diverging) {
     return new ReplicaRead(
         others, highWatermark, lastStableOffset, logStartOffset, readableEnd, diverging);
   }
 
-  ReplicaRead withStart(long offset) {
+  ReplicaRead withLogStartOffset(long offset) {
     return new ReplicaRead(
         records, highWatermark, lastStableOffset, offset, readableEnd, divergingEpoch);
   }

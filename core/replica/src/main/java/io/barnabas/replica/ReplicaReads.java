@@ -39,11 +39,11 @@ final class ReplicaReads {
     try {
       ReplicaRead read = readLog(spec, replication.highWatermark());
       if (read.divergingEpoch().isPresent()) {
-        checkStill(role);
+        checkRoleUnchanged(role);
       }
       return read;
     } catch (OffsetOutOfRangeException e) {
-      checkStill(role);
+      checkRoleUnchanged(role);
       throw e;
     }
   }
@@ -57,14 +57,14 @@ final class ReplicaReads {
       throws IOException {
     // This is checked before the high watermark is read, because the high watermark may catch up in
     // between.
-    boolean mayLag = !replication.isSettled();
+    boolean mayLag = !replication.hasHighWatermarkReachedEpochStart();
     long watermark = replication.highWatermark();
     long upTo = limit == ReadLimit.LAST_STABLE_OFFSET ? log.lastStableOffset(watermark) : watermark;
     if (mayLag && mayHaveBeenServed(timestampMs, upTo, role)) {
-      throw ReplicaErrors.unsettled(log.id());
+      throw ReplicaErrors.highWatermarkNotKnownYet(log.id());
     }
-    OffsetAndTimestamp found = offsetBelow(timestampMs, upTo, role.leaderEpoch());
-    checkStill(role);
+    OffsetAndTimestamp found = findOffsetBelow(timestampMs, upTo, role.leaderEpoch());
+    checkRoleUnchanged(role);
     return found;
   }
 
@@ -77,7 +77,7 @@ final class ReplicaReads {
       return timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP;
     }
     long end = log.view().logEndOffset();
-    return offsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo;
+    return findOffsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo;
   }
 
   /**
@@ -85,8 +85,8 @@ final class ReplicaReads {
    * meanwhile.
    */
   EpochEnd endOffsetForEpoch(Role.Leader role, int epoch) {
-    EpochEnd end = endOf(epoch);
-    checkStill(role);
+    EpochEnd end = findEpochEnd(epoch);
+    checkRoleUnchanged(role);
     return end;
   }
 
@@ -95,7 +95,7 @@ final class ReplicaReads {
    * source's epochs, so a reader may ask for a later epoch than the log has; it then gets the end
    * of the log's last epoch.
    */
-  private EpochEnd endOf(int epoch) {
+  private EpochEnd findEpochEnd(int epoch) {
     if (!replication.mode().isMirrored() || epoch < 0) {
       return log.endOffsetForEpoch(epoch);
     }
@@ -106,7 +106,7 @@ final class ReplicaReads {
         : log.endOffsetForEpoch(Math.min(epoch, latest));
   }
 
-  void checkStill(Role before) {
+  void checkRoleUnchanged(Role before) {
     Role now = replication.roleAfterChange();
     if (now.leaderEpoch() != before.leaderEpoch()
         || now instanceof Role.Leader != before instanceof Role.Leader) {
@@ -116,11 +116,13 @@ final class ReplicaReads {
 
   private ReplicaRead readLog(FetchSpec spec, long highWatermark) throws IOException {
     LogView view = log.view();
-    Optional<EpochEnd> diverging = divergence(view, spec);
+    Optional<EpochEnd> diverging = findDivergingEpoch(view, spec);
     long stable = log.lastStableOffset(highWatermark);
-    long upTo = end(view, spec, highWatermark, stable);
+    long upTo = readableEndOffset(view, spec, highWatermark, stable);
     LogSlice slice =
-        diverging.isPresent() ? LogSlice.EMPTY : slice(spec, beforeUnreadable(spec, upTo));
+        diverging.isPresent()
+            ? LogSlice.EMPTY
+            : readBatches(spec, endBeforeLostOffsets(spec, upTo));
     return new ReplicaRead(slice, highWatermark, stable, view.logStartOffset(), upTo, diverging);
   }
 
@@ -128,7 +130,7 @@ final class ReplicaReads {
    * Lowers a read's end offset to the start of the next range of lost records, so that a consumer's
    * next fetch begins there and gets an error.
    */
-  private long beforeUnreadable(FetchSpec spec, long upTo) {
+  private long endBeforeLostOffsets(FetchSpec spec, long upTo) {
     Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), spec.fetchOffset());
     return next.isPresent() && next.get().fromOffset() > spec.fetchOffset()
         ? Math.min(upTo, next.get().fromOffset())
@@ -151,7 +153,7 @@ final class ReplicaReads {
   }
 
   /** Returns a result with the partition's current offsets and no records. */
-  ReplicaRead nothing(FetchSpec spec, long highWatermark) {
+  ReplicaRead offsetsOnly(FetchSpec spec, long highWatermark) {
     LogView view = log.view();
     long stable = log.lastStableOffset(highWatermark);
     return new ReplicaRead(
@@ -159,12 +161,13 @@ final class ReplicaReads {
         highWatermark,
         stable,
         prefix.startOffset(view.logStartOffset()),
-        end(view, spec, highWatermark, stable),
+        readableEndOffset(view, spec, highWatermark, stable),
         Optional.empty());
   }
 
-  private static long end(LogView view, FetchSpec spec, long highWatermark, long stable) {
-    return switch (spec.upTo()) {
+  private static long readableEndOffset(
+      LogView view, FetchSpec spec, long highWatermark, long stable) {
+    return switch (spec.limit()) {
       case LOG_END -> view.logEndOffset();
       case HIGH_WATERMARK -> highWatermark;
       case LAST_STABLE_OFFSET -> stable;
@@ -175,11 +178,11 @@ final class ReplicaReads {
    * Reads batches from the log. If the read fails, or finds nothing where records should be, it
    * checks the log for corruption.
    */
-  private LogSlice slice(FetchSpec spec, long upTo) throws IOException {
+  private LogSlice readBatches(FetchSpec spec, long upTo) throws IOException {
     LogSlice slice;
     try {
       slice =
-          spec.upTo() == ReadLimit.LAST_STABLE_OFFSET
+          spec.limit() == ReadLimit.LAST_STABLE_OFFSET
               ? log.readCommitted(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch())
               : log.read(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch());
     } catch (IOException e) {
@@ -205,25 +208,25 @@ final class ReplicaReads {
     }
   }
 
-  private Optional<EpochEnd> divergence(LogView view, FetchSpec spec) {
+  private Optional<EpochEnd> findDivergingEpoch(LogView view, FetchSpec spec) {
     if (spec.lastFetchedEpoch().isEmpty()) {
       return Optional.empty();
     }
     int epoch = spec.lastFetchedEpoch().getAsInt();
-    EpochEnd end = endOf(epoch);
+    EpochEnd end = findEpochEnd(epoch);
     if (end.epoch() < 0 || end.endOffset() < 0) {
       throw new OffsetOutOfRangeException(
           "%s has no end offset for leader epoch %s".formatted(log.id().topicPartition(), epoch));
     }
     if (spec.fetchOffset() < view.logStartOffset()) {
-      throw belowStart(spec.fetchOffset(), view.logStartOffset());
+      throw belowLogStartError(spec.fetchOffset(), view.logStartOffset());
     }
     return end.epoch() < epoch || end.endOffset() < spec.fetchOffset()
         ? Optional.of(end)
         : Optional.empty();
   }
 
-  OffsetOutOfRangeException belowStart(long offset, long start) {
+  OffsetOutOfRangeException belowLogStartError(long offset, long start) {
     return new OffsetOutOfRangeException(
         "Offset %s is below the log start offset %s of %s"
             .formatted(offset, start, log.id().topicPartition()));
@@ -233,25 +236,26 @@ final class ReplicaReads {
    * Looks up the offset for a timestamp, or for a special value of ListOffsets, among the records
    * below {@code upTo}.
    */
-  OffsetAndTimestamp offsetBelow(long timestampMs, long upTo, int leaderEpoch) throws IOException {
+  OffsetAndTimestamp findOffsetBelow(long timestampMs, long upTo, int leaderEpoch)
+      throws IOException {
     OffsetAndTimestamp none = new OffsetAndTimestamp(-1, -1, Optional.empty());
     if (timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP) {
-      return at(upTo, leaderEpoch);
+      return offsetWithoutTimestamp(upTo, leaderEpoch);
     } else if (timestampMs == ListOffsetsRequest.EARLIEST_TIMESTAMP
         || timestampMs == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
       long local = log.view().logStartOffset();
       long start =
           timestampMs == ListOffsetsRequest.EARLIEST_TIMESTAMP ? prefix.startOffset(local) : local;
-      return at(start, log.epochOf(start).value());
+      return offsetWithoutTimestamp(start, log.epochOf(start).value());
     } else if (timestampMs == ListOffsetsRequest.MAX_TIMESTAMP) {
       return log.maxTimestamp(upTo);
     } else if (timestampMs < 0) {
-      return prefix.boundary(timestampMs).orElse(none);
+      return prefix.tieredBoundaryOffset(timestampMs).orElse(none);
     }
     return log.offsetForTimestamp(timestampMs).filter(f -> f.offset() < upTo).orElse(none);
   }
 
-  static OffsetAndTimestamp at(long offset, int epoch) {
+  static OffsetAndTimestamp offsetWithoutTimestamp(long offset, int epoch) {
     return new OffsetAndTimestamp(offset, -1, epoch < 0 ? Optional.empty() : Optional.of(epoch));
   }
 }

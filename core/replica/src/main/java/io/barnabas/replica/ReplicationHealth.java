@@ -27,7 +27,7 @@ public record ReplicationHealth(int replicas, int inSync, int needed, int prefer
         new ReplicationHealth(
             leader.replicas().size() - leader.adding().size(),
             leader.isr().size(),
-            leader.enough(replication.minInsyncReplicas()),
+            leader.effectiveMinIsr(replication.minInsyncReplicas()),
             leader.replicas().getFirst()));
   }
 
@@ -39,7 +39,7 @@ public record ReplicationHealth(int replicas, int inSync, int needed, int prefer
    * Whether the ISR is smaller than {@code min.insync.replicas}, so that producers with acks=all
    * are refused.
    */
-  public boolean isUnderMinimum() {
+  public boolean isUnderMinIsr() {
     return inSync < needed;
   }
 
@@ -47,7 +47,7 @@ public record ReplicationHealth(int replicas, int inSync, int needed, int prefer
    * Whether the ISR has exactly its minimum size, so that producers with acks=all are refused if
    * one more replica leaves it.
    */
-  public boolean isAtMinimum() {
+  public boolean isAtMinIsr() {
     return inSync == needed;
   }
 }

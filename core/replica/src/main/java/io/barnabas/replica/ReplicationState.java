@@ -39,7 +39,7 @@ public final class ReplicationState {
    * How long after the end of a leadership clients with outdated metadata are expected to keep
    * writing to the former leader.
    */
-  private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long RECENT_LEADERSHIP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final PartitionLog log;
   private final ReplicaContext context;
@@ -55,7 +55,7 @@ public final class ReplicationState {
    * The leader epoch in which an ISR proposal from before the replica was closed may still take
    * effect, or -1 if there is none.
    */
-  private volatile int epochInDoubt;
+  private volatile int unresolvedProposalEpoch;
 
   private volatile Optional<String> fetchError = Optional.empty();
   private volatile boolean wasReadAsFollower;
@@ -67,19 +67,19 @@ public final class ReplicationState {
   private final ReentrantLock lock = new ReentrantLock();
 
   // The following fields are guarded by the lock.
-  private final OffsetWaiters<AppendListener> forReplication =
-      new OffsetWaiters<>(AppendListener::hasGivenUp);
-  private final OffsetWaiters<AppendListener> forFlush =
-      new OffsetWaiters<>(AppendListener::hasGivenUp);
-  private final OffsetWaiters<AppendListener> forDeletion =
-      new OffsetWaiters<>(AppendListener::hasGivenUp);
-  private @Nullable LeaderState leading;
+  private final OffsetWaiters<AppendListener> replicationWaiters =
+      new OffsetWaiters<>(AppendListener::isAbandoned);
+  private final OffsetWaiters<AppendListener> flushWaiters =
+      new OffsetWaiters<>(AppendListener::isAbandoned);
+  private final OffsetWaiters<AppendListener> deletionWaiters =
+      new OffsetWaiters<>(AppendListener::isAbandoned);
+  private @Nullable LeaderState leaderState;
 
   private long leaderWatermark = -1;
 
   // The following fields are written under the lock, and may be read without it.
   private volatile boolean closed;
-  private volatile Role role = Role.Follower.ofNobody(-1, -1);
+  private volatile Role role = Role.Follower.withoutLeader(-1, -1);
   private volatile TopicMode mode = TopicMode.ORDINARY;
   private volatile TieredLeadership tiered = TieredLeadership.NONE;
   private volatile int minInsyncReplicas = 1;
@@ -89,26 +89,26 @@ public final class ReplicationState {
    * The first leader epoch of this node's uninterrupted leadership. It is written before the role,
    * so that a reader without the lock never sees a new role with an old value.
    */
-  private volatile int ledSince;
+  private volatile int ledSinceEpoch;
 
   /**
    * Whether some follower had all of the leader's records at its last fetch, and nothing was
    * appended since. Only then must an append take the lock to update the followers' progress.
    */
-  private volatile boolean someHadAll;
+  private volatile boolean someFollowerWasAtEnd;
 
   /**
    * Creates the state of a replica that has no role yet.
    *
-   * @param epochInDoubt if the replica is reopened, the {@link #epochInDoubt()} of the closed one;
-   *     otherwise -1
+   * @param unresolvedProposalEpoch if the replica is reopened, the {@link
+   *     #unresolvedProposalEpoch()} of the closed one; otherwise -1
    */
-  ReplicationState(PartitionLog log, ReplicaContext context, int epochInDoubt) {
+  ReplicationState(PartitionLog log, ReplicaContext context, int unresolvedProposalEpoch) {
     this.log = log;
     this.context = context;
-    this.epochInDoubt = epochInDoubt;
+    this.unresolvedProposalEpoch = unresolvedProposalEpoch;
     highWatermark = log.recoveredHighWatermark();
-    lastLedNanos = context.clock().nanoTime() - LATELY_NANOS;
+    lastLedNanos = context.clock().nanoTime() - RECENT_LEADERSHIP_NANOS;
   }
 
   public Role role() {
@@ -119,8 +119,8 @@ public final class ReplicationState {
    * Whether this node leads the partition but refuses its clients, because its disk is hung and
    * another in-sync replica can lead.
    */
-  boolean standsAside() {
-    return context.aside().isAsked()
+  boolean refusesClientsForHungDisk() {
+    return context.hungDiskGuard().isDiskHung()
         && role instanceof Role.Leader leader
         && leader.isr().size() > 1;
   }
@@ -130,7 +130,9 @@ public final class ReplicationState {
    * now.
    */
   boolean leadsSince(int epoch) {
-    return role instanceof Role.Leader leader && ledSince <= epoch && epoch <= leader.leaderEpoch();
+    return role instanceof Role.Leader leader
+        && ledSinceEpoch <= epoch
+        && epoch <= leader.leaderEpoch();
   }
 
   /**
@@ -141,14 +143,14 @@ public final class ReplicationState {
     return role instanceof Role.Follower follower
         && follower.inSync()
         && !closed
-        && context.clock().nanoTime() - lastLedNanos >= LATELY_NANOS;
+        && context.clock().nanoTime() - lastLedNanos >= RECENT_LEADERSHIP_NANOS;
   }
 
   /**
    * Records that a request has timed out waiting for this replica to become the leader, so that
    * further requests do not wait for a while.
    */
-  void doesNotLeadSoon() {
+  void recordLeadershipWaitTimedOut() {
     lastLedNanos = context.clock().nanoTime();
   }
 
@@ -183,18 +185,19 @@ public final class ReplicationState {
   /**
    * Updates the followers' progress and wakes their waiting fetches, after an append by the leader.
    */
-  void appended() {
-    if (someHadAll) {
-      noteAppend();
+  void onAppended() {
+    if (someFollowerWasAtEnd) {
+      updateFollowersAfterAppend();
     }
-    listeners.ofAppends().forEach(each -> Callbacks.run(log.id(), each));
+    listeners.appendListeners().forEach(each -> Callbacks.run(log.id(), each));
   }
 
-  private void noteAppend() {
-    change(callbacks -> {
-      LeaderState leads = leading;
-      someHadAll =
-          leads != null && leads.appended(log.view().logEndOffset(), context.clock().nanoTime());
+  private void updateFollowersAfterAppend() {
+    changeUnderLock(callbacks -> {
+      LeaderState leadership = leaderState;
+      someFollowerWasAtEnd =
+          leadership != null
+              && leadership.onAppend(log.view().logEndOffset(), context.clock().nanoTime());
     });
   }
 
@@ -202,17 +205,17 @@ public final class ReplicationState {
    * Starts the flush of appends that were made without one, and wakes the followers' waiting
    * fetches.
    */
-  void makeSafe() {
+  void startFlushAndReplication() {
     log.makeSafeSoon();
-    appended();
+    onAppended();
   }
 
   void whenFlushed(long offset, int epoch, AppendListener callback) {
-    whenReached(offset, epoch, callback, forFlush, log::acknowledgedEnd);
+    whenReached(offset, epoch, callback, flushWaiters, log::acknowledgedEnd);
   }
 
   void whenReplicated(long offset, int epoch, AppendListener callback) {
-    whenReached(offset, epoch, callback, forReplication, () -> highWatermark);
+    whenReached(offset, epoch, callback, replicationWaiters, () -> highWatermark);
   }
 
   private void whenReached(
@@ -230,10 +233,10 @@ public final class ReplicationState {
       } else if (reached.getAsLong() >= offset) {
         outcome = Errors.NONE;
       } else if (!mayAdvance()) {
-        outcome = whyNever();
-      } else if (standsAside()) {
+        outcome = errorForWaiters();
+      } else if (refusesClientsForHungDisk()) {
         outcome = Errors.NOT_LEADER_OR_FOLLOWER;
-      } else if (waiters == forReplication && !leader.suffices(minInsyncReplicas)) {
+      } else if (waiters == replicationWaiters && !leader.meetsMinIsr(minInsyncReplicas)) {
         outcome = Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
       } else {
         waiters.add(offset, callback);
@@ -249,7 +252,7 @@ public final class ReplicationState {
     return !closed && log.isUsable();
   }
 
-  private Errors whyNever() {
+  private Errors errorForWaiters() {
     return (role instanceof Role.Leader)
         ? Errors.KAFKA_STORAGE_ERROR
         : Errors.NOT_LEADER_OR_FOLLOWER;
@@ -259,7 +262,7 @@ public final class ReplicationState {
    * Makes a change under the lock, and runs the callbacks that it has collected after the lock is
    * released.
    */
-  private void change(Consumer<Callbacks> change) {
+  private void changeUnderLock(Consumer<Callbacks> change) {
     Callbacks callbacks = new Callbacks(log.id());
     lock.lock();
     try {
@@ -274,11 +277,11 @@ public final class ReplicationState {
    * Advances the high watermark after the log's durable end has moved, and completes the appends
    * that wait for it. If the log has failed, it fails them instead.
    */
-  public void advance() {
-    change(this::advance);
+  public void advanceHighWatermark() {
+    changeUnderLock(this::advanceHighWatermark);
   }
 
-  private void advance(Callbacks callbacks) {
+  private void advanceHighWatermark(Callbacks callbacks) {
     long acknowledgedEnd = log.acknowledgedEnd();
     long before = highWatermark;
     boolean may = mayAdvance();
@@ -288,14 +291,14 @@ public final class ReplicationState {
         reportWatermarkBeyond(acknowledgedEnd);
       }
     }
-    callbacks.collect(forReplication.takeUpTo(highWatermark), Errors.NONE);
-    callbacks.collect(forFlush.takeUpTo(acknowledgedEnd), Errors.NONE);
-    if (leading != null && !forDeletion.isEmpty()) {
-      long deleted = leading.deletedTo(log.view().logStartOffset());
-      callbacks.collect(forDeletion.takeUpTo(deleted), Errors.NONE);
+    callbacks.collect(replicationWaiters.takeUpTo(highWatermark), Errors.NONE);
+    callbacks.collect(flushWaiters.takeUpTo(acknowledgedEnd), Errors.NONE);
+    if (leaderState != null && !deletionWaiters.isEmpty()) {
+      long deleted = leaderState.lowestLogStartInIsr(log.view().logStartOffset());
+      callbacks.collect(deletionWaiters.takeUpTo(deleted), Errors.NONE);
     }
     if (!may) {
-      refuse(whyNever(), callbacks);
+      failAllWaiters(errorForWaiters(), callbacks);
     }
     if (highWatermark != before || !may) {
       callbacks.collect(listeners.all());
@@ -317,13 +320,15 @@ public final class ReplicationState {
   }
 
   private long replicatedEnd(long acknowledgedEnd) {
-    LeaderState leads = leading;
-    if (leads == null) {
+    LeaderState leadership = leaderState;
+    if (leadership == null) {
       return Math.min(leaderWatermark, acknowledgedEnd);
     }
     // The high watermark stands still while the ISR is too small. So every replica that has left
     // the ISR meanwhile still has all acknowledged records.
-    return leads.role().suffices(minInsyncReplicas) ? leads.replicatedEnd(acknowledgedEnd) : -1;
+    return leadership.role().meetsMinIsr(minInsyncReplicas)
+        ? leadership.replicatedEndOffset(acknowledgedEnd)
+        : -1;
   }
 
   /**
@@ -335,20 +340,20 @@ public final class ReplicationState {
    * too small for acks=all, because replicas outside the ISR may then be elected.
    */
   void whenDeletedEverywhere(long logStart, AppendListener callback) {
-    change(callbacks -> {
-      forDeletion.add(logStart, callback);
-      if (leading == null) {
-        refuse(whyNever(), callbacks);
+    changeUnderLock(callbacks -> {
+      deletionWaiters.add(logStart, callback);
+      if (leaderState == null) {
+        failAllWaiters(errorForWaiters(), callbacks);
       }
-      inSyncChanged(callbacks);
+      onIsrChanged(callbacks);
       callbacks.collect(listeners.all());
     });
   }
 
-  private void refuse(Errors reason, Callbacks callbacks) {
-    callbacks.collect(forDeletion.takeUpTo(Long.MAX_VALUE), reason);
-    callbacks.collect(forReplication.takeUpTo(Long.MAX_VALUE), reason);
-    callbacks.collect(forFlush.takeUpTo(Long.MAX_VALUE), reason);
+  private void failAllWaiters(Errors reason, Callbacks callbacks) {
+    callbacks.collect(deletionWaiters.takeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(replicationWaiters.takeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(flushWaiters.takeUpTo(Long.MAX_VALUE), reason);
   }
 
   /**
@@ -368,11 +373,11 @@ public final class ReplicationState {
    * Whether this node leads and its high watermark has reached the first offset of its leader
    * epoch. From then on, no previous leader can have shown clients a higher one.
    */
-  boolean isSettled() {
+  boolean hasHighWatermarkReachedEpochStart() {
     lock.lock();
     try {
-      LeaderState leads = leading;
-      return leads != null && highWatermark >= leads.epochStart();
+      LeaderState leadership = leaderState;
+      return leadership != null && highWatermark >= leadership.epochStartOffset();
     } finally {
       lock.unlock();
     }
@@ -391,8 +396,8 @@ public final class ReplicationState {
       return List.of();
     }
     try {
-      LeaderState leads = leading;
-      return leads == null ? List.of() : leads.positions(context.clock().nanoTime());
+      LeaderState leadership = leaderState;
+      return leadership == null ? List.of() : leadership.positions(context.clock().nanoTime());
     } finally {
       lock.unlock();
     }
@@ -405,8 +410,8 @@ public final class ReplicationState {
   OptionalInt furthestFollower(Set<Integer> among, long offset) {
     lock.lock();
     try {
-      LeaderState leads = leading;
-      return leads == null ? OptionalInt.empty() : leads.furthestFollower(among, offset);
+      LeaderState leadership = leaderState;
+      return leadership == null ? OptionalInt.empty() : leadership.furthestFollower(among, offset);
     } finally {
       lock.unlock();
     }
@@ -417,31 +422,35 @@ public final class ReplicationState {
    * high watermark, and may lead to a proposal to add the follower to the ISR or to remove it. A
    * fetch of another leader epoch is ignored.
    *
-   * @param responded whether the response to this fetch has records
+   * @param responseHasRecords whether the response to this fetch has records
    * @return whether the follower is fetching the same offset again although the previous response
    *     had records
    */
-  boolean fetched(FollowerFetch follower, LogBounds bounds, int epoch, boolean responded) {
+  boolean onFollowerFetch(
+      FollowerFetch follower, LogBounds bounds, int epoch, boolean responseHasRecords) {
     Callbacks callbacks = new Callbacks(log.id());
     boolean again;
     lock.lock();
     try {
-      LeaderState leads = leading;
-      if (leads == null || leads.role().leaderEpoch() != epoch || closed) {
+      LeaderState leadership = leaderState;
+      if (leadership == null || leadership.role().leaderEpoch() != epoch || closed) {
         return false;
       }
       long now = context.clock().nanoTime();
-      again = leads.asksAgain(follower.broker(), bounds.end(), responded, now);
+      again =
+          leadership.recordIfRepeatedFetch(
+              follower.broker(), bounds.end(), responseHasRecords, now);
       long logEnd = log.view().logEndOffset();
-      if (leads.fetched(follower.broker(), bounds, follower.brokerEpoch(), logEnd, now)) {
-        someHadAll |= bounds.end() >= logEnd;
-        advance(callbacks);
+      if (leadership.recordFetch(follower.broker(), bounds, follower.brokerEpoch(), logEnd, now)) {
+        someFollowerWasAtEnd |= bounds.end() >= logEnd;
+        advanceHighWatermark(callbacks);
         LogBounds own = new LogBounds(log.view().logStartOffset(), highWatermark);
         int broker = follower.broker();
         propose(
-            leads.canSpare(broker, minInsyncReplicas, now)
-                ? leads.reduction(broker, now, context::brokerEpoch)
-                : leads.expansion(broker, own, now, context::isEligible, context::brokerEpoch),
+            leadership.shouldKeepOutOfIsr(broker, minInsyncReplicas, now)
+                ? leadership.proposeRemovingIfStuck(broker, now, context::brokerEpoch)
+                : leadership.proposeAddingIfCaughtUp(
+                    broker, own, now, context::mayJoinIsr, context::brokerEpoch),
             callbacks);
       }
     } finally {
@@ -460,18 +469,20 @@ public final class ReplicationState {
    * @return whether a proposal's outcome is still unknown, so that the caller should repeat the
    *     call soon
    */
-  boolean proposeShrinking(long lagNanos) {
-    AtomicBoolean inDoubt = new AtomicBoolean();
-    change(callbacks -> {
-      LeaderState leads = leading;
-      if (leads != null && !closed) {
+  boolean proposeIsrShrink(long lagNanos) {
+    AtomicBoolean hasUnresolvedProposal = new AtomicBoolean();
+    changeUnderLock(callbacks -> {
+      LeaderState leadership = leaderState;
+      if (leadership != null && !closed) {
         long now = context.clock().nanoTime();
         long logEnd = log.view().logEndOffset();
-        propose(leads.shrinking(logEnd, now, lagNanos, context::brokerEpoch), callbacks);
-        inDoubt.set(leads.isInDoubt());
+        propose(
+            leadership.proposeRemovingLagging(logEnd, now, lagNanos, context::brokerEpoch),
+            callbacks);
+        hasUnresolvedProposal.set(leadership.hasUnresolvedProposal());
       }
     });
-    return inDoubt.get();
+    return hasUnresolvedProposal.get();
   }
 
   private void propose(Optional<IsrProposal> wanted, Callbacks callbacks) {
@@ -482,24 +493,24 @@ public final class ReplicationState {
    * Applies the controller's response to an ISR proposal. The response is null if the request has
    * failed and its outcome is unknown.
    */
-  void responded(IsrProposal proposal, @Nullable IsrResponse response) {
-    change(callbacks -> {
-      LeaderState leads = leading;
-      if (leads != null) {
-        leads.responded(proposal, response, context.clock().nanoTime());
-        role = leads.role();
-        inSyncChanged(callbacks);
+  void onIsrResponse(IsrProposal proposal, @Nullable IsrResponse response) {
+    changeUnderLock(callbacks -> {
+      LeaderState leadership = leaderState;
+      if (leadership != null) {
+        leadership.onIsrResponse(proposal, response, context.clock().nanoTime());
+        role = leadership.role();
+        onIsrChanged(callbacks);
       }
     });
   }
 
-  private void inSyncChanged(Callbacks callbacks) {
-    if (role instanceof Role.Leader leader && !leader.suffices(minInsyncReplicas)) {
+  private void onIsrChanged(Callbacks callbacks) {
+    if (role instanceof Role.Leader leader && !leader.meetsMinIsr(minInsyncReplicas)) {
       Errors tooFew = Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
-      callbacks.collect(forReplication.takeUpTo(Long.MAX_VALUE), tooFew);
-      callbacks.collect(forDeletion.takeUpTo(Long.MAX_VALUE), tooFew);
+      callbacks.collect(replicationWaiters.takeUpTo(Long.MAX_VALUE), tooFew);
+      callbacks.collect(deletionWaiters.takeUpTo(Long.MAX_VALUE), tooFew);
     }
-    advance(callbacks);
+    advanceHighWatermark(callbacks);
   }
 
   /**
@@ -507,14 +518,14 @@ public final class ReplicationState {
    * nothing while another thread holds the replica's lock, because that thread may be waiting for
    * the disk.
    */
-  void standAside() {
-    if (!standsAside() || !lock.tryLock()) {
+  void failWaitersIfDiskHung() {
+    if (!refusesClientsForHungDisk() || !lock.tryLock()) {
       return;
     }
     Callbacks callbacks = new Callbacks(log.id());
     try {
-      if (standsAside()) {
-        refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
+      if (refusesClientsForHungDisk()) {
+        failAllWaiters(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
         callbacks.collect(listeners.all());
       }
     } finally {
@@ -528,22 +539,22 @@ public final class ReplicationState {
    * that is older than the current one is ignored.
    */
   void update(Role assigned, int newMinInsyncReplicas, TopicMode newMode) {
-    change(callbacks -> {
+    changeUnderLock(callbacks -> {
       minInsyncReplicas = newMinInsyncReplicas;
       if (!closed && !role.isAfter(assigned)) {
-        Role allowed = unlessLogIsAhead(assigned);
+        Role allowed = roleAllowedByLogEpoch(assigned);
         TieredLeadership kept =
             newMode.tieredGeneration().equals(mode.tieredGeneration())
                 ? tiered
                 : TieredLeadership.NONE;
         mode = newMode;
         tiered = newMode.isTiered() ? kept.with(allowed) : kept;
-        Role changed = tiered.admit(role, allowed);
+        Role changed = tiered.allowedRole(role, allowed);
         if (role.isBefore(changed)) {
-          take(changed, callbacks);
+          applyRole(changed, callbacks);
         }
       }
-      inSyncChanged(callbacks);
+      onIsrChanged(callbacks);
     });
   }
 
@@ -552,13 +563,13 @@ public final class ReplicationState {
    * epoch than the assigned leadership. That happens if the metadata is an older copy. Only a new
    * leadership is checked, because reading the log's epoch takes the log's lock.
    */
-  private Role unlessLogIsAhead(Role assigned) {
+  private Role roleAllowedByLogEpoch(Role assigned) {
     if (!(assigned instanceof Role.Leader)
-        || leading != null
+        || leaderState != null
         || log.latestEpoch().value() <= assigned.leaderEpoch()) {
       return assigned;
     }
-    Role waiting = Role.Follower.ofNobody(assigned.leaderEpoch(), assigned.partitionEpoch());
+    Role waiting = Role.Follower.withoutLeader(assigned.leaderEpoch(), assigned.partitionEpoch());
     if (!waiting.equals(role)) {
       LOG.error(
           "{} is not served: its log has the leader epoch {}, but the metadata only {}. If the"
@@ -575,25 +586,25 @@ public final class ReplicationState {
    * Records the partition's committed range in tiered storage, after the caller has checked that
    * the local log continues it. An elected leader that was waiting for the range begins to lead.
    */
-  void takeRange(int epoch, TieredRange committed) {
-    change(callbacks -> {
+  void applyTieredRange(int epoch, TieredRange committed) {
+    changeUnderLock(callbacks -> {
       if (!tiered.isElectedIn(epoch)) {
         throw ReplicaErrors.notLeader(log.id());
       }
       tiered = tiered.with(epoch, committed);
-      if (leading == null) {
+      if (leaderState == null) {
         // The tiered records are committed, because a leader uploads only below its high watermark.
         highWatermark =
             Math.max(highWatermark, Math.min(committed.endOffset(), log.acknowledgedEnd()));
-        take(tiered.elected().orElseThrow(), callbacks);
-        inSyncChanged(callbacks);
+        applyRole(tiered.elected().orElseThrow(), callbacks);
+        onIsrChanged(callbacks);
       }
       callbacks.collect(listeners.all());
     });
   }
 
-  void doubtRange() {
-    change(_ -> tiered = new TieredLeadership(tiered.elected(), -1, tiered.range()));
+  void markTieredRangeUnconfirmed() {
+    changeUnderLock(_ -> tiered = new TieredLeadership(tiered.elected(), -1, tiered.range()));
   }
 
   /**
@@ -608,41 +619,41 @@ public final class ReplicationState {
     return log.view().logEndOffset();
   }
 
-  private void take(Role changed, Callbacks callbacks) {
-    LeaderState leads = leading;
+  private void applyRole(Role changed, Callbacks callbacks) {
+    LeaderState leadership = leaderState;
     boolean same = changed.leaderEpoch() == role.leaderEpoch();
     long now = context.clock().nanoTime();
     boolean changes = !same || role.isReadable() != changed.isReadable();
     switch (changed) {
-      case Role.Leader leader when same && leads != null -> {
-        leads.changed(leader, now);
+      case Role.Leader leader when same && leadership != null -> {
+        leadership.applyRoleUpdate(leader, now);
         // Listeners are notified, because a follower that has left the ISR must be watched from now
         // on.
         changes = true;
       }
       case Role.Leader leader -> {
-        if (leads == null || leader.leaderEpoch() != leads.role().leaderEpoch() + 1) {
-          refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
-          ledSince = leader.leaderEpoch();
+        if (leadership == null || leader.leaderEpoch() != leadership.role().leaderEpoch() + 1) {
+          failAllWaiters(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
+          ledSinceEpoch = leader.leaderEpoch();
         }
         long start = beginEpoch(leader.leaderEpoch());
         LeaderState begun = new LeaderState(log.id(), context.nodeId(), leader, start, now);
-        if (leader.leaderEpoch() == epochInDoubt) {
-          begun.doubtOthers();
-          propose(begun.barrier(now, context::brokerEpoch), callbacks);
+        if (leader.leaderEpoch() == unresolvedProposalEpoch) {
+          begun.assumeAllReplicasProposed();
+          propose(begun.proposeUnchangedIsrIfUnresolved(now, context::brokerEpoch), callbacks);
         }
-        leading = begun;
+        leaderState = begun;
       }
       case Role.Follower follower -> {
-        if (!same || leads != null) {
+        if (!same || leadership != null) {
           // The log is told first, so that it refuses appends of the old role from here on.
           log.beginToFollow(follower.leaderEpoch());
-          if (leads != null) {
+          if (leadership != null) {
             lastLedNanos = context.clock().nanoTime();
           }
-          leading = null;
+          leaderState = null;
           leaderWatermark = -1;
-          refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
+          failAllWaiters(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
         }
       }
     }
@@ -655,9 +666,9 @@ public final class ReplicationState {
     }
     LOG.atDebug()
         .addArgument(() -> log.id().topicPartition())
-        .addArgument(changed::inWords)
+        .addArgument(changed::describe)
         .log("{} {}");
-    if (leading != null && leading.hasFollowers()) {
+    if (leaderState != null && leaderState.hasFollowers()) {
       context.isrProposer().watch(this);
     } else {
       context.isrProposer().unwatch(this);
@@ -674,7 +685,7 @@ public final class ReplicationState {
     return role instanceof Role.Follower ? fetchError : Optional.empty();
   }
 
-  public void noteFetchError(Optional<String> error) {
+  public void setFetchError(Optional<String> error) {
     fetchError = error;
   }
 
@@ -691,18 +702,18 @@ public final class ReplicationState {
    * Records the leader's high watermark from a fetch response, and advances this follower's own. A
    * response of another leader epoch is ignored.
    */
-  public void followed(int epoch, long highWatermarkOfLeader) {
-    change(callbacks -> {
-      if (leading == null && role.leaderEpoch() == epoch) {
+  public void onLeaderHighWatermark(int epoch, long highWatermarkOfLeader) {
+    changeUnderLock(callbacks -> {
+      if (leaderState == null && role.leaderEpoch() == epoch) {
         leaderWatermark = highWatermarkOfLeader;
-        advance(callbacks);
+        advanceHighWatermark(callbacks);
       }
     });
   }
 
   /** Moves the high watermark back within the log's start and end offsets, after a truncation. */
-  public void truncated() {
-    change(callbacks -> {
+  public void onTruncated() {
+    changeUnderLock(callbacks -> {
       LogView view = log.view();
       long end = view.logEndOffset();
       if (end < highWatermark) {
@@ -718,22 +729,22 @@ public final class ReplicationState {
    * Returns the leader epoch in which an ISR proposal of this closed replica may still take effect,
    * or -1. The replica that replaces it after a reopening needs that value.
    */
-  public int epochInDoubt() {
-    return epochInDoubt;
+  public int unresolvedProposalEpoch() {
+    return unresolvedProposalEpoch;
   }
 
   /** Refuses all further requests, and fails those that are waiting. */
   void close() {
-    change(callbacks -> {
+    changeUnderLock(callbacks -> {
       closed = true;
-      if (leading != null) {
-        epochInDoubt = leading.hasFollowers() ? role.leaderEpoch() : -1;
+      if (leaderState != null) {
+        unresolvedProposalEpoch = leaderState.hasFollowers() ? role.leaderEpoch() : -1;
       }
-      role = Role.Follower.ofNobody(role.leaderEpoch(), role.partitionEpoch());
+      role = Role.Follower.withoutLeader(role.leaderEpoch(), role.partitionEpoch());
       tiered = tiered.with(role);
-      leading = null;
+      leaderState = null;
       context.isrProposer().unwatch(this);
-      advance(callbacks);
+      advanceHighWatermark(callbacks);
     });
   }
 }

@@ -12,9 +12,9 @@ import org.apache.kafka.common.errors.UnknownLeaderEpochException;
  * for the client.
  */
 record RoleChecks(TopicIdPartition id, ReplicationState replication) {
-  Role.Leader leader(OptionalInt currentLeaderEpoch) {
-    Role.Leader leader = leaderOfFollowers(currentLeaderEpoch);
-    if (replication.standsAside()) {
+  Role.Leader requireLeader(OptionalInt currentLeaderEpoch) {
+    Role.Leader leader = requireLeaderForFollower(currentLeaderEpoch);
+    if (replication.refusesClientsForHungDisk()) {
       throw ReplicaErrors.notLeader(id);
     }
     return leader;
@@ -24,10 +24,10 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
    * Returns the leader's role for a write by a client or a coordinator. Throws if this node does
    * not lead, or if the topic is a read-only mirror.
    */
-  Role.Leader writableLeader(OptionalInt currentLeaderEpoch) {
-    Role.Leader leader = leader(currentLeaderEpoch);
+  Role.Leader requireWritableLeader(OptionalInt currentLeaderEpoch) {
+    Role.Leader leader = requireLeader(currentLeaderEpoch);
     if (replication.mode().isMirrored()) {
-      throw ReplicaErrors.mirrored(id);
+      throw ReplicaErrors.readOnlyMirror(id);
     }
     return leader;
   }
@@ -36,8 +36,8 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
    * Returns the leader's role for a follower's fetch. Followers may fetch even while the node
    * refuses clients because of a hung disk, because one of them may lead next.
    */
-  Role.Leader leaderOfFollowers(OptionalInt currentLeaderEpoch) {
-    if (!(role(currentLeaderEpoch) instanceof Role.Leader leader)) {
+  Role.Leader requireLeaderForFollower(OptionalInt currentLeaderEpoch) {
+    if (!(requireRoleInEpoch(currentLeaderEpoch) instanceof Role.Leader leader)) {
       throw ReplicaErrors.notLeader(id);
     }
     return leader;
@@ -48,7 +48,7 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
    * checked before the role, so that a client with outdated metadata gets FENCED_LEADER_EPOCH from
    * followers too.
    */
-  Role role(OptionalInt currentLeaderEpoch) {
+  Role requireRoleInEpoch(OptionalInt currentLeaderEpoch) {
     Role role = replication.role();
     int asked = currentLeaderEpoch.orElse(role.leaderEpoch());
     if (asked < role.leaderEpoch()) {
@@ -63,10 +63,10 @@ record RoleChecks(TopicIdPartition id, ReplicationState replication) {
   }
 
   Role checkReadable(FetchSpec spec) {
-    Role role = role(spec.currentLeaderEpoch());
+    Role role = requireRoleInEpoch(spec.currentLeaderEpoch());
     if (!role.isReadable()
         || (spec.leaderOnly() && !(role instanceof Role.Leader))
-        || replication.standsAside()) {
+        || replication.refusesClientsForHungDisk()) {
       throw new NotLeaderOrFollowerException(
           "%s cannot be read here".formatted(id.topicPartition()));
     }

@@ -72,20 +72,20 @@ final class TieredReads {
     if (mayBeForgotten
         && role instanceof Role.Leader
         && read.divergingEpoch().filter(end -> end.endOffset() <= localStart).isPresent()) {
-      return divergedBelow(role, spec, localStart);
+      return divergenceResultBelow(role, spec, localStart);
     }
-    return read.withStart(tiering.startOffset(read.logStartOffset()));
+    return read.withLogStartOffset(tiering.startOffset(read.logStartOffset()));
   }
 
   private ReplicaRead readTiered(Role role, FetchSpec spec) throws IOException {
     if (!(role instanceof Role.Leader)) {
       throw ReplicaErrors.notLeader(log.id());
     }
-    ReplicaRead bounds = local.nothing(spec, replication.highWatermark());
+    ReplicaRead bounds = local.offsetsOnly(spec, replication.highWatermark());
     long offset = spec.fetchOffset();
     if (offset < bounds.logStartOffset()) {
-      local.checkStill(role);
-      throw local.belowStart(offset, bounds.logStartOffset());
+      local.checkRoleUnchanged(role);
+      throw local.belowLogStartError(offset, bounds.logStartOffset());
     }
     if (spec.lastFetchedEpoch().isPresent()
         && offset > bounds.logStartOffset()
@@ -95,7 +95,7 @@ final class TieredReads {
         return instead.get();
       }
     }
-    return bounds.with(
+    return bounds.withRecords(
         tiering.read(offset, spec.maxBytes(), spec.atLeastOneBatch()), Optional.empty());
   }
 
@@ -116,12 +116,12 @@ final class TieredReads {
     }
     try (LogSlice batch = tiering.read(last, 1, true)) {
       if (batch == LogSlice.PENDING) {
-        return Optional.of(pending(spec));
+        return Optional.of(pendingResult(spec));
       } else if (!TieredReplica.hasOtherEpoch(batch, last, epoch)) {
         return Optional.empty();
       }
     }
-    return Optional.of(divergedBelow(role, spec, last));
+    return Optional.of(divergenceResultBelow(role, spec, last));
   }
 
   /**
@@ -129,25 +129,27 @@ final class TieredReads {
    * It searches tiered storage for the end of the reader's last epoch, and is pending until that
    * search has finished.
    */
-  private ReplicaRead divergedBelow(Role role, FetchSpec spec, long offset) throws IOException {
-    ReplicaRead bounds = local.nothing(spec, replication.highWatermark());
+  private ReplicaRead divergenceResultBelow(Role role, FetchSpec spec, long offset)
+      throws IOException {
+    ReplicaRead bounds = local.offsetsOnly(spec, replication.highWatermark());
     Optional<EpochEnd> end =
-        tieredEpochs.endOf(spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset);
-    local.checkStill(role);
-    return end.isPresent() ? bounds.with(LogSlice.EMPTY, end) : pending(spec);
+        tieredEpochs.findEpochEnd(
+            spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset);
+    local.checkRoleUnchanged(role);
+    return end.isPresent() ? bounds.withRecords(LogSlice.EMPTY, end) : pendingResult(spec);
   }
 
   /**
    * Returns a result that makes the fetch wait for a download. At the high watermark it throws a
    * retriable error instead, because an empty response would tell the reader that it has caught up.
    */
-  private ReplicaRead pending(FetchSpec spec) {
+  private ReplicaRead pendingResult(FetchSpec spec) {
     long highWatermark = replication.highWatermark();
     if (spec.fetchOffset() >= highWatermark) {
       throw new OffsetNotAvailableException(
           "The leader of %s is reading the reader's last epoch from tiered storage"
               .formatted(log.id().topicPartition()));
     }
-    return local.nothing(spec, highWatermark).with(LogSlice.PENDING, Optional.empty());
+    return local.offsetsOnly(spec, highWatermark).withRecords(LogSlice.PENDING, Optional.empty());
   }
 }

@@ -70,7 +70,7 @@ public final class TieredReplica implements RemotePrefix {
    */
   public boolean needsRange() {
     TieredLeadership known = replication.tiered();
-    return known.elected().isPresent() && !known.isCurrent();
+    return known.elected().isPresent() && !known.hasRangeOfCurrentEpoch();
   }
 
   /** Returns the committed range of tiered offsets that this replica has last received. */
@@ -82,17 +82,18 @@ public final class TieredReplica implements RemotePrefix {
    * Marks the known range of tiered offsets as unconfirmed and requests it again. The next range is
    * accepted even if it is lower. A leader keeps serving meanwhile.
    */
-  public void doubtRange() {
-    replication.doubtRange();
-    askForRange();
+  public void requestRangeAgain() {
+    replication.markTieredRangeUnconfirmed();
+    requestRangeIfNeeded();
   }
 
-  void askForRange() {
+  void requestRangeIfNeeded() {
     if (needsRange()) {
       remote
           .get()
           .ifPresentOrElse(
-              it -> it.elected(log.id()), () -> LOG.error("{}", switchedOff().getMessage()));
+              it -> it.requestTieredRange(log.id()),
+              () -> LOG.error("{}", tieringDisabledError().getMessage()));
     }
   }
 
@@ -101,18 +102,18 @@ public final class TieredReplica implements RemotePrefix {
    * leaders. A newly elected leader then begins to serve.
    *
    * @return false if the local log lacks the last tiered records, in which case the caller must use
-   *     {@link #continueFrom}
+   *     {@link #applyRangeOrRestartLog}
    */
-  public boolean take(int leaderEpoch, TieredRange committed) {
+  public boolean applyRange(int leaderEpoch, TieredRange committed) {
     checkElected(leaderEpoch);
-    if (!leads() && !reaches(committed)) {
+    if (!leads() && !localLogContinues(committed)) {
       return false;
     }
     if (committed.startOffset() > log.view().logStartOffset()) {
       log.raiseStart(Math.min(committed.startOffset(), log.acknowledgedEnd()));
-      replication.truncated();
+      replication.onTruncated();
     }
-    replication.takeRange(leaderEpoch, committed);
+    replication.applyTieredRange(leaderEpoch, committed);
     return true;
   }
 
@@ -120,7 +121,7 @@ public final class TieredReplica implements RemotePrefix {
    * Whether the local log continues the tiered range: it has the last tiered batch, or it starts
    * after that batch.
    */
-  private boolean reaches(TieredRange range) {
+  private boolean localLogContinues(TieredRange range) {
     LogView local = log.view();
     long last = range.endOffset() - 1;
     if (last >= local.logEndOffset()) {
@@ -136,7 +137,7 @@ public final class TieredReplica implements RemotePrefix {
     try (LogSlice found = log.read(last, local.logEndOffset(), 1, true)) {
       return !hasOtherEpoch(found, last, range.lastEpoch());
     } catch (IOException e) {
-      throw ReplicaErrors.storage(log.id(), e);
+      throw ReplicaErrors.storageFailure(log.id(), e);
     }
   }
 
@@ -161,8 +162,8 @@ public final class TieredReplica implements RemotePrefix {
    *
    * @param end the producer state at the end of the range; empty if the range has no records
    */
-  public void continueFrom(int leaderEpoch, TieredRange range, Optional<TieredEnd> end) {
-    if (take(leaderEpoch, range)) {
+  public void applyRangeOrRestartLog(int leaderEpoch, TieredRange range, Optional<TieredEnd> end) {
+    if (applyRange(leaderEpoch, range)) {
       return;
     }
     // After a restore every log is empty, so no record is lost and no warning is needed.
@@ -179,10 +180,10 @@ public final class TieredReplica implements RemotePrefix {
           end.filter(it -> it.offset() == range.endOffset()).map(TieredEnd::producers),
           leaderEpoch);
     } catch (IOException e) {
-      throw ReplicaErrors.storage(log.id(), e);
+      throw ReplicaErrors.storageFailure(log.id(), e);
     }
-    replication.truncated();
-    replication.takeRange(leaderEpoch, range);
+    replication.onTruncated();
+    replication.applyTieredRange(leaderEpoch, range);
   }
 
   /**
@@ -192,7 +193,7 @@ public final class TieredReplica implements RemotePrefix {
   public Optional<Upload> nextUpload(int leaderEpoch) {
     checkElected(leaderEpoch);
     TieredLeadership known = replication.tiered();
-    if (!known.isCurrent()) {
+    if (!known.hasRangeOfCurrentEpoch()) {
       return Optional.empty();
     }
     long localStart = log.view().logStartOffset();
@@ -201,14 +202,14 @@ public final class TieredReplica implements RemotePrefix {
         && known.range().endOffset() < localStart) {
       // The mirror has skipped records that its source had deleted, so the tiered records before
       // that gap must be deleted too.
-      raiseStartSoon(leaderEpoch, localStart);
+      raiseLogStartInBackground(leaderEpoch, localStart);
       return Optional.empty();
     }
     try {
       return log.uploads()
           .next(known.range().endOffset(), log.lastStableOffset(replication.highWatermark()));
     } catch (IOException e) {
-      throw ReplicaErrors.storage(log.id(), e);
+      throw ReplicaErrors.storageFailure(log.id(), e);
     }
   }
 
@@ -221,22 +222,22 @@ public final class TieredReplica implements RemotePrefix {
 
   @Override
   public long bytesToCopy() {
-    return replication.tiered().isCurrent() ? backlog().totalBytes() : log.sizeBytes();
+    return replication.tiered().hasRangeOfCurrentEpoch() ? backlog().totalBytes() : log.sizeBytes();
   }
 
   /**
    * Fetches the end offset and the producer state of the partition's newest remote segment; empty
    * if there is none.
    */
-  public CompletableFuture<Optional<TieredEnd>> end() {
-    return remote().reader().end(log.id());
+  public CompletableFuture<Optional<TieredEnd>> fetchTieredEnd() {
+    return remote().reader().fetchTieredEnd(log.id());
   }
 
   /**
    * Makes local retention wait for uploads. It also lets the topic that lists the remote segments
    * use the disk's reserved space, because uploads are what frees a full disk.
    */
-  void watchLog() {
+  void connectToRetention() {
     log.retentionLimits().watchTieredEnd(this::endForRetention);
     if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
       log.allowReserve();
@@ -250,7 +251,7 @@ public final class TieredReplica implements RemotePrefix {
    */
   private OptionalLong endForRetention() {
     TieredLeadership known = replication.tiered();
-    if (!known.isCurrent()) {
+    if (!known.hasRangeOfCurrentEpoch()) {
       return OptionalLong.of(0);
     }
     return known.range().isContinuedAt(log.view().logStartOffset())
@@ -259,7 +260,7 @@ public final class TieredReplica implements RemotePrefix {
   }
 
   @Override
-  public Optional<OffsetAndTimestamp> boundary(long kind) {
+  public Optional<OffsetAndTimestamp> tieredBoundaryOffset(long kind) {
     long localStart = log.view().logStartOffset();
     TieredRange range = range();
     if (electedEpoch().isEmpty()) {
@@ -267,11 +268,12 @@ public final class TieredReplica implements RemotePrefix {
     }
     if (kind == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
       return range.isContinuedAt(localStart)
-          ? Optional.of(ReplicaReads.at(range.endOffset() - 1, range.lastEpoch()))
+          ? Optional.of(
+              ReplicaReads.offsetWithoutTimestamp(range.endOffset() - 1, range.lastEpoch()))
           : Optional.empty();
     }
     long next = Math.max(range.endOffset(), localStart);
-    return Optional.of(ReplicaReads.at(next, log.epochOf(next).value()));
+    return Optional.of(ReplicaReads.offsetWithoutTimestamp(next, log.epochOf(next).value()));
   }
 
   @Override
@@ -290,21 +292,21 @@ public final class TieredReplica implements RemotePrefix {
    * Commits a higher log start offset in tiered storage, and then raises the start offset of the
    * local log.
    */
-  CompletableFuture<Void> raiseStart(int leaderEpoch, long offset) {
+  CompletableFuture<Void> raiseLogStart(int leaderEpoch, long offset) {
     return remote()
-        .raiseStart(log.id(), leaderEpoch, offset)
-        .thenAccept(committed -> take(leaderEpoch, committed));
+        .raiseLogStart(log.id(), leaderEpoch, offset)
+        .thenAccept(committed -> applyRange(leaderEpoch, committed));
   }
 
   /**
    * Begins to raise the log start offset in tiered storage, unless such a change is in progress. A
    * failure is only logged, because the caller repeats the call.
    */
-  void raiseStartSoon(int leaderEpoch, long offset) {
+  void raiseLogStartInBackground(int leaderEpoch, long offset) {
     if (isRaisingStart) {
       return;
     }
-    CompletableFuture<Void> raised = raiseStart(leaderEpoch, offset);
+    CompletableFuture<Void> raised = raiseLogStart(leaderEpoch, offset);
     isRaisingStart = true;
     var _ =
         raised.whenComplete((_, failure) -> {
@@ -333,7 +335,8 @@ public final class TieredReplica implements RemotePrefix {
    * Extends the result of a search by timestamp in the local log to the older records in tiered
    * storage.
    */
-  CompletableFuture<OffsetAndTimestamp> search(long timestampMs, OffsetAndTimestamp local) {
+  CompletableFuture<OffsetAndTimestamp> searchByTimestamp(
+      long timestampMs, OffsetAndTimestamp local) {
     long localStart = log.view().logStartOffset();
     long start = startOffset(localStart);
     boolean wantsGreatest = timestampMs == ListOffsetsRequest.MAX_TIMESTAMP;
@@ -362,10 +365,10 @@ public final class TieredReplica implements RemotePrefix {
   }
 
   private RemoteLog remote() {
-    return remote.get().orElseThrow(this::switchedOff);
+    return remote.get().orElseThrow(this::tieringDisabledError);
   }
 
-  private KafkaStorageException switchedOff() {
+  private KafkaStorageException tieringDisabledError() {
     return new KafkaStorageException(
         log.id().topicPartition()
             + " is tiered. Restart this node with remote.log.storage.system.enable=true");

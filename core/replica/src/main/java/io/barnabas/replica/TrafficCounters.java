@@ -43,7 +43,7 @@ public final class TrafficCounters {
       return ordinal();
     }
 
-    private String counter() {
+    private String counterName() {
       return "topic-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
@@ -65,7 +65,7 @@ public final class TrafficCounters {
   public TrafficCounters(Counters counters) {
     toFollowers = counters.count(REPLICATION_OUT);
     for (Kind kind : Kind.values()) {
-      all[kind.index()] = counters.count(kind.counter());
+      all[kind.index()] = counters.count(kind.counterName());
     }
   }
 
@@ -83,7 +83,7 @@ public final class TrafficCounters {
     all[kind.index()].add(amount);
   }
 
-  public void sentToFollower(int bytes) {
+  public void addBytesSentToFollower(int bytes) {
     toFollowers.add(bytes);
   }
 
@@ -125,7 +125,7 @@ public final class TrafficCounters {
    * Removes the counters of deleted topics. It does so only when more topics have counters than the
    * image has topics, which keeps the usual call cheap.
    */
-  public void accept(ClusterImage image) {
+  public void removeDeletedTopics(ClusterImage image) {
     if (byTopic.size() > image.topicIds().size()) {
       byTopic.keySet().retainAll(image.topicIds().keySet());
     }

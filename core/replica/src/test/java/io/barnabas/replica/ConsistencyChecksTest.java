@@ -60,11 +60,11 @@ class ConsistencyChecksTest extends LeaderFixture {
       append(replica);
       sleep(100);
       change(replica, follower(1));
-      replica.replication().followed(1, 5);
+      replica.replication().onLeaderHighWatermark(1, 5);
       replica.log().truncateTo(0, 1);
-      replica.replication().advance();
+      replica.replication().advanceHighWatermark();
       assertNothingIsReported();
-      replica.replication().truncated();
+      replica.replication().onTruncated();
       assertThat(replica.highWatermark()).isZero();
     });
   }
@@ -75,13 +75,13 @@ class ConsistencyChecksTest extends LeaderFixture {
       append(replica);
       sleep(100);
       change(replica, follower(1));
-      replica.replication().followed(1, 1);
+      replica.replication().onLeaderHighWatermark(1, 1);
       assertThat(replica.highWatermark()).isOne();
       replica.log().truncateTo(0, 1);
 
       change(replica, leader(2, 2, 1, 2));
       append(replica);
-      replica.replication().truncated();
+      replica.replication().onTruncated();
 
       assertThat(replica.highWatermark()).as("node 2 lacks the new record").isZero();
     });

@@ -9,8 +9,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.link.LeaderConnector;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
@@ -38,7 +38,7 @@ class ExpectedLeaderTest {
   private final List<String> events = new ArrayList<>();
   private boolean isSilent;
 
-  private final class NotedLine implements LeaderConnector.Line {
+  private final class NotedLine implements LeaderConnector.FetchConnection {
     private CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
     NotedLine() {
@@ -46,7 +46,7 @@ class ExpectedLeaderTest {
     }
 
     @Override
-    public List<Fetched> fetch(FetchOrder order) throws IOException {
+    public List<FetchedPartition> fetch(FetchSessionUpdate order) throws IOException {
       events.add("fetch");
       throw awaitEnd();
     }

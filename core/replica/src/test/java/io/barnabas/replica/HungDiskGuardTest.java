@@ -107,14 +107,14 @@ class HungDiskGuardTest {
       assertThat(told).isEmpty();
       assertThat(readable).isEmpty();
       AppendTicket late = append(shared, Acks.ALL);
-      replicas.standAside(true);
+      replicas.setDiskHung(true);
       assertThat(told).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
       assertThat(readable).containsExactly(false);
       late.whenAcknowledged(told::add);
       assertThat(told).hasSize(2).containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
       assertThat(shared.isLeader()).isFalse();
-      assertThat(replicas.standsAside(SELF)).isTrue();
-      assertThat(replicas.standsAside(2)).isFalse();
+      assertThat(replicas.refusesClientsForHungDisk(SELF)).isTrue();
+      assertThat(replicas.refusesClientsForHungDisk(2)).isFalse();
       assertThatThrownBy(() -> append(shared, Acks.LEADER))
           .isInstanceOf(NotLeaderOrFollowerException.class);
       assertThatThrownBy(() -> read(shared)).isInstanceOf(NotLeaderOrFollowerException.class);
@@ -124,7 +124,7 @@ class HungDiskGuardTest {
                   ReadLimit.HIGH_WATERMARK,
                   OptionalInt.empty()))
           .isInstanceOf(NotLeaderOrFollowerException.class);
-      replicas.standAside(false);
+      replicas.setDiskHung(false);
       assertThat(shared.isLeader()).isTrue();
       assertThatCode(() -> read(shared)).doesNotThrowAnyException();
       assertThat(append(shared, Acks.LEADER).appended().firstOffset()).isEqualTo(2);
@@ -135,7 +135,7 @@ class HungDiskGuardTest {
   void whatNobodyElseCanLeadIsServedAsEver() {
     run(replicas -> {
       Replica alone = replica(replicas, ALONE);
-      replicas.standAside(true);
+      replicas.setDiskHung(true);
       List<Errors> told = new ArrayList<>();
       append(alone, Acks.ALL).whenAcknowledged(told::add);
       world.threads().sleep(100 * MILLISECOND);
@@ -153,8 +153,8 @@ class HungDiskGuardTest {
   void whatNobodyElseCanLeadAnyMoreIsServedAgain() {
     run(replicas -> {
       Replica shared = replica(replicas, SHARED);
-      replicas.standAside(true);
-      assertThat(shared.standsAside()).isTrue();
+      replicas.setDiskHung(true);
+      assertThat(shared.refusesClientsForHungDisk()).isTrue();
       PartitionImage left = new PartitionImage(List.of(SELF, 2, 3), List.of(SELF), SELF, 0, 1);
       replicas
           .reconcile(
@@ -164,8 +164,8 @@ class HungDiskGuardTest {
                           new MetadataRecord.PartitionChanged(
                               TOPIC, SHARED, left, Causes.UNRECORDED))))
           .join();
-      assertThat(shared.standsAside()).isFalse();
-      assertThat(replicas.standsAside(SELF)).isFalse();
+      assertThat(shared.refusesClientsForHungDisk()).isFalse();
+      assertThat(replicas.refusesClientsForHungDisk(SELF)).isFalse();
       assertThatCode(() -> read(shared)).doesNotThrowAnyException();
     });
   }

@@ -84,9 +84,10 @@ class LeadershipTest extends LeaderFixture {
       AtomicInteger wakeUps = new AtomicInteger();
       replica.onLogEnd(wakeUps::incrementAndGet);
       AppendTicket ticket =
-          replica.appendPart(Samples.batch("v"), Acks.LEADER, Optional.empty(), Optional.empty());
+          replica.appendWithoutFlush(
+              Samples.batch("v"), Acks.LEADER, Optional.empty(), Optional.empty());
       List<Errors> outcome = outcomeOf(ticket);
-      ticket.makeSafe();
+      ticket.startFlushAndReplication();
       assertThat(wakeUps).hasValue(1);
       sleep(100);
       assertThat(outcome).containsExactly(Errors.NONE);
@@ -117,7 +118,7 @@ class LeadershipTest extends LeaderFixture {
       change(replica, leader(1, 1, 1, 2));
       replica.close();
       assertThat(waiting).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
-      assertThat(replica.replication().epochInDoubt()).isOne();
+      assertThat(replica.replication().unresolvedProposalEpoch()).isOne();
     });
   }
 
@@ -128,7 +129,7 @@ class LeadershipTest extends LeaderFixture {
       // Recovery would close the replica, which may come first and gives another error.
       ((LogDirectory) replica.log().directory()).onCorruption((_, _) -> {});
       var _ = replica.log().foundShort(0, 1, "lacks a record");
-      replica.replication().advance();
+      replica.replication().advanceHighWatermark();
       assertThat(waiting).containsExactly(Errors.KAFKA_STORAGE_ERROR);
     });
   }
@@ -189,7 +190,8 @@ class LeadershipTest extends LeaderFixture {
       sleep(100);
       change(replica, leader(1, 1, 1, 2));
       FollowerFetch follower = new FollowerFetch(2, 2, true);
-      assertThat(replica.replication().fetched(follower, new LogBounds(0, 1), 0, true)).isFalse();
+      assertThat(replica.replication().onFollowerFetch(follower, new LogBounds(0, 1), 0, true))
+          .isFalse();
       assertThat(replica.highWatermark()).isZero();
     });
   }
@@ -200,9 +202,12 @@ class LeadershipTest extends LeaderFixture {
     run(replica -> {
       append(replica);
       FollowerFetch follower = new FollowerFetch(2, 2, true);
-      assertThat(replica.replication().fetched(follower, new LogBounds(0, 0), 0, true)).isFalse();
-      assertThat(replica.replication().fetched(follower, new LogBounds(0, 0), 0, true)).isTrue();
-      assertThat(replica.replication().fetched(follower, new LogBounds(0, 1), 0, true)).isFalse();
+      assertThat(replica.replication().onFollowerFetch(follower, new LogBounds(0, 0), 0, true))
+          .isFalse();
+      assertThat(replica.replication().onFollowerFetch(follower, new LogBounds(0, 0), 0, true))
+          .isTrue();
+      assertThat(replica.replication().onFollowerFetch(follower, new LogBounds(0, 1), 0, true))
+          .isFalse();
     });
   }
 
@@ -215,10 +220,10 @@ class LeadershipTest extends LeaderFixture {
             .extracting(FollowerPosition::log)
             .containsExactly(new LogBounds(0, 1), new LogBounds(-1, -1));
       }
-      assertThat(replica.nearerReplica(Set.of(2), 1)).hasValue(2);
+      assertThat(replica.preferredReadReplica(Set.of(2), 1)).hasValue(2);
       change(replica, follower(1));
       assertThat(replica.replication().followers(true)).isEmpty();
-      assertThat(replica.nearerReplica(Set.of(2), 1)).isEmpty();
+      assertThat(replica.preferredReadReplica(Set.of(2), 1)).isEmpty();
     });
   }
 
@@ -247,7 +252,7 @@ class LeadershipTest extends LeaderFixture {
           new TopicMode(Optional.of(MirrorTopic.Phase.COPYING), OptionalInt.empty());
       replica.changeRole(leader(2, 2, 1, 2), MIN_IN_SYNC, mirrored);
       assertThat(replica.log().latestEpoch().value()).isZero();
-      assertThat(replica.replication().isSettled()).isFalse();
+      assertThat(replica.replication().hasHighWatermarkReachedEpochStart()).isFalse();
     });
   }
 
@@ -261,15 +266,15 @@ class LeadershipTest extends LeaderFixture {
       replica.changeRole(leader(2, 2, 1, 2), MIN_IN_SYNC, TIERED);
       assertThat(replica.isLeader()).isFalse();
       TieredRange range = new TieredRange(0, 1, 0);
-      assertThatThrownBy(() -> replica.replication().takeRange(1, range))
+      assertThatThrownBy(() -> replica.replication().applyTieredRange(1, range))
           .isInstanceOf(NotLeaderOrFollowerException.class);
-      replica.replication().takeRange(2, range);
+      replica.replication().applyTieredRange(2, range);
       assertThat(replica.isLeader()).isTrue();
       assertThat(replica.highWatermark()).isOne();
       replica.changeRole(leader(2, 3, 1, 2, 3), MIN_IN_SYNC, TIERED);
       assertThat(replica.replication().tiered().range()).isEqualTo(range);
-      replica.replication().doubtRange();
-      assertThat(replica.replication().tiered().isCurrent()).isFalse();
+      replica.replication().markTieredRangeUnconfirmed();
+      assertThat(replica.replication().tiered().hasRangeOfCurrentEpoch()).isFalse();
     });
   }
 
@@ -297,9 +302,9 @@ class LeadershipTest extends LeaderFixture {
       replica.replication().wakeListeners();
       assertThat(wakeUps).hasValue(2);
       replica.changeRole(leader(2, 4, 1, 2), MIN_IN_SYNC, TIERED);
-      replica.replication().takeRange(2, TieredRange.NONE);
+      replica.replication().applyTieredRange(2, TieredRange.NONE);
       wakeUps.set(0);
-      replica.replication().takeRange(2, TieredRange.NONE);
+      replica.replication().applyTieredRange(2, TieredRange.NONE);
       assertThat(wakeUps).hasValue(1);
     });
   }
@@ -311,7 +316,7 @@ class LeadershipTest extends LeaderFixture {
       sleep(100);
       change(replica, follower(1));
       replica.changeRole(leader(2, 2, 1), 1, TIERED);
-      replica.replication().takeRange(2, TieredRange.NONE);
+      replica.replication().applyTieredRange(2, TieredRange.NONE);
       assertThat(replica.highWatermark()).isOne();
     });
   }

@@ -32,7 +32,7 @@ class ReplicaMutationsTest {
             LeaderStateTest.class,
             "aFollowerJoinsOnlyWithAllRecordsThatWereAcknowledged",
             "Expecting an empty Optional",
-            Mutation.replace(LeaderState.class, "Math.max(own.end(), epochStart)", "0")),
+            Mutation.replace(LeaderState.class, "Math.max(own.end(), epochStartOffset)", "0")),
         SafetyRule.ofTest(
             "A proposed replica counts as in sync while the outcome of the proposal is unknown",
             LeaderStateTest.class,
@@ -44,12 +44,14 @@ class ReplicaMutationsTest {
             IsrDoubtTest.class,
             "aLeaderThatIsOpenedAnewWaitsForThoseThatItPerhapsProposed",
             "expected: 0L\\s+but was: 1L",
-            Mutation.replaceBody(LeaderState.class, "doubtOthers", "")));
+            Mutation.replaceBody(LeaderState.class, "assumeAllReplicasProposed", "")));
   }
 
   private static Mutation leaderThatForgetsItsProposal() {
     return Mutation.replace(
-        LeaderState.class, "if (!doubtful) { perhapsAdded.clear(); }", "perhapsAdded.clear();");
+        LeaderState.class,
+        "if (!hasUnknownOutcome) { possiblyAddedToIsr.clear(); }",
+        "possiblyAddedToIsr.clear();");
   }
 
   private static List<SafetyRule> epochs() {
@@ -61,12 +63,13 @@ class ReplicaMutationsTest {
             "could not find the following elements:\\s+\\[NOT_LEADER_OR_FOLLOWER",
             Mutation.replace(
                     ReplicationState.class,
-                    "refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks); ledSince",
-                    "ledSince")
+                    "failAllWaiters(Errors.NOT_LEADER_OR_FOLLOWER, callbacks); ledSinceEpoch",
+                    "ledSinceEpoch")
                 .and(
                     Mutation.replace(
                         ReplicationState.class,
-                        "leaderWatermark = -1; refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);",
+                        "leaderWatermark = -1; failAllWaiters(Errors.NOT_LEADER_OR_FOLLOWER,"
+                            + " callbacks);",
                         "leaderWatermark = -1;"))),
         SafetyRule.ofTest(
             "A follower keeps no record behind its own end of the last common epoch",
@@ -82,7 +85,7 @@ class ReplicaMutationsTest {
             EarlierEpochTest.class,
             "aRestartedNodeDoesNotLeadOnInItsOldEpoch",
             "to be false but was true",
-            Mutation.replaceBody("replica.manager.NodeInImage", "isMember", "return true;")),
+            Mutation.replaceBody("replica.manager.NodeInImage", "isRegistered", "return true;")),
         SafetyRule.ofTest(
             "A log refuses a write of an earlier leader epoch",
             EarlierEpochTest.class,
@@ -105,7 +108,7 @@ class ReplicaMutationsTest {
             "Expecting code to raise a throwable",
             Mutation.replace(
                 ReplicaReads.class,
-                "offsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo",
+                "findOffsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo",
                 "false")));
   }
 

@@ -330,11 +330,11 @@ class ReplicasFaultTest {
         withReplicas((directory, replicas) -> {
           replicas.reconcile(topic(FIRST, 1)).join();
           Replica replica = replicas.require(T0);
-          assertThat(replica.replication().isSettled()).isTrue();
+          assertThat(replica.replication().hasHighWatermarkReachedEpochStart()).isTrue();
           Role.Leader before = (Role.Leader) replica.replication().role();
           PartitionImage led = new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 1, 1);
           replica.update(Role.of(led, 1, true), TopicConfig.of("t", Map.of(), Map.of()));
-          assertThat(replica.replication().isSettled()).isFalse();
+          assertThat(replica.replication().hasHighWatermarkReachedEpochStart()).isFalse();
           ReplicaReads reads =
               new ReplicaReads(replica.log(), replica.replication(), replica.tiering());
           assertThatThrownBy(() -> reads.endOffsetForEpoch(before, 0))

@@ -125,12 +125,12 @@ final class NodeBeans {
         new Gauge(
             fetchers + "MaxLag,clientId=Replica",
             LONG,
-            () -> (double) replicas.following().maxLagRecords()));
+            () -> (double) replicas.fetcherStats().maxLagRecords()));
     all.add(
         new Gauge(
             fetchers + "MinFetchRate,clientId=Replica",
             DOUBLE,
-            () -> replicas.following().minFetchesPerSecond()));
+            () -> replicas.fetcherStats().minFetchesPerSecond()));
     for (String kind : FETCHES) {
       String name = REQUESTS + "RequestsPerSec,request=" + kind;
       all.add(

@@ -84,8 +84,8 @@ final class TopicBeans {
         ofLeader(id, "ReplicasCount", ReplicationHealth::replicas),
         ofLeader(id, "InSyncReplicasCount", ReplicationHealth::inSync),
         ofLeader(id, "UnderReplicated", it -> it.isUnderReplicated() ? 1 : 0),
-        ofLeader(id, "UnderMinIsr", it -> it.isUnderMinimum() ? 1 : 0),
-        ofLeader(id, "AtMinIsr", it -> it.isAtMinimum() ? 1 : 0));
+        ofLeader(id, "UnderMinIsr", it -> it.isUnderMinIsr() ? 1 : 0),
+        ofLeader(id, "AtMinIsr", it -> it.isAtMinIsr() ? 1 : 0));
   }
 
   private Bean ofLog(

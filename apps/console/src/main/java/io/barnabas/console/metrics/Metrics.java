@@ -93,7 +93,7 @@ public final class Metrics {
         NodeMetrics.ofPage(parts, world.counters(), partitions.counts(), cluster)) {
       write(each, topics, text);
     }
-    following(parts.replicas().following(), text);
+    following(parts.replicas().fetcherStats(), text);
     ConnectionMetrics.write(parts.clients(), world.counters(), text);
     QuotaMetrics.write(world.clock(), parts, text);
     disks(parts, text);
@@ -216,7 +216,7 @@ public final class Metrics {
         "Set-aside folders that stand for lost records, whose loss no operator has accepted.");
     for (LogDirectory each : parts.directories().all()) {
       text.sample(
-          labels(each), UnacceptedLoss.among(each.damaged(), parts.controller().image()).size());
+          labels(each), UnacceptedLoss.findIn(each.damaged(), parts.controller().image()).size());
     }
     if (!parts.isDiskHung()) {
       text.begin(

@@ -69,8 +69,8 @@ final class PartitionMetrics {
       values[REPLICAS] = redundancy.replicas();
       values[IN_SYNC] = redundancy.inSync();
       values[UNDER_REPLICATED] = redundancy.isUnderReplicated() ? 1 : 0;
-      values[UNDER_MINIMUM] = redundancy.isUnderMinimum() ? 1 : 0;
-      values[AT_MINIMUM] = redundancy.isAtMinimum() ? 1 : 0;
+      values[UNDER_MINIMUM] = redundancy.isUnderMinIsr() ? 1 : 0;
+      values[AT_MINIMUM] = redundancy.isAtMinIsr() ? 1 : 0;
       values[HIGH_WATERMARK] = replica.highWatermark();
       values[LEADER] = nodeId;
       values[IS_PREFERRED] = redundancy.preferred() == nodeId ? 1 : 0;

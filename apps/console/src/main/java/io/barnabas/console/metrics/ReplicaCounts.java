@@ -18,7 +18,7 @@ record ReplicaCounts(
         replicas,
         led.size(),
         led.stream().filter(ReplicationHealth::isUnderReplicated).count(),
-        led.stream().filter(ReplicationHealth::isUnderMinimum).count(),
-        led.stream().filter(ReplicationHealth::isAtMinimum).count());
+        led.stream().filter(ReplicationHealth::isUnderMinIsr).count(),
+        led.stream().filter(ReplicationHealth::isAtMinIsr).count());
   }
 }

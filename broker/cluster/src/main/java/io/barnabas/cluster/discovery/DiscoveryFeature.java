@@ -40,7 +40,7 @@ public record DiscoveryFeature(
     // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking
     // it, and it is the last to learn of new leaders.
     ListenerView.Source views =
-        caller -> new ListenerView(images.get(), caller, replicas::standsAside);
+        caller -> new ListenerView(images.get(), caller, replicas::refusesClientsForHungDisk);
     return List.of(
         Route.local(new MetadataHandler(views, settings, client.newTopicCreator())),
         Route.local(new DescribeTopicPartitionsHandler(views)),

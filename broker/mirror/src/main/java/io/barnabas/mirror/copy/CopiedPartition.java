@@ -352,7 +352,7 @@ final class CopiedPartition {
     if (storedGap.isEmpty() || !replica.mirror().openTransactions().isEmpty()) {
       stop(MirrorStop.Reason.DELETED_BEFORE_COPIED, sourceStart);
     } else if (isStored(endOffset)) {
-      replica.mirror().startAt(sourceStart, leaderEpoch);
+      replica.mirror().skipToOffset(sourceStart, leaderEpoch);
       LOG.warn(
           "The source deleted the offsets from {} up to {} of {} before they were copied. The copy"
               + " continues at the source's log start",
@@ -390,9 +390,9 @@ final class CopiedPartition {
       return;
     }
     if (progress.hasBegun()) {
-      replica.mirror().raiseStart(start, leaderEpoch);
+      replica.mirror().raiseLogStart(start, leaderEpoch);
     } else if (start == progress.sourceEnd()) {
-      replica.mirror().startAt(start, leaderEpoch);
+      replica.mirror().skipToOffset(start, leaderEpoch);
     }
   }
 

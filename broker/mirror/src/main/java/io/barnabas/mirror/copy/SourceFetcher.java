@@ -113,7 +113,7 @@ final class SourceFetcher {
         window.add(partition, endOffset, sizeBytes);
       }
     }
-    tickets.forEach(AppendTicket::makeSafe);
+    tickets.forEach(AppendTicket::startFlushAndReplication);
     rotation += tickets.size();
     long debtNanos = limits.take(bytes);
     if (response.throttleMs() > 0) {

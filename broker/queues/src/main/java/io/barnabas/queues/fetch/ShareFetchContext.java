@@ -62,7 +62,7 @@ public record ShareFetchContext(
   Optional<CurrentLeaders.Leader> redirect(SharePartitionKey key, Errors error, Call call) {
     return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH
         ? Optional.of(
-            new CurrentLeaders(context.images(), replicas::standsAside)
+            new CurrentLeaders(context.images(), replicas::refusesClientsForHungDisk)
                 .leader(key.topicId(), "", key.partition(), call.client().listenerName()))
         : Optional.empty();
   }

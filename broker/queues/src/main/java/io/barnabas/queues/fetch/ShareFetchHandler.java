@@ -139,7 +139,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     for (var topic : request.topics()) {
       for (var partition : topic.partitions()) {
         if (partition.acknowledgementBatches().isEmpty()) {
-          boolean _ = lookup.await(topic.topicId(), partition.partitionIndex());
+          boolean _ = lookup.awaitOpen(topic.topicId(), partition.partitionIndex());
         }
       }
     }

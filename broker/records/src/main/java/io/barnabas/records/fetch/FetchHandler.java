@@ -85,7 +85,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     servesNodes = limits.servesNodes();
     readsByRack = limits.readsByRack();
     this.images = images;
-    leaders = new CurrentLeaders(images, replicas::standsAside);
+    leaders = new CurrentLeaders(images, replicas::refusesClientsForHungDisk);
     sessions = new FetchSessions(world, limits.fetchSessionSlots());
     delayedWatermark = new DelayedWatermark(world.clock());
     consumersReads = new WokenReads(world);
@@ -213,7 +213,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
   private long proof(FetchRequestData request, Call call) {
     return servesNodes.test(call.client().listenerName())
         ? request.replicaState().replicaEpoch()
-        : FollowerFetch.NO_PROOF;
+        : FollowerFetch.NO_BROKER_EPOCH;
   }
 
   /** The follower's broker id; empty unless the request has that broker's registered epoch. */
@@ -224,7 +224,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
         images
             .get()
             .broker(id)
-            .filter(broker -> proof != FollowerFetch.NO_PROOF && broker.epoch() == proof)
+            .filter(broker -> proof != FollowerFetch.NO_BROKER_EPOCH && broker.epoch() == proof)
             .isPresent();
     return proven ? OptionalInt.of(id) : OptionalInt.empty();
   }

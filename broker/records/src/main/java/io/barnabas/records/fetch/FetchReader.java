@@ -165,14 +165,14 @@ final class FetchReader {
     try {
       Replica replica = partition.replica(replicas);
       watcher.found(partition, replica);
-      OptionalInt nearer = replica.nearerReplica(consumer.near(), spec.fetchOffset());
+      OptionalInt nearer = replica.preferredReadReplica(consumer.near(), spec.fetchOffset());
       if (nearer.isPresent()) {
-        result.nearer(place, replica, replica.readNothing(spec), nearer.getAsInt());
+        result.nearer(place, replica, replica.readOffsetsOnly(spec), nearer.getAsInt());
         return 0;
       }
       ReplicaRead read =
           follower == null ? replica.readForConsumer(spec) : replica.read(spec, follower);
-      if (follower != null && follower.isNew() && read.divergingEpoch().isEmpty()) {
+      if (follower != null && follower.isFirstRead() && read.divergingEpoch().isEmpty()) {
         partition.reportCompactedEnd(replica, follower.broker());
       } else if (follower != null && read.divergingEpoch().isPresent()) {
         partition.reportHighWatermark(

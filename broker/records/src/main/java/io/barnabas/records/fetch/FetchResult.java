@@ -141,8 +141,8 @@ final class FetchResult implements FetchSource.Result {
         FetchedPartition.Key key = partitions.get(i).key();
         isAnyOpen |=
             key.byId()
-                ? lookup.await(key.topicId(), key.partition())
-                : lookup.await(new TopicPartition(key.topic(), key.partition()));
+                ? lookup.awaitOpen(key.topicId(), key.partition())
+                : lookup.awaitOpen(new TopicPartition(key.topic(), key.partition()));
       }
     }
     return isAnyOpen;
@@ -229,8 +229,8 @@ final class FetchResult implements FetchSource.Result {
         int sentBytes = read.records().sizeBytes();
         traffic.add(topic, TrafficCounters.Kind.READS, 1);
         if (toFollower) {
-          replica.sent(sentBytes);
-          traffic.sentToFollower(sentBytes);
+          replica.recordBytesSentToFollower(sentBytes);
+          traffic.addBytesSentToFollower(sentBytes);
         } else {
           traffic.add(topic, TrafficCounters.Kind.BYTES_OUT, sentBytes);
         }

@@ -101,7 +101,7 @@ final class FetchedPartition {
   /** Tells the leader how far the follower has compacted, if it has said so. */
   void reportCompactedEnd(Replica leader, int follower) {
     if (compactedEnd != CompactedEnds.NONE) {
-      leader.compactedEnds().takeFromFollower(follower, currentLeaderEpoch, compactedEnd);
+      leader.compactedEnds().recordFollowerReport(follower, currentLeaderEpoch, compactedEnd);
       reporter = follower;
     }
   }
@@ -111,7 +111,7 @@ final class FetchedPartition {
     Replica known = replica;
     return reporter < 0 || known == null
         ? CompactedEnds.NONE
-        : known.compactedEnds().ofOthers(reporter);
+        : known.compactedEnds().compactedEndOfOtherReplicas(reporter);
   }
 
   /**
@@ -170,7 +170,7 @@ final class FetchedPartition {
     if (last != null
         && last.maxBytes() == most
         && last.atLeastOneBatch() == atLeastOneBatch
-        && last.upTo() == upTo
+        && last.limit() == upTo
         && last.leaderOnly() == leaderOnly) {
       return last;
     }

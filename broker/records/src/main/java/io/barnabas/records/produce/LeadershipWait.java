@@ -39,7 +39,7 @@ final class LeadershipWait {
         inTime = monitor.awaitUntil(deadlineNanos);
       }
       if (!inTime && replica.mayLeadSoon()) {
-        replica.doesNotLeadSoon();
+        replica.recordLeadershipWaitTimedOut();
       }
     } finally {
       monitor.unlock();

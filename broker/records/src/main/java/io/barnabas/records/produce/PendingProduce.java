@@ -91,7 +91,7 @@ final class PendingProduce {
   /** Starts to fsync and to replicate all appends. */
   void makeSafe() {
     for (int i = 0; i < awaited.size(); i++) {
-      awaited.get(i).ticket.makeSafe();
+      awaited.get(i).ticket.startFlushAndReplication();
     }
   }
 
@@ -201,7 +201,7 @@ final class PendingProduce {
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isAbandoned() {
       return countdown.isOver();
     }
 

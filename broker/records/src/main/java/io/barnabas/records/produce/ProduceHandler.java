@@ -109,7 +109,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     this.verifier = verifier;
     this.images = images;
     this.checks = checks;
-    leaders = new CurrentLeaders(images, replicas::standsAside);
+    leaders = new CurrentLeaders(images, replicas::refusesClientsForHungDisk);
     leadershipWait = new LeadershipWait(world);
   }
 
@@ -277,7 +277,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       Optional<ProduceChecks.Batch> check =
           checks.begin(replica.id().topicPartition(), pending.call());
       AppendTicket ticket =
-          replica.appendPart(batches, conditions.acks(), guard, check.map(each -> each));
+          replica.appendWithoutFlush(batches, conditions.acks(), guard, check.map(each -> each));
       if (check.isPresent() && !ticket.appended().duplicate()) {
         check.get().appended();
       }

@@ -30,7 +30,7 @@ public record StuckAppends(Replicas replicas) implements Predicate<ApiMessage> {
           topic.topicId().equals(Uuid.ZERO_UUID)
               ? replicas.require(new TopicPartition(topic.name(), partition))
               : replicas.require(topic.topicId(), partition);
-      return replica.standsAside();
+      return replica.refusesClientsForHungDisk();
     } catch (ApiException e) {
       // This node lacks the partition, so it appends nothing to it.
       return false;

@@ -27,7 +27,7 @@ final class WaitSample implements AppendListener {
   }
 
   @Override
-  public boolean hasGivenUp() {
+  public boolean isAbandoned() {
     return isOver;
   }
 

@@ -100,12 +100,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   @Override
-  public void corrupt(TopicIdPartition id) {
+  public void reportCorrupt(TopicIdPartition id) {
     put(id, new Report(Optional.empty(), Optional.empty()));
   }
 
   @Override
-  public void isIn(TopicIdPartition id, Uuid directory) {
+  public void reportDirectory(TopicIdPartition id, Uuid directory) {
     Replica replica = new Replica(id.topicId(), id.partition());
     lock.lock();
     try {
@@ -124,7 +124,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   @Override
-  public void repaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
+  public void reportRepaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
     put(id, new Report(Optional.of(directory), Optional.of(version)));
   }
 

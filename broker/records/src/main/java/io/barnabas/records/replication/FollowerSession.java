@@ -2,9 +2,9 @@ package io.barnabas.records.replication;
 
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.replica.CompactedEnds;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,16 +57,16 @@ final class FollowerSession {
    *
    * @param sharers how many sessions share the limit for the records in a response
    */
-  FetchRequestData request(FetchOrder order, int sharers) {
+  FetchRequestData request(FetchSessionUpdate order, int sharers) {
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
-    for (Wanted each : next.isFull() ? wanted.all() : order.changed()) {
+    for (FetchPosition each : next.isFull() ? wanted.all() : order.changed()) {
       topics
           .computeIfAbsent(each.id().topicId(), id -> new FetchTopic().setTopicId(id))
           .partitions()
           .add(partition(each));
     }
     Map<Uuid, ForgottenTopic> forgotten = new LinkedHashMap<>();
-    for (TopicIdPartition each : next.isFull() ? List.<TopicIdPartition>of() : order.unwanted()) {
+    for (TopicIdPartition each : next.isFull() ? List.<TopicIdPartition>of() : order.removed()) {
       forgotten
           .computeIfAbsent(each.topicId(), id -> new ForgottenTopic().setTopicId(id))
           .partitions()
@@ -84,7 +84,7 @@ final class FollowerSession {
         .setForgottenTopicsData(List.copyOf(forgotten.values()));
   }
 
-  private FetchPartition partition(Wanted wanted) {
+  private FetchPartition partition(FetchPosition wanted) {
     FetchPartition partition =
         new FetchPartition()
             .setPartition(wanted.id().partition())
@@ -101,7 +101,7 @@ final class FollowerSession {
   }
 
   /** The results for the requested partitions. The response must have no error. */
-  List<Fetched> take(FetchResponseData response) {
+  List<FetchedPartition> take(FetchResponseData response) {
     next =
         response.sessionId() == FetchMetadata.INVALID_SESSION_ID
             ? FetchMetadata.INITIAL
@@ -110,10 +110,10 @@ final class FollowerSession {
                 next.isFull()
                     ? FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH)
                     : FetchMetadata.nextEpoch(next.epoch()));
-    List<Fetched> fetched = new ArrayList<>();
+    List<FetchedPartition> fetched = new ArrayList<>();
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData partition : topic.partitions()) {
-        Wanted asked = wanted.get(topic.topicId(), partition.partitionIndex());
+        FetchPosition asked = wanted.get(topic.topicId(), partition.partitionIndex());
         if (asked != null) {
           fetched.add(fetched(asked.id(), partition));
         }
@@ -122,9 +122,9 @@ final class FollowerSession {
     return fetched;
   }
 
-  private static Fetched fetched(TopicIdPartition id, PartitionData partition) {
+  private static FetchedPartition fetched(TopicIdPartition id, PartitionData partition) {
     FetchResponseData.EpochEndOffset end = partition.divergingEpoch();
-    return new Fetched(
+    return new FetchedPartition(
         id,
         Errors.forCode(partition.errorCode()),
         partition.records() instanceof MemoryRecords records ? records.buffer() : NO_RECORDS,

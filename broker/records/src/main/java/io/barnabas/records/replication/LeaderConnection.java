@@ -3,8 +3,8 @@ package io.barnabas.records.replication;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.PeerLine;
 import io.barnabas.replica.link.LeaderConnector;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The connection to one leader, with its fetch session. */
-final class LeaderConnection implements LeaderConnector.Line {
+final class LeaderConnection implements LeaderConnector.FetchConnection {
   private static final short VERSION = 18;
 
   /**
@@ -66,7 +66,7 @@ final class LeaderConnection implements LeaderConnector.Line {
   }
 
   @Override
-  public List<Fetched> fetch(FetchOrder order) throws IOException {
+  public List<FetchedPartition> fetch(FetchSessionUpdate order) throws IOException {
     wanted.take(order);
     boolean responded = false;
     try {
@@ -74,7 +74,7 @@ final class LeaderConnection implements LeaderConnector.Line {
       FetchRequestData request = session.request(order, Math.max(1, open.size()));
       FetchResponseData response =
           (FetchResponseData) line.ask(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
-      List<Fetched> fetched = take(response);
+      List<FetchedPartition> fetched = take(response);
       responded = true;
       return fetched;
     } finally {
@@ -94,7 +94,7 @@ final class LeaderConnection implements LeaderConnector.Line {
     return endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
   }
 
-  private List<Fetched> take(FetchResponseData response) throws IOException {
+  private List<FetchedPartition> take(FetchResponseData response) throws IOException {
     Errors error = Errors.forCode(response.errorCode());
     return switch (error) {
       case NONE -> session.take(response);

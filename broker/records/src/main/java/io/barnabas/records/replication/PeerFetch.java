@@ -68,7 +68,7 @@ public final class PeerFetch implements LeaderConnector {
   }
 
   @Override
-  public Line line(int leader) {
+  public FetchConnection connectionTo(int leader) {
     Set<LeaderConnection> open =
         openByLeader.computeIfAbsent(leader, _ -> ConcurrentHashMap.newKeySet());
     return new LeaderConnection(
@@ -79,7 +79,7 @@ public final class PeerFetch implements LeaderConnector {
    * Unless the setting asks for more, the fetchers of all leaders can use half of the processors.
    */
   @Override
-  public int linesPerLeader() {
+  public int connectionsPerLeader() {
     ClusterImage image = images.get();
     if (Features.release(image) < FIRST_RELEASE_WITH_SEVERAL_LINES) {
       return 1;

@@ -63,7 +63,8 @@ final class PeerLogEnds implements LogEnds {
   }
 
   @Override
-  public CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id) {
+  public CompletableFuture<Optional<ReplicaLog>> requestLogSummary(
+      int broker, TopicIdPartition id) {
     ClusterImage image = images.get();
     if (image.broker(broker).isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
@@ -104,7 +105,7 @@ final class PeerLogEnds implements LogEnds {
   }
 
   @Override
-  public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+  public CompletableFuture<Set<TopicIdPartition>> partitionsWithoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
     return askMany(
             broker,

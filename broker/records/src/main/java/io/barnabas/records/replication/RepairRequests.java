@@ -51,7 +51,7 @@ public final class RepairRequests {
             OperationAcl.NODES,
             (query, _) ->
                 replicas
-                    .batches()
+                    .batchSupplier()
                     .find(
                         new TopicIdPartition(query.topicId(), query.partition(), query.topic()),
                         query.offsets())
@@ -71,7 +71,7 @@ public final class RepairRequests {
               .formatted(MAX_READ_BYTES));
     }
     return replicas
-        .batches()
+        .batchSupplier()
         .read(
             new TopicIdPartition(query.topicId(), query.partition(), query.topic()),
             query.batches(),

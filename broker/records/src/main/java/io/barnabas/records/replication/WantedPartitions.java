@@ -1,7 +1,7 @@
 package io.barnabas.records.replication;
 
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,19 +20,19 @@ final class WantedPartitions {
     }
   }
 
-  private final Map<Key, Wanted> all = new LinkedHashMap<>();
+  private final Map<Key, FetchPosition> all = new LinkedHashMap<>();
 
-  void take(FetchOrder order) {
-    order.unwanted().forEach(id -> all.remove(Key.of(id)));
+  void take(FetchSessionUpdate order) {
+    order.removed().forEach(id -> all.remove(Key.of(id)));
     order.changed().forEach(wanted -> all.put(Key.of(wanted.id()), wanted));
   }
 
-  Collection<Wanted> all() {
+  Collection<FetchPosition> all() {
     return all.values();
   }
 
   /** Null if this node does not fetch the partition from the leader. */
-  @Nullable Wanted get(Uuid topicId, int partition) {
+  @Nullable FetchPosition get(Uuid topicId, int partition) {
     return all.get(new Key(topicId, partition));
   }
 }

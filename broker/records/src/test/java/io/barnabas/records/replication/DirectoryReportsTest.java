@@ -121,7 +121,7 @@ class DirectoryReportsTest {
   /** The first partitions of a topic are in the new directory. */
   private static void open(DirectoryReporter reports, Uuid topic, int partitions) {
     for (int i = 0; i < partitions; i++) {
-      reports.isIn(new TopicIdPartition(topic, i, "t"), NEW_DIRECTORY);
+      reports.reportDirectory(new TopicIdPartition(topic, i, "t"), NEW_DIRECTORY);
     }
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.records.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
 import io.barnabas.world.simulated.RunEnd;
@@ -36,7 +36,8 @@ class LeaderConnectionTest {
   /** As long as a reply with a batch that only a raised socket.request.max.bytes allows. */
   private static final int LONG_MIB = 150;
 
-  private static final FetchOrder ORDER = new FetchOrder(1, List.of(), List.of(), 500);
+  private static final FetchSessionUpdate ORDER =
+      new FetchSessionUpdate(1, List.of(), List.of(), 500);
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
   private final Set<LeaderConnection> open = new HashSet<>();

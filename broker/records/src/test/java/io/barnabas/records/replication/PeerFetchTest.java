@@ -36,6 +36,6 @@ class PeerFetchTest {
         new PeerFetch(
             machine, 1, () -> image, "PLAINTEXT", PeerFetch.Bounds.DEFAULTS, _ -> setting);
 
-    assertThat(fetch.linesPerLeader()).isEqualTo(fetchers);
+    assertThat(fetch.connectionsPerLeader()).isEqualTo(fetchers);
   }
 }

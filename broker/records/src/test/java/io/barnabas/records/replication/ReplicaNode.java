@@ -133,12 +133,12 @@ final class ReplicaNode {
   private DirectoryReporter directoryReporter() {
     return new DirectoryReporter() {
       @Override
-      public void corrupt(TopicIdPartition partition) {
+      public void reportCorrupt(TopicIdPartition partition) {
         controller.report(id, Optional.empty());
       }
 
       @Override
-      public void isIn(TopicIdPartition partition, Uuid directory) {
+      public void reportDirectory(TopicIdPartition partition, Uuid directory) {
         controller.report(id, Optional.of(directory));
       }
     };

@@ -172,7 +172,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Optional<TieredEnd>> end(TopicIdPartition id) {
+  public CompletableFuture<Optional<TieredEnd>> fetchTieredEnd(TopicIdPartition id) {
     return submit(manifests, id, _ -> readEnd(id));
   }
 

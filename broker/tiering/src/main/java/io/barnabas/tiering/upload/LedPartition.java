@@ -108,7 +108,7 @@ final class LedPartition {
   /** Accepts a state with lower offsets than the known one. The next claim tells the replica. */
   void replaceSummary(LogSummary committed) {
     known.set(Optional.of(committed));
-    replica.tiering().doubtRange();
+    replica.tiering().requestRangeAgain();
   }
 
   /** Responses may arrive out of order. */

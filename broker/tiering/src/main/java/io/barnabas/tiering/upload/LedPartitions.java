@@ -77,12 +77,12 @@ public final class LedPartitions implements RemoteLog {
   }
 
   @Override
-  public void elected(TopicIdPartition id) {
+  public void requestTieredRange(TopicIdPartition id) {
     wake.run();
   }
 
   @Override
-  public CompletableFuture<TieredRange> raiseStart(
+  public CompletableFuture<TieredRange> raiseLogStart(
       TopicIdPartition id, int leaderEpoch, long offset) {
     LedPartition partition = partitions.get(keyOf(id));
     if (partition == null || partition.leaderEpoch() != leaderEpoch) {
@@ -165,15 +165,15 @@ public final class LedPartitions implements RemoteLog {
   private void begin(LedPartition partition, TieredRange range) {
     Replica replica = partition.replica();
     reader.forget(replica.id());
-    if (replica.tiering().take(partition.leaderEpoch(), range)) {
+    if (replica.tiering().applyRange(partition.leaderEpoch(), range)) {
       partition.succeeded();
       return;
     }
     after(
         partition,
-        reader.end(replica.id()),
+        reader.fetchTieredEnd(replica.id()),
         end -> {
-          replica.tiering().continueFrom(partition.leaderEpoch(), range, end);
+          replica.tiering().applyRangeOrRestartLog(partition.leaderEpoch(), range, end);
           partition.succeeded();
         });
   }

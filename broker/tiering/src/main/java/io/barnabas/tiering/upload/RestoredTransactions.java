@@ -37,7 +37,9 @@ record RestoredTransactions(SegmentLookup lookup) {
                 false,
                 1,
                 Optional.of(open.guard()));
-        replica.endTransaction(marker, OptionalInt.of(partition.leaderEpoch())).makeSafe();
+        replica
+            .endTransaction(marker, OptionalInt.of(partition.leaderEpoch()))
+            .startFlushAndReplication();
         LOG.info(
             "Aborted the transaction of producer {} in {}, which was open since offset {} when the"
                 + " partition was restored",

@@ -64,7 +64,7 @@ final class SegmentUploader {
   /** Has a command replicated, and tells the replica the result. */
   void commit(LedPartition partition, SegmentCommand command) throws IOException {
     TieredRange range = StoreFailures.await(partition.submit(client, command));
-    if (!partition.replica().tiering().take(partition.leaderEpoch(), range)) {
+    if (!partition.replica().tiering().applyRange(partition.leaderEpoch(), range)) {
       throw new IOException("the local log does not continue the remote segments");
     }
   }

@@ -297,7 +297,7 @@ class StoreReaderTest {
           .map(SegmentId::parse)
           .containsOnly(Optional.of(segment.id()));
       assertThat(objects.manifest(segment.id()).segment()).isEqualTo(segment);
-      assertThat(reader.end(partition(0)).join())
+      assertThat(reader.fetchTieredEnd(partition(0)).join())
           .contains(new TieredEnd(2, ByteBuffer.allocate(7)));
       objects.delete(segment.id());
       assertThat(bucket.objects()).isEmpty();

@@ -47,14 +47,14 @@ class CoordinatorTest {
           CompletableFuture<String> waits = node.coordinator.submit("a", new Command.Await("a"));
           node.sleepMs(10);
           assertThat(waits).isNotDone();
-          node.replicas.standAside(true);
+          node.replicas.setDiskHung(true);
           assertThatThrownBy(() -> node.read("a")).isInstanceOf(NotCoordinatorException.class);
           assertThatThrownBy(() -> node.coordinator.readAll(ExampleMachine.State::texts))
               .isInstanceOf(CoordinatorNotAvailableException.class);
           CompletableFuture<String> asked = node.write("a", "x");
           assertThatThrownBy(asked::join).hasCauseInstanceOf(NotCoordinatorException.class);
           assertThatThrownBy(waits::join).hasCauseInstanceOf(NotCoordinatorException.class);
-          node.replicas.standAside(false);
+          node.replicas.setDiskHung(false);
           assertThat(node.read("a")).isEmpty();
         });
   }
@@ -67,9 +67,9 @@ class CoordinatorTest {
           node.coordinator.submit("a", new Command.WriteLater("a", 5_000)).join();
           node.sleepMs(1_000);
           node.replicas.reconcile(inSync(1, SELF, 2)).join();
-          node.replicas.standAside(true);
+          node.replicas.setDiskHung(true);
           node.sleepMs(20_000);
-          node.replicas.standAside(false);
+          node.replicas.setDiskHung(false);
           node.replicas.reconcile(inSync(2, SELF)).join();
           node.sleepMs(3_500);
           assertThat(node.read("a")).isEmpty();
@@ -88,9 +88,9 @@ class CoordinatorTest {
           // The coordinator's own thread refuses this client, and so runs the callback.
           CompletableFuture<String> waits = node.coordinator.submit("a", new Command.Await("a"));
           CompletableFuture<String> refused =
-              waits.whenComplete((_, _) -> node.replicas.standAside(false));
+              waits.whenComplete((_, _) -> node.replicas.setDiskHung(false));
           node.sleepMs(500);
-          node.replicas.standAside(true);
+          node.replicas.setDiskHung(true);
           assertThatThrownBy(refused::join).hasCauseInstanceOf(NotCoordinatorException.class);
           node.sleepMs(3_500);
           node.replicas.reconcile(inSync(2, SELF)).join();

@@ -14,17 +14,17 @@ import java.util.function.Predicate;
  */
 final class FetchFailureLog {
   private final int leader;
-  private final Set<FollowedPartition> untold = new LinkedHashSet<>();
+  private final Set<FollowedPartition> unlogged = new LinkedHashSet<>();
 
   FetchFailureLog(int leader) {
     this.leader = leader;
   }
 
-  void note(FollowedPartition partition) {
-    if (partition.isGood()) {
-      untold.remove(partition);
-    } else if (!partition.isTold()) {
-      untold.add(partition);
+  void recordOutcome(FollowedPartition partition) {
+    if (partition.lastFetchSucceeded()) {
+      unlogged.remove(partition);
+    } else if (!partition.isFailureLogged()) {
+      unlogged.add(partition);
     }
   }
 
@@ -32,17 +32,18 @@ final class FetchFailureLog {
    * Returns the warning to log if some partition has been failing for several seconds, and marks
    * the collected failures as logged.
    */
-  Optional<String> lasting(Predicate<FollowedPartition> isFollowed, long nowNanos) {
-    if (untold.isEmpty()) {
+  Optional<String> takeWarningIfFailuresPersist(
+      Predicate<FollowedPartition> isFollowed, long nowNanos) {
+    if (unlogged.isEmpty()) {
       return Optional.empty();
     }
-    untold.removeIf(isFollowed.negate());
-    if (untold.stream().noneMatch(each -> each.hasLastingFailure(nowNanos))) {
+    unlogged.removeIf(isFollowed.negate());
+    if (unlogged.stream().noneMatch(each -> each.hasPersistentFailure(nowNanos))) {
       return Optional.empty();
     }
-    List<FollowedPartition> all = new ArrayList<>(untold);
-    untold.clear();
-    all.forEach(FollowedPartition::told);
+    List<FollowedPartition> all = new ArrayList<>(unlogged);
+    unlogged.clear();
+    all.forEach(FollowedPartition::markFailureLogged);
     FollowedPartition first = all.getFirst();
     return Optional.of(
         "%s of node %s cannot be followed, such as %s: %s. Trying again"

@@ -1,8 +1,8 @@
 package io.barnabas.replica.fetcher;
 
 import io.barnabas.log.PartitionLog;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,25 +22,25 @@ import org.jspecify.annotations.Nullable;
  * without an event, such as a new log start offset. Guarded by the fetcher's monitor.
  */
 final class FetchPlan {
-  private static final long LOOK_AT_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long FULL_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * The longest wait of a fetch while a new log start offset is being made durable. It is short
    * because a DeleteRecords request may be waiting for the leader to learn that offset.
    */
-  private static final int START_TO_TELL_MS = 10;
+  private static final int PENDING_LOG_START_WAIT_MS = 10;
 
   /**
    * The longest wait of a fetch while this follower has records above the high watermark that it
    * knows. It needs a recent high watermark in case it becomes the leader or gets a consumer.
    */
-  private static final int WATERMARK_MS = 100;
+  private static final int HIGH_WATERMARK_POLL_MS = 100;
 
-  private record Asked(FollowedPartition partition, Wanted wanted) {}
+  private record Requested(FollowedPartition partition, FetchPosition wanted) {}
 
   private final int maxWaitMs;
   private final Map<TopicIdPartition, FollowedPartition> followed = new LinkedHashMap<>();
-  private final Map<TopicIdPartition, Asked> asked = new HashMap<>();
+  private final Map<TopicIdPartition, Requested> requested = new HashMap<>();
 
   /** The partitions to check once, before the next round. */
   private final Set<TopicIdPartition> due = new LinkedHashSet<>();
@@ -49,16 +49,16 @@ final class FetchPlan {
    * The partitions to check before every round, because they are paused or throttled, or have a log
    * start offset to report.
    */
-  private final Set<TopicIdPartition> restless = new LinkedHashSet<>();
+  private final Set<TopicIdPartition> checkedEveryRound = new LinkedHashSet<>();
 
   /**
    * The partitions with records above the known high watermark. While there is one, a fetch waits
-   * at most {@link #WATERMARK_MS}.
+   * at most {@link #HIGH_WATERMARK_POLL_MS}.
    */
   private final Set<TopicIdPartition> awaitingWatermark = new HashSet<>();
 
   // The partitions to add, change or remove in the next request.
-  private final Map<TopicIdPartition, Wanted> changed = new LinkedHashMap<>();
+  private final Map<TopicIdPartition, FetchPosition> changed = new LinkedHashMap<>();
   private final Set<TopicIdPartition> unwanted = new LinkedHashSet<>();
 
   /** The logs whose start offsets were raised since the last round, and are not durable yet. */
@@ -70,7 +70,7 @@ final class FetchPlan {
   FetchPlan(int maxWaitMs, long nowNanos) {
     this.maxWaitMs = maxWaitMs;
     waitMs = maxWaitMs;
-    allDueNanos = nowNanos + LOOK_AT_ALL_NANOS;
+    allDueNanos = nowNanos + FULL_CHECK_INTERVAL_NANOS;
   }
 
   /**
@@ -86,7 +86,7 @@ final class FetchPlan {
     return true;
   }
 
-  void forget(TopicIdPartition id) {
+  void stopFollowing(TopicIdPartition id) {
     if (followed.remove(id) != null) {
       due.add(id);
     }
@@ -113,8 +113,8 @@ final class FetchPlan {
    * Marks a partition as having got a response, so that it is checked before the next round.
    * Returns its state as of the last request, or null if that request did not include it.
    */
-  @Nullable FollowedPartition responded(TopicIdPartition id) {
-    Asked last = asked.get(id);
+  @Nullable FollowedPartition onResponse(TopicIdPartition id) {
+    Requested last = requested.get(id);
     if (last == null) {
       return null;
     }
@@ -126,69 +126,69 @@ final class FetchPlan {
    * Checks the partitions that are due, and so prepares the next request. Returns false if no
    * partition can be fetched now.
    */
-  boolean look(long nowNanos) {
+  boolean prepareRequest(long nowNanos) {
     if (nowNanos - allDueNanos >= 0) {
-      allDueNanos = nowNanos + LOOK_AT_ALL_NANOS;
+      allDueNanos = nowNanos + FULL_CHECK_INTERVAL_NANOS;
       due.addAll(followed.keySet());
     }
-    due.addAll(restless);
+    due.addAll(checkedEveryRound);
     waitMs = maxWaitMs;
-    due.forEach(id -> look(id, nowNanos));
+    due.forEach(id -> prepareRequest(id, nowNanos));
     due.clear();
     if (!awaitingWatermark.isEmpty()) {
-      waitMs = Math.min(waitMs, WATERMARK_MS);
+      waitMs = Math.min(waitMs, HIGH_WATERMARK_POLL_MS);
     }
-    return !asked.isEmpty();
+    return !requested.isEmpty();
   }
 
-  private void look(TopicIdPartition id, long nowNanos) {
+  private void prepareRequest(TopicIdPartition id, long nowNanos) {
     FollowedPartition partition = followed.get(id);
     if (partition == null) {
-      restless.remove(id);
-      rest(id);
+      checkedEveryRound.remove(id);
+      removeFromRequest(id);
       return;
     }
     long pauseNanos = partition.notBeforeNanos() - nowNanos;
     if (pauseNanos > 0) {
       waitMs = Math.min(waitMs, 1 + (int) Math.min(maxWaitMs, pauseNanos / 1_000_000));
-      restless.add(id);
-      rest(id);
-    } else if (!partition.log().isUsable() || partition.isHeldBack()) {
-      restless.add(id);
-      rest(id);
+      checkedEveryRound.add(id);
+      removeFromRequest(id);
+    } else if (!partition.log().isUsable() || partition.mustPause()) {
+      checkedEveryRound.add(id);
+      removeFromRequest(id);
     } else {
-      ask(partition);
-      boolean hasStartToTell = partition.hasStartToTell();
+      addToRequest(partition);
+      boolean hasStartToTell = partition.hasUnflushedLogStart();
       if (hasStartToTell) {
-        waitMs = Math.min(waitMs, START_TO_TELL_MS);
+        waitMs = Math.min(waitMs, PENDING_LOG_START_WAIT_MS);
       }
       if (hasStartToTell || partition.isThrottled()) {
-        restless.add(id);
+        checkedEveryRound.add(id);
       } else {
-        restless.remove(id);
+        checkedEveryRound.remove(id);
       }
     }
   }
 
-  private void rest(TopicIdPartition id) {
+  private void removeFromRequest(TopicIdPartition id) {
     awaitingWatermark.remove(id);
-    if (asked.remove(id) != null) {
+    if (requested.remove(id) != null) {
       changed.remove(id);
       unwanted.add(id);
     }
   }
 
-  private void ask(FollowedPartition partition) {
-    if (partition.raiseStart()) {
+  private void addToRequest(FollowedPartition partition) {
+    if (partition.raiseLogStartToLeaders()) {
       raised.add(partition.log());
     }
-    Wanted wanted = partition.wanted();
-    if (partition.mustAskForWatermark()) {
+    FetchPosition wanted = partition.nextFetchPosition();
+    if (partition.mustPollHighWatermark()) {
       awaitingWatermark.add(partition.id());
     } else {
       awaitingWatermark.remove(partition.id());
     }
-    Asked before = asked.put(partition.id(), new Asked(partition, wanted));
+    Requested before = requested.put(partition.id(), new Requested(partition, wanted));
     if (before == null || !before.wanted().equals(wanted)) {
       unwanted.remove(partition.id());
       changed.put(partition.id(), wanted);
@@ -199,7 +199,7 @@ final class FetchPlan {
    * Returns and clears the list of logs whose start offsets were raised. The caller must make those
    * offsets durable, because only a durable one is reported to the leader.
    */
-  List<PartitionLog> takeRaised() {
+  List<PartitionLog> drainLogsWithRaisedStart() {
     List<PartitionLog> taken = raised;
     raised = taken.isEmpty() ? taken : new ArrayList<>();
     return taken;
@@ -214,9 +214,9 @@ final class FetchPlan {
   }
 
   /** Returns the prepared changes for the next request, and clears them. */
-  FetchOrder order(long brokerEpoch) {
-    FetchOrder order =
-        new FetchOrder(
+  FetchSessionUpdate takeRequest(long brokerEpoch) {
+    FetchSessionUpdate order =
+        new FetchSessionUpdate(
             brokerEpoch, new ArrayList<>(changed.values()), new ArrayList<>(unwanted), waitMs);
     changed.clear();
     unwanted.clear();

@@ -13,7 +13,7 @@ public record FetcherStats(long maxLagRecords, double minFetchesPerSecond) {
   static final FetcherStats NOTHING = new FetcherStats(0, 0);
 
   /** Combines the metrics of two fetchers into the higher lag and the lower fetch rate. */
-  FetcherStats worst(FetcherStats other) {
+  FetcherStats worstOf(FetcherStats other) {
     return new FetcherStats(
         Math.max(maxLagRecords, other.maxLagRecords),
         Math.min(minFetchesPerSecond, other.minFetchesPerSecond));

@@ -61,7 +61,7 @@ public final class Fetchers {
         return;
       }
       leaders.put(replica.id(), leader);
-      byLeader.computeIfAbsent(leader, this::start).follow(replica, role.leaderEpoch());
+      byLeader.computeIfAbsent(leader, this::startFetchersFor).follow(replica, role.leaderEpoch());
     } finally {
       lock.unlock();
     }
@@ -75,28 +75,28 @@ public final class Fetchers {
    * @param next that broker's ID, or {@link PartitionImage#NO_LEADER} if no other leader is
    *     expected
    */
-  public void expect(Replica replica, int next) {
+  public void preconnectToNextLeader(Replica replica, int next) {
     lock.lock();
     try {
       boolean isServed =
           !(replica.replication().role() instanceof Role.Follower follower)
               || follower.leader() != PartitionImage.NO_LEADER;
       if (next == PartitionImage.NO_LEADER || !isServed || stopped) {
-        release(nextLeaders.remove(replica.id()));
+        releaseExpectedLeader(nextLeaders.remove(replica.id()));
         return;
       }
       expectations.merge(next, 1, Integer::sum);
-      byLeader.computeIfAbsent(next, this::start).expect();
-      release(nextLeaders.put(replica.id(), next));
+      byLeader.computeIfAbsent(next, this::startFetchersFor).preconnect();
+      releaseExpectedLeader(nextLeaders.put(replica.id(), next));
     } finally {
       lock.unlock();
     }
   }
 
-  private void release(@Nullable Integer expected) {
+  private void releaseExpectedLeader(@Nullable Integer expected) {
     if (expected != null) {
       expectations.computeIfPresent(expected, (_, count) -> count == 1 ? null : count - 1);
-      endIfUnused(expected);
+      stopFetchersIfUnused(expected);
     }
   }
 
@@ -104,34 +104,34 @@ public final class Fetchers {
    * Interrupts waiting fetches that lack a newly followed partition, so that the next request
    * includes it immediately.
    */
-  public void hurry() {
-    running().forEach(LeaderFetcher::hurry);
+  public void refetchForNewPartitions() {
+    runningFetchers().forEach(LeaderFetcher::refetchForNewPartitions);
   }
 
-  public FetcherStats following() {
-    return running().stream()
+  public FetcherStats stats() {
+    return runningFetchers().stream()
         .filter(fetcher -> !fetcher.isIdle())
-        .map(LeaderFetcher::following)
-        .reduce(FetcherStats::worst)
+        .map(LeaderFetcher::stats)
+        .reduce(FetcherStats::worstOf)
         .orElse(FetcherStats.NOTHING);
   }
 
-  private List<LeaderFetcher> running() {
+  private List<LeaderFetcher> runningFetchers() {
     return lock.locked(
         () -> byLeader.values().stream().flatMap(each -> each.all().stream()).toList());
   }
 
-  private LeaderFetchers start(int leader) {
+  private LeaderFetchers startFetchersFor(int leader) {
     return new LeaderFetchers(
-        links.leaders()::linesPerLeader,
+        links.leaders()::connectionsPerLeader,
         () -> new LeaderFetcher(world, leader, links, brokerEpoch, starts));
   }
 
-  public void forget(TopicIdPartition id) {
+  public void stopFollowing(TopicIdPartition id) {
     lock.lock();
     try {
       unfollow(id);
-      release(nextLeaders.remove(id));
+      releaseExpectedLeader(nextLeaders.remove(id));
     } finally {
       lock.unlock();
     }
@@ -140,16 +140,16 @@ public final class Fetchers {
   private void unfollow(TopicIdPartition id) {
     Integer leader = leaders.remove(id);
     if (leader != null) {
-      Objects.requireNonNull(byLeader.get(leader)).forget(id);
-      endIfUnused(leader);
+      Objects.requireNonNull(byLeader.get(leader)).stopFollowing(id);
+      stopFetchersIfUnused(leader);
     }
   }
 
-  private void endIfUnused(int leader) {
+  private void stopFetchersIfUnused(int leader) {
     LeaderFetchers fetchers = byLeader.get(leader);
     if (fetchers != null && fetchers.isIdle() && !expectations.containsKey(leader)) {
       byLeader.remove(leader);
-      fetchers.all().forEach(this::end);
+      fetchers.all().forEach(this::stopInBackground);
     }
   }
 
@@ -157,7 +157,7 @@ public final class Fetchers {
    * Stops a fetcher on another thread. Stopping may wait for a connection attempt, and role changes
    * must not wait.
    */
-  private void end(LeaderFetcher fetcher) {
+  private void stopInBackground(LeaderFetcher fetcher) {
     ending.removeIf(CompletableFuture::isDone);
     CompletableFuture<Void> ended = new CompletableFuture<>();
     ending.add(ended);
@@ -182,7 +182,7 @@ public final class Fetchers {
     lock.lock();
     try {
       stopped = true;
-      all = running();
+      all = runningFetchers();
       others = List.copyOf(ending);
       byLeader.clear();
       leaders.clear();

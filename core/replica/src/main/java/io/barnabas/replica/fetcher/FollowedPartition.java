@@ -8,8 +8,8 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.remote.TieredEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,14 +34,14 @@ final class FollowedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int TIERED_DOUBLINGS = 2;
-  private static final int MOST_DOUBLINGS = 6;
-  private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final int MAX_BACKOFF_DOUBLINGS = 6;
+  private static final long PERSISTENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * The errors that any election or new partition can cause until the leader and the follower have
    * the same metadata image.
    */
-  private static final Set<Errors> IMAGES_DIFFER =
+  private static final Set<Errors> STALE_METADATA_ERRORS =
       Set.of(
           Errors.UNKNOWN_LEADER_EPOCH,
           Errors.FENCED_LEADER_EPOCH,
@@ -55,24 +55,24 @@ final class FollowedPartition {
   private final int leaderEpoch;
   private long leaderStart;
   private boolean caughtUp;
-  private boolean agrees;
+  private boolean agreesWithLeader;
   private volatile long lagRecords;
   private int failures;
   private long notBeforeNanos;
-  private @Nullable TieredStart tieredStart;
+  private @Nullable TieredEndRequest tieredStart;
   private boolean hasAskedTieredStorage;
 
   // The following fields describe the current series of failed fetches, if there is one.
   private String failure = "";
-  private long badSinceNanos;
-  private boolean told;
+  private long failingSinceNanos;
+  private boolean markFailureLogged;
 
   FollowedPartition(Replica replica, int leaderEpoch, long nowNanos) {
     this.replica = replica;
     this.log = replica.log();
     this.leaderEpoch = leaderEpoch;
     notBeforeNanos = nowNanos;
-    replica.replication().noteFetchError(Optional.empty());
+    replica.replication().setFetchError(Optional.empty());
   }
 
   TopicIdPartition id() {
@@ -96,17 +96,17 @@ final class FollowedPartition {
    * Whether fetching must pause, because a request to tiered storage is pending or the replication
    * throttle is exceeded. The throttle never pauses a replica that has caught up.
    */
-  boolean isHeldBack() {
+  boolean mustPause() {
     return (tieredStart != null && !tieredStart.isDone())
-        || (!caughtUp && replica.fetching().isExceeded());
+        || (!caughtUp && replica.followerThrottle().isExceeded());
   }
 
   boolean isThrottled() {
-    return replica.fetching().applies();
+    return replica.followerThrottle().applies();
   }
 
   /** Whether the last fetch succeeded. */
-  boolean isGood() {
+  boolean lastFetchSucceeded() {
     return failures == 0;
   }
 
@@ -117,27 +117,27 @@ final class FollowedPartition {
   /**
    * Whether the fetches have been failing for longer than a delayed metadata update would explain.
    */
-  boolean hasLastingFailure(long nowNanos) {
-    return nowNanos - badSinceNanos >= LASTING_NANOS;
+  boolean hasPersistentFailure(long nowNanos) {
+    return nowNanos - failingSinceNanos >= PERSISTENT_FAILURE_NANOS;
   }
 
-  boolean isTold() {
-    return told;
+  boolean isFailureLogged() {
+    return markFailureLogged;
   }
 
-  void told() {
-    told = true;
+  void markFailureLogged() {
+    markFailureLogged = true;
   }
 
   /**
    * Returns this partition's position for the next fetch request. The caller ensures that all
    * records in the log are durable.
    */
-  Wanted wanted() {
+  FetchPosition nextFetchPosition() {
     // The thread that has flushed the log may not have notified the replica yet.
-    replica.replication().advance();
+    replica.replication().advanceHighWatermark();
     LogView view = log.view();
-    return new Wanted(
+    return new FetchPosition(
         id(),
         leaderEpoch,
         view.logEndOffset(),
@@ -145,9 +145,9 @@ final class FollowedPartition {
         log.startOnDisk(),
         // Until the logs are known to agree, the leader uses this high watermark to detect that it
         // has lost acknowledged records.
-        replica.replication().wasReadAsFollower() || !agrees
+        replica.replication().wasReadAsFollower() || !agreesWithLeader
             ? replica.highWatermark()
-            : Wanted.NO_HURRY,
+            : FetchPosition.HIGH_WATERMARK_NOT_AWAITED,
         log.compactedEnd().orElse(CompactedEnds.NONE));
   }
 
@@ -164,7 +164,7 @@ final class FollowedPartition {
    * Whether this follower must poll for the high watermark: it has records above the one that it
    * knows, and has not asked the leader to respond whenever it rises.
    */
-  boolean mustAskForWatermark() {
+  boolean mustPollHighWatermark() {
     return !replica.replication().wasReadAsFollower()
         && replica.highWatermark() < log.view().logEndOffset();
   }
@@ -173,7 +173,7 @@ final class FollowedPartition {
    * Whether the log has a new start offset that cannot be reported to the leader yet, because it is
    * not durable.
    */
-  boolean hasStartToTell() {
+  boolean hasUnflushedLogStart() {
     return log.startOnDisk() < log.view().logStartOffset();
   }
 
@@ -181,7 +181,7 @@ final class FollowedPartition {
    * Raises the log start offset to the leader's, once the records below it are durable here.
    * Returns whether it has changed. The new value is not durable yet.
    */
-  boolean raiseStart() {
+  boolean raiseLogStartToLeaders() {
     LogView view = log.view();
     if (leaderStart <= view.logStartOffset() || leaderStart > view.acknowledgedEnd()) {
       return false;
@@ -207,11 +207,11 @@ final class FollowedPartition {
     return lagRecords;
   }
 
-  void take(Fetched fetched, long nowNanos) {
+  void applyResponse(FetchedPartition fetched, long nowNanos) {
     try {
       switch (fetched.error()) {
-        case NONE -> takeGood(fetched);
-        case OFFSET_OUT_OF_RANGE -> startAnew(fetched.logStartOffset());
+        case NONE -> applySuccessfulResponse(fetched);
+        case OFFSET_OUT_OF_RANGE -> restartAtLeaderLogStart(fetched.logStartOffset());
         default -> throw fetched.error().exception();
       }
       if (tieredStart != null) {
@@ -219,33 +219,35 @@ final class FollowedPartition {
         return;
       }
       if (failures > 0) {
-        replica.replication().noteFetchError(Optional.empty());
+        replica.replication().setFetchError(Optional.empty());
       }
       failures = 0;
-      told = false;
+      markFailureLogged = false;
     } catch (ApiException e) {
-      pause(e, nowNanos);
+      backOffAfterFailure(e, nowNanos);
     } catch (IOException e) {
       LOG.error("Records of {} cannot be written: its data directory has failed", id(), e);
-      pause(e, nowNanos);
+      backOffAfterFailure(e, nowNanos);
     }
   }
 
-  private void pause(Exception reason, long nowNanos) {
+  private void backOffAfterFailure(Exception reason, long nowNanos) {
     failure = String.valueOf(reason.getMessage());
     if (failures == 0) {
-      badSinceNanos = nowNanos;
+      failingSinceNanos = nowNanos;
     }
     boolean isExpected =
-        IMAGES_DIFFER.contains(Errors.forException(reason)) && !hasLastingFailure(nowNanos);
-    replica.replication().noteFetchError(isExpected ? Optional.empty() : Optional.of(failure));
+        STALE_METADATA_ERRORS.contains(Errors.forException(reason))
+            && !hasPersistentFailure(nowNanos);
+    replica.replication().setFetchError(isExpected ? Optional.empty() : Optional.of(failure));
     // The new leader of a tiered partition refuses fetches until it has its tiered range. The
     // backoff stays short, because producers then wait for this follower.
-    int doublings = isExpected && replica.tiering().isEnabled() ? TIERED_DOUBLINGS : MOST_DOUBLINGS;
+    int doublings =
+        isExpected && replica.tiering().isEnabled() ? TIERED_DOUBLINGS : MAX_BACKOFF_DOUBLINGS;
     notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, doublings));
   }
 
-  private void takeGood(Fetched fetched) throws IOException {
+  private void applySuccessfulResponse(FetchedPartition fetched) throws IOException {
     long leadersStart = fetched.logStartOffset();
     if (fetched.divergingEpoch().isPresent()) {
       if (!replica.tiering().isEnabled()) {
@@ -256,18 +258,20 @@ final class FollowedPartition {
       truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
       return;
     }
-    if (!agrees && endsUncheckedAt(leadersStart) && !continuesEpoch(fetched.records())) {
+    if (!agreesWithLeader
+        && mayDivergeBelowLeaderStart(leadersStart)
+        && !continuesEpoch(fetched.records())) {
       restartWithoutCommonRecords(leadersStart);
       return;
     }
-    agrees = true;
-    if (maySkipTiered(fetched) && restartBehindTiered(leadersStart)) {
+    agreesWithLeader = true;
+    if (maySkipTiered(fetched) && restartAfterTieredRecords(leadersStart)) {
       return;
     }
     tieredStart = null;
-    replica.fetching().record(fetched.records().remaining());
+    replica.followerThrottle().record(fetched.records().remaining());
     ByteBuffer batches = wholeBatches(fetched.records());
-    if (replica.missedMarkerCheck().mustBeginAgain(log, batches, fetched.highWatermark())) {
+    if (replica.missedMarkerCheck().mustFetchLogAgain(log, batches, fetched.highWatermark())) {
       LOG.info(
           "{} has an open transaction, and its leader has compacted the following records. That"
               + " may have removed the marker, so the log is truncated fully and fetched again"
@@ -275,19 +279,19 @@ final class FollowedPartition {
           id(),
           leadersStart);
       log.truncateToFetchAgain(leadersStart, leaderEpoch);
-      replica.replication().truncated();
-      replica.missedMarkerCheck().begunAgain();
+      replica.replication().onTruncated();
+      replica.missedMarkerCheck().recordLogEmptied();
       return;
     }
     append(batches, leadersStart);
-    replica.compactedEnds().takeFromLeader(leaderEpoch, fetched.compactedByOthers());
+    replica.compactedEnds().recordLeaderReport(leaderEpoch, fetched.compactedByOthers());
     if (fetched.highWatermark() >= 0) {
       lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
       caughtUp = lagRecords == 0;
       if (caughtUp) {
-        replica.missedMarkerCheck().done();
+        replica.missedMarkerCheck().recordCaughtUp();
       }
-      replica.replication().followed(leaderEpoch, fetched.highWatermark());
+      replica.replication().onLeaderHighWatermark(leaderEpoch, fetched.highWatermark());
     }
     leaderStart = Math.max(leaderStart, leadersStart);
   }
@@ -304,8 +308,8 @@ final class FollowedPartition {
     long end = own.endOffset() < 0 ? before : own.endOffset();
     long common = Math.min(leaders.endOffset(), end);
     long replicated = replica.highWatermark();
-    if (common < replicated && isOnlyCompacted(leaders)) {
-      fetchAgain(common, leadersStart);
+    if (common < replicated && divergesOnlyByCompaction(leaders)) {
+      truncateToRefetch(common, leadersStart);
       return;
     }
     if (common <= leadersStart) {
@@ -313,7 +317,7 @@ final class FollowedPartition {
       return;
     }
     log.truncateTo(common, leaderEpoch);
-    replica.replication().truncated();
+    replica.replication().onTruncated();
     long after = log.view().logEndOffset();
     if (after >= before) {
       throw new KafkaStorageException(
@@ -328,19 +332,19 @@ final class FollowedPartition {
    * not know the epochs that had no batch left, so the epoch before them seems to cover their
    * offsets.
    */
-  private boolean isOnlyCompacted(EpochEnd leaders) {
+  private boolean divergesOnlyByCompaction(EpochEnd leaders) {
     return log.config().compacted()
         && leaders.endOffset() >= replica.highWatermark()
         && replica.isKnownCleanSince(log.latestEpoch().value());
   }
 
-  private void fetchAgain(long offset, long leadersStart) throws IOException {
+  private void truncateToRefetch(long offset, long leadersStart) throws IOException {
     if (offset <= leadersStart) {
       log.truncateToFetchAgain(leadersStart, leaderEpoch);
     } else {
       log.truncateEndToFetchAgain(offset, leaderEpoch);
     }
-    replica.replication().truncated();
+    replica.replication().onTruncated();
     LOG.info(
         "Truncated {} to offset {}, because compaction has removed its last leader epochs from the"
             + " leader's log. The records are fetched again",
@@ -353,7 +357,7 @@ final class FollowedPartition {
    * The leader cannot compare records that it has deleted. If they differ, so may the producer
    * state, and a transaction could stay open here forever.
    */
-  private boolean endsUncheckedAt(long leadersStart) {
+  private boolean mayDivergeBelowLeaderStart(long leadersStart) {
     return log.view().logEndOffset() == leadersStart
         && (replica.highWatermark() < leadersStart || mayHaveLostHistory());
   }
@@ -385,7 +389,7 @@ final class FollowedPartition {
   }
 
   private void restartWithoutCommonRecords(long leadersStart) throws IOException {
-    if (restartBehindTiered(leadersStart)) {
+    if (restartAfterTieredRecords(leadersStart)) {
       return;
     }
     LOG.info(
@@ -393,7 +397,7 @@ final class FollowedPartition {
             + " offset {}",
         id(),
         leadersStart);
-    restartAt(leadersStart);
+    truncateFullyAndStartAt(leadersStart);
   }
 
   /**
@@ -426,7 +430,7 @@ final class FollowedPartition {
    * Handles OFFSET_OUT_OF_RANGE: empties the log and restarts it at the leader's log start offset,
    * because the leader has deleted the records that this follower needs next.
    */
-  private void startAnew(long start) throws IOException {
+  private void restartAtLeaderLogStart(long start) throws IOException {
     LogView view = log.view();
     boolean empty = view.logEndOffset() == view.logStartOffset();
     if (start < 0 || (start <= view.logEndOffset() && !empty)) {
@@ -434,7 +438,7 @@ final class FollowedPartition {
           "The leader does not have %s at %s, and begins at %s"
               .formatted(id(), view.logEndOffset(), start));
     }
-    if (restartBehindTiered(start)) {
+    if (restartAfterTieredRecords(start)) {
       return;
     }
     LOG.info(
@@ -443,7 +447,7 @@ final class FollowedPartition {
         id(),
         view.logEndOffset(),
         start);
-    restartAt(start);
+    truncateFullyAndStartAt(start);
   }
 
   /**
@@ -451,7 +455,7 @@ final class FollowedPartition {
    * records. If the request to tiered storage fails once, the replica copies the leader's whole
    * local log instead.
    */
-  private boolean maySkipTiered(Fetched fetched) {
+  private boolean maySkipTiered(FetchedPartition fetched) {
     return replica.tiering().isEnabled()
         && (!hasAskedTieredStorage || tieredStart != null)
         && fetched.highWatermark() > 0
@@ -463,8 +467,8 @@ final class FollowedPartition {
    * report that end. Returns false if the caller should use the leader's log start offset instead,
    * because no tiered records precede it.
    */
-  private boolean restartBehindTiered(long leadersStart) throws IOException {
-    TieredStart asked = tieredStart;
+  private boolean restartAfterTieredRecords(long leadersStart) throws IOException {
+    TieredEndRequest asked = tieredStart;
     tieredStart = null;
     if (!replica.tiering().isEnabled() || (leadersStart == 0 && replica.isReadable())) {
       // Producers wait for an in-sync replica, and the leader still has all records locally.
@@ -472,7 +476,7 @@ final class FollowedPartition {
     }
     if (asked == null) {
       hasAskedTieredStorage = true;
-      asked = new TieredStart(replica.tiering(), leadersStart);
+      asked = new TieredEndRequest(replica.tiering(), leadersStart);
     }
     if (!asked.isDone()) {
       tieredStart = asked;
@@ -487,13 +491,13 @@ final class FollowedPartition {
     LOG.info(
         "{} starts at offset {}, behind its records in tiered storage", id(), end.get().offset());
     log.truncateFullyAndStartAt(end.get().offset(), end.map(TieredEnd::producers), leaderEpoch);
-    replica.replication().truncated();
+    replica.replication().onTruncated();
     return true;
   }
 
-  private void restartAt(long offset) throws IOException {
+  private void truncateFullyAndStartAt(long offset) throws IOException {
     log.truncateFullyAndStartAt(offset, leaderEpoch);
-    replica.replication().truncated();
+    replica.replication().onTruncated();
   }
 
   private static ByteBuffer wholeBatches(ByteBuffer records) {
@@ -523,7 +527,7 @@ final class FollowedPartition {
       // The leader's log start offset is inside this batch. This log has no earlier records that
       // the leader still has, so it restarts at the batch.
       leaderStart = Math.max(leaderStart, view.logStartOffset());
-      restartAt(first);
+      truncateFullyAndStartAt(first);
     }
     log.append(batches, AppendContext.unflushed(leaderEpoch, Origin.FOLLOWER));
   }

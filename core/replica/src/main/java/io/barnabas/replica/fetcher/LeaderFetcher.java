@@ -5,8 +5,8 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.replica.link.LeaderConnector;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RecentValues;
@@ -32,13 +32,13 @@ import org.slf4j.LoggerFactory;
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int MOST_DOUBLINGS = 4;
+  private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
   /**
    * The shortest time between two interruptions of a waiting fetch for newly followed partitions.
    * Each interruption costs a new connection.
    */
-  private static final long RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MIN_INTERRUPT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /**
    * The interval at which a fetcher without partitions sends a request, to keep its connection
@@ -48,7 +48,7 @@ final class LeaderFetcher {
 
   private final World world;
   private final int leader;
-  private final LeaderConnector.Line line;
+  private final LeaderConnector.FetchConnection connection;
   private final LongSupplier brokerEpoch;
   private final LogStartCheckpointer starts;
   private final LongAdder fetchedBytes;
@@ -58,7 +58,7 @@ final class LeaderFetcher {
   // The following fields are guarded by the monitor.
   private final FetchPlan plan;
   private final RecentValues completedFetches;
-  private int flushing;
+  private int pendingFlushes;
   private boolean fetching;
   private boolean interrupted;
   private boolean stopped;
@@ -70,10 +70,10 @@ final class LeaderFetcher {
   private boolean keepsOpen;
 
   /** Whether partitions were added after the fetch in flight was sent. */
-  private boolean missed;
+  private boolean hasUnrequestedPartitions;
 
   /** Whether a timer is scheduled to interrupt the fetch in flight. */
-  private boolean timed;
+  private boolean isInterruptScheduled;
 
   private long lastResetNanos;
 
@@ -101,11 +101,11 @@ final class LeaderFetcher {
     plan = new FetchPlan(links.fetchWaitMaxMs(), now());
     completedFetches = new RecentValues(now());
     failureLog = new FetchFailureLog(leader);
-    line = links.leaders().line(leader);
+    connection = links.leaders().connectionTo(leader);
     monitor = world.threads().newMonitor();
     notBeforeNanos = now();
     keepOpenNanos = now();
-    lastResetNanos = now() - RESET_NANOS;
+    lastResetNanos = now() - MIN_INTERRUPT_INTERVAL_NANOS;
     thread = world.threads().startPlatform("barnabas-follow-" + leader, this::run);
   }
 
@@ -115,7 +115,8 @@ final class LeaderFetcher {
 
   /**
    * Adds a replica's partition to this fetcher, in the given leader epoch. It does not interrupt a
-   * waiting fetch; the caller does that once for all partitions with {@link #hurry}.
+   * waiting fetch; the caller does that once for all partitions with {@link
+   * #refetchForNewPartitions}.
    */
   void follow(Replica replica, int leaderEpoch) {
     FollowedPartition partition = new FollowedPartition(replica, leaderEpoch, now());
@@ -124,14 +125,14 @@ final class LeaderFetcher {
       if (!plan.follow(partition)) {
         return;
       }
-      flushing++;
-      missed |= fetching;
+      pendingFlushes++;
+      hasUnrequestedPartitions |= fetching;
     } finally {
       monitor.unlock();
     }
     // Records that the replica has appended as the leader may not be durable yet, so the first
     // fetch waits for their flush.
-    partition.log().whenFlushed(partition.log().view().logEndOffset(), this::flushed);
+    partition.log().whenFlushed(partition.log().view().logEndOffset(), this::onFlushed);
   }
 
   /**
@@ -139,45 +140,45 @@ final class LeaderFetcher {
    * records would respond late, and a new leader cannot acknowledge records until its followers
    * fetch from it.
    */
-  void hurry() {
+  void refetchForNewPartitions() {
     long pauseNanos;
     monitor.lock();
     try {
-      if (!missed || !fetching || stopped || timed) {
+      if (!hasUnrequestedPartitions || !fetching || stopped || isInterruptScheduled) {
         return;
       }
-      pauseNanos = lastResetNanos + RESET_NANOS - now();
+      pauseNanos = lastResetNanos + MIN_INTERRUPT_INTERVAL_NANOS - now();
       if (pauseNanos <= 0) {
         lastResetNanos = now();
         interrupted = true;
-        missed = false;
+        hasUnrequestedPartitions = false;
       } else {
-        timed = true;
+        isInterruptScheduled = true;
       }
     } finally {
       monitor.unlock();
     }
     if (pauseNanos <= 0) {
-      line.reset();
+      connection.reset();
     } else {
-      world.clock().schedule(pauseNanos, this::hurryNow);
+      world.clock().schedule(pauseNanos, this::onInterruptTimer);
     }
   }
 
-  private void hurryNow() {
+  private void onInterruptTimer() {
     monitor.lock();
     try {
-      timed = false;
+      isInterruptScheduled = false;
     } finally {
       monitor.unlock();
     }
-    hurry();
+    refetchForNewPartitions();
   }
 
   /**
    * Opens the connection now and keeps it open, because the broker is expected to become a leader.
    */
-  void expect() {
+  void preconnect() {
     monitor.lock();
     try {
       keepsOpen = true;
@@ -188,8 +189,8 @@ final class LeaderFetcher {
   }
 
   /** Stops fetching a partition from the next round on. */
-  void forget(TopicIdPartition id) {
-    monitor.runLocked(() -> plan.forget(id));
+  void stopFollowing(TopicIdPartition id) {
+    monitor.runLocked(() -> plan.stopFollowing(id));
   }
 
   boolean isIdle() {
@@ -200,15 +201,15 @@ final class LeaderFetcher {
     return monitor.locked(plan::partitionCount);
   }
 
-  FetcherStats following() {
+  FetcherStats stats() {
     return monitor.locked(
         () -> new FetcherStats(plan.maxLagRecords(), completedFetches.perSecond(now())));
   }
 
-  private void flushed() {
+  private void onFlushed() {
     monitor.lock();
     try {
-      flushing--;
+      pendingFlushes--;
       monitor.signalAll();
     } finally {
       monitor.unlock();
@@ -216,26 +217,26 @@ final class LeaderFetcher {
   }
 
   private void run() {
-    for (Runnable step = next(); step != null; step = next()) {
+    for (Runnable step = awaitNextRequest(); step != null; step = awaitNextRequest()) {
       step.run();
     }
   }
 
-  private void round(FetchOrder order) {
+  private void runFetchRound(FetchSessionUpdate order) {
     starts.persist(raised);
-    List<Fetched> response = fetch(order);
+    List<FetchedPartition> response = fetch(order);
     if (response != null) {
       failures = 0;
       List<PartitionLog> changed = new ArrayList<>(response.size());
-      response.forEach(fetched -> take(fetched, changed));
+      response.forEach(fetched -> applyResponse(fetched, changed));
       PartitionLog.makeSafe(changed);
-      failureLog.lasting(this::isFollowed, now()).ifPresent(LOG::warn);
+      failureLog.takeWarningIfFailuresPersist(this::isFollowed, now()).ifPresent(LOG::warn);
     }
   }
 
   private void keepOpen() {
     try {
-      line.keepOpen();
+      connection.keepOpen();
       endFetch(false);
     } catch (IOException e) {
       endFetch(true);
@@ -250,9 +251,9 @@ final class LeaderFetcher {
    * Sends a fetch request and waits for the response. After a failure it sets the backoff and
    * returns null.
    */
-  private @Nullable List<Fetched> fetch(FetchOrder order) {
+  private @Nullable List<FetchedPartition> fetch(FetchSessionUpdate order) {
     try {
-      List<Fetched> response = line.fetch(order);
+      List<FetchedPartition> response = connection.fetch(order);
       endFetch(false);
       return response;
     } catch (IOException e) {
@@ -261,7 +262,7 @@ final class LeaderFetcher {
           LOG.warn(
               "Records cannot be fetched from node {}: {}. Trying again", leader, e.getMessage());
         }
-        notBeforeNanos = now() + (FIRST_PAUSE_NANOS << Math.min(failures++, MOST_DOUBLINGS));
+        notBeforeNanos = now() + (FIRST_PAUSE_NANOS << Math.min(failures++, MAX_BACKOFF_DOUBLINGS));
       }
       return null;
     }
@@ -298,29 +299,29 @@ final class LeaderFetcher {
    *
    * @param changed receives the partition's log if it has records to flush
    */
-  private void take(Fetched fetched, List<PartitionLog> changed) {
+  private void applyResponse(FetchedPartition fetched, List<PartitionLog> changed) {
     FollowedPartition partition;
     monitor.lock();
     try {
       // A response for a partition that the last request did not name is ignored.
-      partition = plan.responded(fetched.id());
+      partition = plan.onResponse(fetched.id());
       if (partition == null) {
         return;
       }
-      flushing++;
+      pendingFlushes++;
     } finally {
       monitor.unlock();
     }
     try {
       fetchedBytes.add(fetched.records().remaining());
-      partition.take(fetched, now());
-      failureLog.note(partition);
+      partition.applyResponse(fetched, now());
+      failureLog.recordOutcome(partition);
     } finally {
       LogView view = partition.log().view();
       if (view.acknowledgedEnd() < view.logEndOffset()) {
         changed.add(partition.log());
       }
-      partition.log().whenFlushed(view.logEndOffset(), this::flushed);
+      partition.log().whenFlushed(view.logEndOffset(), this::onFlushed);
     }
   }
 
@@ -328,22 +329,22 @@ final class LeaderFetcher {
    * Waits until the previous round's records are durable and a request is due, and returns the step
    * that sends it. Returns null when the fetcher is stopped.
    */
-  private @Nullable Runnable next() {
+  private @Nullable Runnable awaitNextRequest() {
     monitor.lock();
     try {
       while (!stopped) {
         long now = now();
-        if (flushing > 0) {
+        if (pendingFlushes > 0) {
           monitor.await();
         } else if (notBeforeNanos - now > 0) {
           monitor.awaitUntil(notBeforeNanos);
         } else {
-          if (plan.look(now)) {
+          if (plan.prepareRequest(now)) {
             fetching = true;
-            missed = false;
-            raised = plan.takeRaised();
-            FetchOrder order = plan.order(brokerEpoch.getAsLong());
-            return () -> round(order);
+            hasUnrequestedPartitions = false;
+            raised = plan.drainLogsWithRaisedStart();
+            FetchSessionUpdate order = plan.takeRequest(brokerEpoch.getAsLong());
+            return () -> runFetchRound(order);
           }
           if (!plan.followsNothing()) {
             // All partitions are paused, throttled or on a failed disk.
@@ -354,7 +355,7 @@ final class LeaderFetcher {
             monitor.awaitUntil(keepOpenNanos);
           } else {
             fetching = true;
-            missed = false;
+            hasUnrequestedPartitions = false;
             return this::keepOpen;
           }
         }
@@ -367,7 +368,7 @@ final class LeaderFetcher {
 
   void stop() {
     monitor.update(() -> stopped = true);
-    line.close();
+    connection.close();
   }
 
   /** Waits until the fetcher's thread has ended. Call {@link #stop} first. */

@@ -50,10 +50,10 @@ final class LeaderFetchers {
         .orElseThrow();
   }
 
-  void forget(TopicIdPartition id) {
+  void stopFollowing(TopicIdPartition id) {
     LeaderFetcher fetcher = byPartition.remove(id);
     if (fetcher != null) {
-      fetcher.forget(id);
+      fetcher.stopFollowing(id);
     }
   }
 
@@ -61,11 +61,11 @@ final class LeaderFetchers {
    * Starts all fetchers that the expected leader will need, and makes them open their connections
    * now.
    */
-  void expect() {
+  void preconnect() {
     for (int count = wantedCount.getAsInt(); fetchers.size() < count; ) {
       fetchers.add(starter.get());
     }
-    fetchers.forEach(LeaderFetcher::expect);
+    fetchers.forEach(LeaderFetcher::preconnect);
   }
 
   boolean isIdle() {

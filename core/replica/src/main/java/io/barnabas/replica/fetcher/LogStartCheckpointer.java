@@ -67,11 +67,11 @@ final class LogStartCheckpointer {
     }
 
     private boolean writeAll() {
-      write(take());
+      write(drainWaiting());
       return true;
     }
 
-    private List<PartitionLog> take() {
+    private List<PartitionLog> drainWaiting() {
       lock.lock();
       try {
         List<PartitionLog> taken = waiting;

@@ -5,7 +5,7 @@ package io.barnabas.replica.isr;
  *
  * @param log the durable range of the follower's log; both bounds are -1 until it has fetched
  * @param isAtEnd whether the follower has all of the leader's records
- * @param refuses whether the follower keeps fetching the same offset although it is sent records
+ * @param isStuck whether the follower keeps fetching the same offset although it is sent records
  */
 public record FollowerPosition(
     int node,
@@ -13,4 +13,4 @@ public record FollowerPosition(
     boolean isAtEnd,
     long sinceFetchNanos,
     long sinceCaughtUpNanos,
-    boolean refuses) {}
+    boolean isStuck) {}

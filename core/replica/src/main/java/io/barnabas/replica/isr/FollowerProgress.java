@@ -14,18 +14,18 @@ final class FollowerProgress {
    * A follower is stuck when it has fetched the same records again and again for this long. A
    * shorter time could be explained by a lost response.
    */
-  private static final long REFUSES_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STUCK_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * How long a follower still counts as recently stuck after it has made progress. A follower with
    * a full disk makes progress for a moment whenever retention frees some space.
    */
-  private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RECENTLY_STUCK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private LogBounds bounds = new LogBounds(UNKNOWN, UNKNOWN);
   private long brokerEpoch = UNKNOWN;
   private long lastFetchNanos;
-  private long leaderEndThen = UNKNOWN;
+  private long leaderEndAtLastFetch = UNKNOWN;
   private long caughtUpNanos;
 
   /**
@@ -35,16 +35,16 @@ final class FollowerProgress {
   private boolean atEnd;
 
   /** Whether the response to the follower's last fetch had records. */
-  private boolean sent;
+  private boolean lastResponseHadRecords;
 
   /**
    * Whether the follower has fetched the same offset again after a response with records, and has
    * made no progress since.
    */
-  private boolean stuck;
+  private boolean isRepeatingFetch;
 
   private long stuckSinceNanos;
-  private long trustedFromNanos;
+  private long recentlyStuckUntilNanos;
 
   /**
    * Creates the progress of a follower that has not fetched yet. It counts as caught up now, which
@@ -53,7 +53,7 @@ final class FollowerProgress {
   FollowerProgress(long nowNanos) {
     caughtUpNanos = nowNanos;
     lastFetchNanos = nowNanos;
-    trustedFromNanos = nowNanos;
+    recentlyStuckUntilNanos = nowNanos;
   }
 
   /** Returns the offset below which the follower's log is durable, or -1 before its first fetch. */
@@ -69,8 +69,8 @@ final class FollowerProgress {
   /**
    * Whether the offset is within the follower's log, so that a consumer could start reading there.
    */
-  boolean has(long offset) {
-    return bounds.have(offset);
+  boolean hasOffset(long offset) {
+    return bounds.contains(offset);
   }
 
   FollowerPosition position(int node, long nowNanos) {
@@ -80,7 +80,7 @@ final class FollowerProgress {
         atEnd,
         nowNanos - lastFetchNanos,
         atEnd ? 0 : nowNanos - caughtUpNanos,
-        refuses(nowNanos));
+        isStuck(nowNanos));
   }
 
   /** Returns the broker epoch in the follower's last fetch, or -1 before its first fetch. */
@@ -90,19 +90,19 @@ final class FollowerProgress {
 
   /**
    * Records whether the follower is fetching the same offset again although the previous response
-   * had records, and returns that. Call it before {@link #fetched}.
+   * had records, and returns that. Call it before {@link #recordFetch}.
    *
-   * @param responded whether the response to this fetch has records
+   * @param responseHasRecords whether the response to this fetch has records
    */
-  boolean asksAgain(long offset, boolean responded, long nowNanos) {
-    boolean again = sent && offset == flushedEnd();
-    sent = responded;
-    if (again && !stuck) {
+  boolean recordIfRepeatedFetch(long offset, boolean responseHasRecords, long nowNanos) {
+    boolean again = lastResponseHadRecords && offset == flushedEnd();
+    lastResponseHadRecords = responseHasRecords;
+    if (again && !isRepeatingFetch) {
       stuckSinceNanos = nowNanos;
     }
-    stuck = again || (stuck && offset == flushedEnd());
-    if (again && refuses(nowNanos)) {
-      trustedFromNanos = nowNanos + DISTRUST_NANOS;
+    isRepeatingFetch = again || (isRepeatingFetch && offset == flushedEnd());
+    if (again && isStuck(nowNanos)) {
+      recentlyStuckUntilNanos = nowNanos + RECENTLY_STUCK_NANOS;
     }
     return again;
   }
@@ -111,21 +111,21 @@ final class FollowerProgress {
    * Whether the follower is stuck: for at least a second it has kept fetching the same offset
    * although it was sent records.
    */
-  boolean refuses(long nowNanos) {
-    return stuck && nowNanos - stuckSinceNanos >= REFUSES_NANOS;
+  boolean isStuck(long nowNanos) {
+    return isRepeatingFetch && nowNanos - stuckSinceNanos >= STUCK_AFTER_NANOS;
   }
 
   /** Whether the follower is stuck, or was stuck within the last ten seconds. */
-  boolean refusedLately(long nowNanos) {
-    return nowNanos - trustedFromNanos < 0;
+  boolean wasStuckRecently(long nowNanos) {
+    return nowNanos - recentlyStuckUntilNanos < 0;
   }
 
-  void fetched(LogBounds log, long epoch, long leaderEnd, long nowNanos) {
+  void recordFetch(LogBounds log, long epoch, long leaderEnd, long nowNanos) {
     long offset = log.end();
     if (atEnd || offset >= leaderEnd) {
       caughtUpNanos = nowNanos;
-    } else if (leaderEndThen != UNKNOWN
-        && offset >= leaderEndThen
+    } else if (leaderEndAtLastFetch != UNKNOWN
+        && offset >= leaderEndAtLastFetch
         && lastFetchNanos - caughtUpNanos > 0) {
       // The follower now has everything that the leader had at its previous fetch.
       caughtUpNanos = lastFetchNanos;
@@ -133,7 +133,7 @@ final class FollowerProgress {
     atEnd = offset >= leaderEnd;
     bounds = log;
     brokerEpoch = epoch;
-    leaderEndThen = leaderEnd;
+    leaderEndAtLastFetch = leaderEnd;
     lastFetchNanos = nowNanos;
   }
 
@@ -144,7 +144,7 @@ final class FollowerProgress {
    *
    * @return whether the follower still has all of the leader's records
    */
-  boolean leaderAppended(long leaderEnd, long nowNanos) {
+  boolean onLeaderAppend(long leaderEnd, long nowNanos) {
     if (atEnd) {
       atEnd = bounds.end() >= leaderEnd;
       caughtUpNanos = nowNanos;
@@ -156,7 +156,7 @@ final class FollowerProgress {
    * Restarts the follower's lag timer when it joins the ISR. It joins at the high watermark, and so
    * gets the full allowed lag time to reach the log end offset.
    */
-  void joinedIsr(long nowNanos) {
+  void onJoinedIsr(long nowNanos) {
     caughtUpNanos = nowNanos;
   }
 
@@ -173,12 +173,12 @@ final class FollowerProgress {
    * A running follower fetches many times within the allowed lag time, so it counts as silent after
    * half of that time without a fetch.
    */
-  Cause whyBehind(int broker, long leaderEnd, long nowNanos, long lagNanos) {
+  Cause lagCause(int broker, long leaderEnd, long nowNanos, long lagNanos) {
     if (nowNanos - lastFetchNanos > lagNanos / 2 || flushedEnd() == UNKNOWN) {
       return cause(Cause.Type.FOLLOWER_SILENT, broker, nowNanos - lastFetchNanos, leaderEnd);
     }
-    return refuses(nowNanos)
-        ? whyStuck(broker, nowNanos)
+    return isStuck(nowNanos)
+        ? stuckCause(broker, nowNanos)
         : cause(Cause.Type.FOLLOWER_SLOW, broker, nowNanos - caughtUpNanos, leaderEnd);
   }
 
@@ -186,8 +186,9 @@ final class FollowerProgress {
    * Returns the cause to record when a follower is removed from the ISR because it does not append
    * the records that it is sent.
    */
-  Cause whyStuck(int broker, long nowNanos) {
-    return cause(Cause.Type.FOLLOWER_STUCK, broker, nowNanos - stuckSinceNanos, leaderEndThen);
+  Cause stuckCause(int broker, long nowNanos) {
+    return cause(
+        Cause.Type.FOLLOWER_STUCK, broker, nowNanos - stuckSinceNanos, leaderEndAtLastFetch);
   }
 
   private Cause cause(Cause.Type type, int broker, long nanos, long leaderEnd) {

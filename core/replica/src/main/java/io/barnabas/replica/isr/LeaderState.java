@@ -29,28 +29,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderState {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int MOST_DOUBLINGS = 5;
+  private static final int MAX_BACKOFF_DOUBLINGS = 5;
 
   private final TopicIdPartition id;
   private final int nodeId;
-  private final long epochStart;
+  private final long epochStartOffset;
   private final Map<Integer, FollowerProgress> followers = new HashMap<>();
-  private final Set<Integer> perhapsAdded = new HashSet<>();
+  private final Set<Integer> possiblyAddedToIsr = new HashSet<>();
   private Role.Leader role;
   private @Nullable IsrProposal proposed;
 
   /** Whether an earlier ISR proposal has an unknown outcome, and so may still take effect. */
-  private boolean doubtful;
+  private boolean hasUnknownOutcome;
 
   private int refusals;
   private long notBeforeNanos;
 
   public LeaderState(
-      TopicIdPartition id, int nodeId, Role.Leader role, long epochStart, long nowNanos) {
+      TopicIdPartition id, int nodeId, Role.Leader role, long epochStartOffset, long nowNanos) {
     this.id = id;
     this.nodeId = nodeId;
     this.role = role;
-    this.epochStart = epochStart;
+    this.epochStartOffset = epochStartOffset;
     notBeforeNanos = nowNanos;
     addFollowers(nowNanos);
   }
@@ -69,8 +69,8 @@ public final class LeaderState {
   }
 
   /** Returns the first offset of this leader epoch, which is the log end offset at the election. */
-  public long epochStart() {
-    return epochStart;
+  public long epochStartOffset() {
+    return epochStartOffset;
   }
 
   public List<FollowerPosition> positions(long nowNanos) {
@@ -88,18 +88,18 @@ public final class LeaderState {
    * is called if the replica was reopened during its leadership, and so has lost track of its
    * earlier proposals.
    */
-  public void doubtOthers() {
-    doubtful = true;
-    perhapsAdded.addAll(role.replicas());
-    perhapsAdded.removeAll(role.isr());
+  public void assumeAllReplicasProposed() {
+    hasUnknownOutcome = true;
+    possiblyAddedToIsr.addAll(role.replicas());
+    possiblyAddedToIsr.removeAll(role.isr());
   }
 
   /** Applies a newer ISR and assignment within the same leader epoch. */
-  public void changed(Role.Leader newer, long nowNanos) {
+  public void applyRoleUpdate(Role.Leader newer, long nowNanos) {
     boolean decided = newer.partitionEpoch() > role.partitionEpoch();
     followers.forEach((replica, follower) -> {
       if (newer.isr().contains(replica) && !role.isr().contains(replica)) {
-        follower.joinedIsr(nowNanos);
+        follower.onJoinedIsr(nowNanos);
       }
     });
     role = newer;
@@ -107,10 +107,10 @@ public final class LeaderState {
       // The controller refuses proposals for an earlier partition epoch, so no outcome is unknown
       // any more.
       proposed = null;
-      doubtful = false;
+      hasUnknownOutcome = false;
       refusals = 0;
       notBeforeNanos = nowNanos;
-      perhapsAdded.clear();
+      possiblyAddedToIsr.clear();
     }
     addFollowers(nowNanos);
   }
@@ -122,13 +122,13 @@ public final class LeaderState {
    * @param ownEnd the leader's own durable end offset
    * @return -1 if one of those replicas has not fetched yet
    */
-  public long replicatedEnd(long ownEnd) {
+  public long replicatedEndOffset(long ownEnd) {
     long least = ownEnd;
     for (int replica : role.isr()) {
-      least = Math.min(least, endOf(replica, ownEnd));
+      least = Math.min(least, durableEndOf(replica, ownEnd));
     }
-    for (int replica : perhapsAdded) {
-      least = Math.min(least, endOf(replica, ownEnd));
+    for (int replica : possiblyAddedToIsr) {
+      least = Math.min(least, durableEndOf(replica, ownEnd));
     }
     return least;
   }
@@ -140,17 +140,17 @@ public final class LeaderState {
    * @param ownStart the leader's own log start offset
    * @return -1 if one of those replicas has not reported its log start offset
    */
-  public long deletedTo(long ownStart) {
+  public long lowestLogStartInIsr(long ownStart) {
     long least = ownStart;
     for (Map.Entry<Integer, FollowerProgress> each : followers.entrySet()) {
-      if (role.isr().contains(each.getKey()) || perhapsAdded.contains(each.getKey())) {
+      if (role.isr().contains(each.getKey()) || possiblyAddedToIsr.contains(each.getKey())) {
         least = Math.min(least, each.getValue().logStart());
       }
     }
     return least;
   }
 
-  private long endOf(int replica, long ownEnd) {
+  private long durableEndOf(int replica, long ownEnd) {
     if (replica == nodeId) {
       return ownEnd;
     }
@@ -162,21 +162,23 @@ public final class LeaderState {
    * Records whether a follower is fetching the same offset again although the previous response had
    * records, and returns that.
    */
-  public boolean asksAgain(int replica, long offset, boolean responded, long nowNanos) {
+  public boolean recordIfRepeatedFetch(
+      int replica, long offset, boolean responseHasRecords, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
-    return follower != null && follower.asksAgain(offset, responded, nowNanos);
+    return follower != null && follower.recordIfRepeatedFetch(offset, responseHasRecords, nowNanos);
   }
 
   /**
    * Records a follower's progress from its fetch request. Returns false if the broker is not an
    * assigned follower.
    */
-  public boolean fetched(int replica, LogBounds log, long brokerEpoch, long logEnd, long nowNanos) {
+  public boolean recordFetch(
+      int replica, LogBounds log, long brokerEpoch, long logEnd, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
     if (follower == null) {
       return false;
     }
-    follower.fetched(log, brokerEpoch, logEnd, nowNanos);
+    follower.recordFetch(log, brokerEpoch, logEnd, nowNanos);
     return true;
   }
 
@@ -184,10 +186,10 @@ public final class LeaderState {
    * Updates all followers' progress after an append. Returns whether some follower still has all of
    * the leader's records.
    */
-  public boolean appended(long logEnd, long nowNanos) {
+  public boolean onAppend(long logEnd, long nowNanos) {
     boolean someHaveAll = false;
     for (FollowerProgress follower : followers.values()) {
-      someHaveAll |= follower.leaderAppended(logEnd, nowNanos);
+      someHaveAll |= follower.onLeaderAppend(logEnd, nowNanos);
     }
     return someHaveAll;
   }
@@ -201,8 +203,8 @@ public final class LeaderState {
         .filter(among::contains)
         .filter(replica ->
             Optional.ofNullable(followers.get(replica)).stream()
-                .anyMatch(follower -> follower.has(offset)))
-        .max(Comparator.comparingLong(replica -> endOf(replica, -1)))
+                .anyMatch(follower -> follower.hasOffset(offset)))
+        .max(Comparator.comparingLong(replica -> durableEndOf(replica, -1)))
         .stream()
         .mapToInt(Integer::intValue)
         .findFirst();
@@ -216,13 +218,13 @@ public final class LeaderState {
    * @param own the leader's log start offset and high watermark
    * @param eligible tests whether a broker with a given epoch may join the ISR
    */
-  public Optional<IsrProposal> expansion(
+  public Optional<IsrProposal> proposeAddingIfCaughtUp(
       int replica, LogBounds own, long nowNanos, Eligible eligible, IntToLongFunction epochs) {
     FollowerProgress follower = followers.get(replica);
     if (follower == null
         || role.isr().contains(replica)
         || !mayPropose(nowNanos)
-        || follower.flushedEnd() < Math.max(own.end(), epochStart)
+        || follower.flushedEnd() < Math.max(own.end(), epochStartOffset)
         || follower.logStart() < own.start()
         || !eligible.test(replica, follower.brokerEpoch())) {
       return Optional.empty();
@@ -237,24 +239,25 @@ public final class LeaderState {
    * disk, and would soon delay all producers again. Enough other replicas for acks=all must be in
    * sync, and at least two, because the disks of a cluster tend to fill up together.
    */
-  public boolean canSpare(int replica, int minInsyncReplicas, long nowNanos) {
+  public boolean shouldKeepOutOfIsr(int replica, int minInsyncReplicas, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
     return follower != null
-        && follower.refusedLately(nowNanos)
-        && takers(replica, nowNanos).size() >= Math.max(2, role.enough(minInsyncReplicas));
+        && follower.wasStuckRecently(nowNanos)
+        && otherProgressingIsrMembers(replica, nowNanos).size()
+            >= Math.max(2, role.effectiveMinIsr(minInsyncReplicas));
   }
 
   /**
    * Returns the members of the ISR that are not stuck, including the leader and excluding the given
    * replica.
    */
-  private List<Integer> takers(int replica, long nowNanos) {
-    return role.isr().stream().filter(r -> r != replica && !refuses(r, nowNanos)).toList();
+  private List<Integer> otherProgressingIsrMembers(int replica, long nowNanos) {
+    return role.isr().stream().filter(r -> r != replica && !isStuck(r, nowNanos)).toList();
   }
 
-  private boolean refuses(int replica, long nowNanos) {
+  private boolean isStuck(int replica, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
-    return follower != null && follower.refuses(nowNanos);
+    return follower != null && follower.isStuck(nowNanos);
   }
 
   /**
@@ -262,18 +265,19 @@ public final class LeaderState {
    * must have appended the same records, because the fault could otherwise be in what the leader
    * sends.
    */
-  public Optional<IsrProposal> reduction(int replica, long nowNanos, IntToLongFunction epochs) {
+  public Optional<IsrProposal> proposeRemovingIfStuck(
+      int replica, long nowNanos, IntToLongFunction epochs) {
     FollowerProgress follower = followers.get(replica);
     if (follower == null
         || !role.isr().contains(replica)
         || !mayPropose(nowNanos)
-        || !follower.refuses(nowNanos)
-        || takers(replica, nowNanos).stream()
-            .noneMatch(r -> endOf(r, -1) > follower.flushedEnd())) {
+        || !follower.isStuck(nowNanos)
+        || otherProgressingIsrMembers(replica, nowNanos).stream()
+            .noneMatch(r -> durableEndOf(r, -1) > follower.flushedEnd())) {
       return Optional.empty();
     }
     List<Integer> isr = role.isr().stream().filter(r -> r != replica).toList();
-    return Optional.of(propose(isr, List.of(follower.whyStuck(replica, nowNanos)), epochs));
+    return Optional.of(propose(isr, List.of(follower.stuckCause(replica, nowNanos)), epochs));
   }
 
   /** Tests whether a broker with the given broker epoch may join the ISR. */
@@ -286,8 +290,8 @@ public final class LeaderState {
    * Whether some replica may have been added to the ISR by a proposal whose outcome is not known
    * yet.
    */
-  public boolean isInDoubt() {
-    return !perhapsAdded.isEmpty();
+  public boolean hasUnresolvedProposal() {
+    return !possiblyAddedToIsr.isEmpty();
   }
 
   /**
@@ -296,17 +300,18 @@ public final class LeaderState {
    * the earlier proposal can no longer take effect. After any other refusal its outcome stays
    * unknown.
    */
-  public Optional<IsrProposal> barrier(long nowNanos, IntToLongFunction epochs) {
-    return isInDoubt() && mayPropose(nowNanos)
+  public Optional<IsrProposal> proposeUnchangedIsrIfUnresolved(
+      long nowNanos, IntToLongFunction epochs) {
+    return hasUnresolvedProposal() && mayPropose(nowNanos)
         ? Optional.of(propose(role.isr(), List.of(), epochs))
         : Optional.empty();
   }
 
   /**
    * Proposes to remove the followers that have lagged for too long from the ISR, and returns the
-   * proposal. If none has, it returns the result of {@link #barrier}.
+   * proposal. If none has, it returns the result of {@link #proposeUnchangedIsrIfUnresolved}.
    */
-  public Optional<IsrProposal> shrinking(
+  public Optional<IsrProposal> proposeRemovingLagging(
       long logEnd, long nowNanos, long lagNanos, IntToLongFunction epochs) {
     if (!mayPropose(nowNanos)) {
       return Optional.empty();
@@ -318,11 +323,11 @@ public final class LeaderState {
       if (follower == null || follower.isCaughtUp(logEnd, nowNanos, lagNanos)) {
         isr.add(replica);
       } else {
-        removals.add(follower.whyBehind(replica, logEnd, nowNanos, lagNanos));
+        removals.add(follower.lagCause(replica, logEnd, nowNanos, lagNanos));
       }
     }
     return removals.isEmpty()
-        ? barrier(nowNanos, epochs)
+        ? proposeUnchangedIsrIfUnresolved(nowNanos, epochs)
         : Optional.of(propose(isr, removals, epochs));
   }
 
@@ -337,7 +342,7 @@ public final class LeaderState {
       long known = follower == null ? -1 : follower.brokerEpoch();
       members.add(new IsrMember(replica, known >= 0 ? known : epochs.applyAsLong(replica)));
       if (!role.isr().contains(replica)) {
-        perhapsAdded.add(replica);
+        possiblyAddedToIsr.add(replica);
       }
     }
     IsrProposal proposal =
@@ -353,22 +358,23 @@ public final class LeaderState {
 
   /**
    * Applies the controller's response to the pending proposal. An accepted addition takes effect
-   * immediately, but an accepted removal only when the metadata image has it ({@link #changed}).
+   * immediately, but an accepted removal only when the metadata image has it ({@link
+   * #applyRoleUpdate}).
    *
    * @param response null if the request has failed and its outcome is unknown
    */
-  public void responded(IsrProposal proposal, @Nullable IsrResponse response, long nowNanos) {
+  public void onIsrResponse(IsrProposal proposal, @Nullable IsrResponse response, long nowNanos) {
     if (!proposal.equals(proposed)) {
       return;
     }
-    if (response != null && isCarriedOut(response) && !response.isr().containsAll(role.isr())) {
+    if (response != null && isAccepted(response) && !response.isr().containsAll(role.isr())) {
       // A removal waits for the image, which also has the settings under which it was decided. With
       // an older min.insync.replicas, the smaller ISR might wrongly suffice for an acknowledgement.
       return;
     }
     proposed = null;
-    if (response != null && isCarriedOut(response)) {
-      changed(
+    if (response != null && isAccepted(response)) {
+      applyRoleUpdate(
           new Role.Leader(
               role.leaderEpoch(),
               response.partitionEpoch(),
@@ -378,14 +384,14 @@ public final class LeaderState {
           nowNanos);
       return;
     }
-    doubtful |= response == null || isOutdated(response);
-    if (!doubtful) {
-      perhapsAdded.clear();
+    hasUnknownOutcome |= response == null || mayMeanPartitionChanged(response);
+    if (!hasUnknownOutcome) {
+      possiblyAddedToIsr.clear();
     }
-    notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(refusals++, MOST_DOUBLINGS));
+    notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(refusals++, MAX_BACKOFF_DOUBLINGS));
   }
 
-  private boolean isCarriedOut(IsrResponse response) {
+  private boolean isAccepted(IsrResponse response) {
     return response.error() == Errors.NONE
         && response.leaderEpoch() == role.leaderEpoch()
         && response.partitionEpoch() > role.partitionEpoch();
@@ -395,7 +401,7 @@ public final class LeaderState {
    * Whether a refusal may mean that the partition has changed since the proposal was made, perhaps
    * through an earlier proposal of unknown outcome.
    */
-  private static boolean isOutdated(IsrResponse response) {
+  private static boolean mayMeanPartitionChanged(IsrResponse response) {
     return switch (response.error()) {
       case INELIGIBLE_REPLICA,
           OPERATION_NOT_ATTEMPTED,

@@ -11,7 +11,7 @@ public record LogBounds(long start, long end) {
    * Whether the offset is within these bounds, including the end, so that a consumer could start
    * reading there.
    */
-  boolean have(long offset) {
+  boolean contains(long offset) {
     return start >= 0 && start <= offset && offset <= end;
   }
 }

@@ -10,7 +10,7 @@ public sealed interface Role {
   int partitionEpoch();
 
   /** Describes the role for a log line, as the words that follow the partition's name. */
-  String inWords();
+  String describe();
 
   /**
    * The role of the node that leads the partition.
@@ -27,7 +27,7 @@ public sealed interface Role {
       List<Integer> adding)
       implements Role {
     @Override
-    public String inWords() {
+    public String describe() {
       return "is led here in epoch %s, partition epoch %s: ISR %s of %s"
           .formatted(leaderEpoch, partitionEpoch, isr, replicas);
     }
@@ -36,13 +36,13 @@ public sealed interface Role {
      * Returns the size of the ISR that acks=all requires. That is {@code min.insync.replicas},
      * limited by the number of replicas.
      */
-    public int enough(int minInsyncReplicas) {
+    public int effectiveMinIsr(int minInsyncReplicas) {
       return PartitionImage.enoughInSync(minInsyncReplicas, replicas, adding);
     }
 
     /** Whether the ISR is large enough for acks=all. */
-    public boolean suffices(int minInsyncReplicas) {
-      return isr.size() >= enough(minInsyncReplicas);
+    public boolean meetsMinIsr(int minInsyncReplicas) {
+      return isr.size() >= effectiveMinIsr(minInsyncReplicas);
     }
   }
 
@@ -54,12 +54,12 @@ public sealed interface Role {
    */
   record Follower(int leader, int leaderEpoch, int partitionEpoch, boolean inSync) implements Role {
     /** Returns the role of a follower that has no leader to fetch from and is not in the ISR. */
-    public static Follower ofNobody(int leaderEpoch, int partitionEpoch) {
+    public static Follower withoutLeader(int leaderEpoch, int partitionEpoch) {
       return new Follower(PartitionImage.NO_LEADER, leaderEpoch, partitionEpoch, false);
     }
 
     @Override
-    public String inWords() {
+    public String describe() {
       return "%s in epoch %s, partition epoch %s"
           .formatted(
               leader == PartitionImage.NO_LEADER ? "follows no leader" : "follows node " + leader,
@@ -71,13 +71,13 @@ public sealed interface Role {
   /**
    * Derives a node's role from a partition's metadata.
    *
-   * @param member whether the image has the registration of the running process. If not, the image
-   *     describes the process before the restart, which may have had records that this one lacks.
-   *     The node then neither leads nor follows, because leading in the same epoch would assign
-   *     those offsets again
+   * @param isRegistered whether the image has the registration of the running process. If not, the
+   *     image describes the process before the restart, which may have had records that this one
+   *     lacks. The node then neither leads nor follows, because leading in the same epoch would
+   *     assign those offsets again
    */
-  static Role of(PartitionImage partition, int nodeId, boolean member) {
-    if (partition.leader() == nodeId && member) {
+  static Role of(PartitionImage partition, int nodeId, boolean isRegistered) {
+    if (partition.leader() == nodeId && isRegistered) {
       return new Leader(
           partition.leaderEpoch(),
           partition.partitionEpoch(),
@@ -86,7 +86,9 @@ public sealed interface Role {
           partition.addingReplicas());
     }
     int leader =
-        member && partition.leader() != nodeId ? partition.leader() : PartitionImage.NO_LEADER;
+        isRegistered && partition.leader() != nodeId
+            ? partition.leader()
+            : PartitionImage.NO_LEADER;
     return new Follower(
         leader,
         partition.leaderEpoch(),

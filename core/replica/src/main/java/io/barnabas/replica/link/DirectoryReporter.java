@@ -11,31 +11,31 @@ import org.apache.kafka.common.Uuid;
  */
 public interface DirectoryReporter {
   /** Reports that a replica is corrupt, so that no election relies on it. */
-  void corrupt(TopicIdPartition id);
+  void reportCorrupt(TopicIdPartition id);
 
   /**
    * Reports that a replica is intact and is in the given data directory. Its log may still be
    * empty.
    */
-  void isIn(TopicIdPartition id, Uuid directory);
+  void reportDirectory(TopicIdPartition id, Uuid directory);
 
   /**
    * Reports that a replica that the metadata lists as damaged has been repaired in the given data
    * directory. The report is dropped if the controller has changed the replica's health since the
    * given version.
    */
-  default void repaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
-    isIn(id, directory);
+  default void reportRepaired(TopicIdPartition id, Uuid directory, ReplicaVersion version) {
+    reportDirectory(id, directory);
   }
 
   /** Returns a reporter that discards all reports, for a node without a controller. */
   static DirectoryReporter none() {
     return new DirectoryReporter() {
       @Override
-      public void corrupt(TopicIdPartition id) {}
+      public void reportCorrupt(TopicIdPartition id) {}
 
       @Override
-      public void isIn(TopicIdPartition id, Uuid directory) {}
+      public void reportDirectory(TopicIdPartition id, Uuid directory) {}
     };
   }
 }

@@ -14,13 +14,13 @@ public interface LeaderConnector {
    * Returns a new connection to a leader, for one fetcher thread. The socket is opened at the first
    * request.
    */
-  Line line(int leader);
+  FetchConnection connectionTo(int leader);
 
   /**
    * Returns how many fetchers, each with its own connection, should share the partitions of one
    * leader. It is at least one.
    */
-  default int linesPerLeader() {
+  default int connectionsPerLeader() {
     return 1;
   }
 
@@ -28,7 +28,7 @@ public interface LeaderConnector {
    * A follower's connection to one leader. It allows one request at a time, but any thread may
    * reset or close it.
    */
-  interface Line extends AutoCloseable {
+  interface FetchConnection extends AutoCloseable {
     /**
      * Sends a fetch request and waits for the response. The request covers all partitions that
      * earlier calls have added and not removed. Partitions without changes are left out of the
@@ -37,7 +37,7 @@ public interface LeaderConnector {
      * @return the responses, whose buffers are valid until the next fetch
      * @throws IOException if no response arrives
      */
-    List<Fetched> fetch(FetchOrder order) throws IOException;
+    List<FetchedPartition> fetch(FetchSessionUpdate order) throws IOException;
 
     /**
      * Sends a request without partitions, to open the connection or to keep it open. It can be
@@ -61,11 +61,14 @@ public interface LeaderConnector {
    *
    * @param brokerEpoch this node's broker epoch
    * @param changed the partitions that are new, or that have a new position
-   * @param unwanted the partitions that are no longer fetched
+   * @param removed the partitions that are no longer fetched
    * @param maxWaitMs how long the leader may wait for records before it responds
    */
-  record FetchOrder(
-      long brokerEpoch, List<Wanted> changed, List<TopicIdPartition> unwanted, int maxWaitMs) {}
+  record FetchSessionUpdate(
+      long brokerEpoch,
+      List<FetchPosition> changed,
+      List<TopicIdPartition> removed,
+      int maxWaitMs) {}
 
   /**
    * A follower's position in one partition, as it is sent in a fetch request.
@@ -74,11 +77,11 @@ public interface LeaderConnector {
    * @param fetchOffset the next offset to fetch; all records below it are durable on this node
    * @param lastFetchedEpoch the leader epoch of the log's last record, or -1 if there is none
    * @param highWatermark the high watermark that this node knows, so that the leader responds soon
-   *     after it has risen; or {@link #NO_HURRY}
+   *     after it has risen; or {@link #HIGH_WATERMARK_NOT_AWAITED}
    * @param compactedEnd the offset below which this log is compacted, or -1 if the topic is not
    *     compacted
    */
-  record Wanted(
+  record FetchPosition(
       TopicIdPartition id,
       int leaderEpoch,
       long fetchOffset,
@@ -90,7 +93,7 @@ public interface LeaderConnector {
      * The value that tells the leader not to respond merely because the high watermark has risen
      * (KIP-1166). A follower sends it if no consumer reads from it.
      */
-    public static final long NO_HURRY = Long.MAX_VALUE;
+    public static final long HIGH_WATERMARK_NOT_AWAITED = Long.MAX_VALUE;
   }
 
   /**
@@ -106,7 +109,7 @@ public interface LeaderConnector {
    * @param compactedByOthers the offset below which all other replicas are compacted, or -1 if the
    *     leader has sent none
    */
-  record Fetched(
+  record FetchedPartition(
       TopicIdPartition id,
       Errors error,
       ByteBuffer records,

@@ -19,7 +19,7 @@ public interface LogEnds {
    * if its log has an ambiguous tail. The result is empty if the broker is no longer registered, so
    * that the caller need not wait for it. In all other cases the future fails.
    */
-  CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id);
+  CompletableFuture<Optional<ReplicaLog>> requestLogSummary(int broker, TopicIdPartition id);
 
   /**
    * Returns a broker's current broker epoch, or -1 if it is not registered. Responses that it has
@@ -50,7 +50,7 @@ public interface LogEnds {
    * partitions of which it has a replica and knows no newer epoch. The future fails if it cannot be
    * reached.
    */
-  default CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+  default CompletableFuture<Set<TopicIdPartition>> partitionsWithoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
     return CompletableFuture.completedFuture(Set.of());
   }
@@ -59,7 +59,8 @@ public interface LogEnds {
   static LogEnds none() {
     return new LogEnds() {
       @Override
-      public CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id) {
+      public CompletableFuture<Optional<ReplicaLog>> requestLogSummary(
+          int broker, TopicIdPartition id) {
         return CompletableFuture.failedFuture(
             new IOException("this node has no connections to others"));
       }

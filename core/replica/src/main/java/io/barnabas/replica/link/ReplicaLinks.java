@@ -34,28 +34,28 @@ public record ReplicaLinks(
   public static ReplicaLinks none() {
     return new ReplicaLinks(
         Optional.empty(),
-        leader -> new NoLine(),
-        (epoch, proposals) -> CompletableFuture.failedFuture(alone()),
+        leader -> new FailingConnection(),
+        (epoch, proposals) -> CompletableFuture.failedFuture(noOtherNodesError()),
         RecoveryLinks.none(),
         LAG_TIME_MAX_MS,
         FETCH_WAIT_MAX_MS,
         ThrottleSettings.none());
   }
 
-  private static IOException alone() {
+  private static IOException noOtherNodesError() {
     return new IOException("this node knows no others");
   }
 
-  private static final class NoLine implements LeaderConnector.Line {
+  private static final class FailingConnection implements LeaderConnector.FetchConnection {
     @Override
-    public List<LeaderConnector.Fetched> fetch(LeaderConnector.FetchOrder order)
+    public List<LeaderConnector.FetchedPartition> fetch(LeaderConnector.FetchSessionUpdate order)
         throws IOException {
-      throw alone();
+      throw noOtherNodesError();
     }
 
     @Override
     public void keepOpen() throws IOException {
-      throw alone();
+      throw noOtherNodesError();
     }
 
     @Override

@@ -53,8 +53,8 @@ final class DirectoryReconciler {
 
   private final LogDirectory directory;
   private final ReconcilerContext node;
-  private final OpenReplicas roles;
-  private final Consumer<Uuid> lookAgainEverywhere;
+  private final OpenReplicas openReplicas;
+  private final Consumer<Uuid> recheckTopicEverywhere;
   private final Worker worker;
   private final ReplicaOpener opener;
   private final ImageApplier passes;
@@ -75,25 +75,25 @@ final class DirectoryReconciler {
   private final Queue<TopicIdPartition> moved = new ConcurrentLinkedQueue<>();
 
   /** The metadata image of the most recent pass, even if that pass has not finished. */
-  private ClusterImage begun = ClusterImage.empty("");
+  private ClusterImage lastPassImage = ClusterImage.empty("");
 
   /**
    * Creates a reconciler that does nothing until it gets the first image.
    *
-   * @param lookAgainEverywhere makes the reconcilers of all data directories check a topic again
+   * @param recheckTopicEverywhere makes the reconcilers of all data directories check a topic again
    */
   DirectoryReconciler(
       LogDirectory directory,
       Worker worker,
       ReplicaOpener opener,
       ReconcilerContext node,
-      Consumer<Uuid> lookAgainEverywhere) {
+      Consumer<Uuid> recheckTopicEverywhere) {
     this.directory = directory;
     this.worker = worker;
     this.opener = opener;
     this.node = node;
-    this.lookAgainEverywhere = lookAgainEverywhere;
-    roles = node.roles();
+    this.recheckTopicEverywhere = recheckTopicEverywhere;
+    openReplicas = node.openReplicas();
     diff = new ImageDiff(node.self());
     passes =
         new ImageApplier(
@@ -101,12 +101,12 @@ final class DirectoryReconciler {
             status(BackgroundTask.REPLICA_CHANGES),
             "Partitions in %s cannot be opened, changed or deleted".formatted(directory.path()),
             RETRY_NANOS,
-            this::carryOut);
+            this::applyImage);
     directory.onCorruption((id, cause) -> {
       corruptions.put(id, cause);
-      passes.repeat();
+      passes.scheduleAnotherPass();
     });
-    directory.onFailure(cause -> passes.repeat());
+    directory.onFailure(cause -> passes.scheduleAnotherPass());
   }
 
   /**
@@ -121,8 +121,8 @@ final class DirectoryReconciler {
    * Moves a partition to the front of those that wait to be opened, because a client has requested
    * it.
    */
-  void ask(TopicPartition partition) {
-    opener.ask(partition);
+  void prioritizeOpening(TopicPartition partition) {
+    opener.prioritize(partition);
   }
 
   /** Returns a live view of the offline replicas, each with the reason why it is offline. */
@@ -133,13 +133,13 @@ final class DirectoryReconciler {
   /**
    * Schedules a pass that checks all partitions of a topic, even if its metadata has not changed.
    */
-  void lookAgainAt(Uuid topicId) {
-    diff.lookAgainAt(topicId);
-    passes.repeat();
+  void recheckTopic(Uuid topicId) {
+    diff.recheckTopic(topicId);
+    passes.scheduleAnotherPass();
   }
 
   /** Returns a future that completes when the worker has finished the tasks that it has now. */
-  CompletableFuture<Boolean> whenFree() {
+  CompletableFuture<Boolean> whenWorkerIdle() {
     return worker.submit(() -> true);
   }
 
@@ -148,15 +148,16 @@ final class DirectoryReconciler {
    * completes with the replica's log, or with empty if the copy is too far behind or the move was
    * cancelled.
    */
-  CompletableFuture<Optional<PartitionLog>> release(LogMove move) {
+  CompletableFuture<Optional<PartitionLog>> closeForMove(LogMove move) {
     return worker.submit(() -> {
       // The replica is unavailable while the remaining records are copied. So if many remain, it
       // stays open and the copying continues.
-      Optional<Replica> replica = own(move.id()).filter(r -> move.isFollowing(r.log()));
-      if (replica.isEmpty() || !node.moves().end(move)) {
+      Optional<Replica> replica =
+          openReplicaInThisDirectory(move.id()).filter(r -> move.isFollowing(r.log()));
+      if (replica.isEmpty() || !node.moves().beginSwap(move)) {
         return Optional.empty();
       }
-      roles.takeOut(replica.get());
+      openReplicas.closeAndRemove(replica.get());
       return Optional.of(replica.get().log());
     });
   }
@@ -164,21 +165,21 @@ final class DirectoryReconciler {
   /**
    * Schedules a pass that opens or deletes a replica whose move between data directories has ended.
    */
-  void moveEnded(TopicIdPartition id) {
+  void onMoveEnded(TopicIdPartition id) {
     moved.add(id);
-    passes.repeat();
+    passes.scheduleAnotherPass();
   }
 
   private TaskStatus status(BackgroundTask task) {
     return node.tasks().of(task);
   }
 
-  private Optional<Replica> own(TopicIdPartition id) {
-    return roles.replica(id).filter(replica -> replica.log().directory() == directory);
+  private Optional<Replica> openReplicaInThisDirectory(TopicIdPartition id) {
+    return openReplicas.replica(id).filter(replica -> replica.log().directory() == directory);
   }
 
-  private boolean isHere(ClusterImage image, TopicIdPartition id) {
-    return TopicChanges.isOn(
+  private boolean isAssignedToThisNode(ClusterImage image, TopicIdPartition id) {
+    return TopicChanges.hasReplicaOn(
         node.self().nodeId(), image.topics().get(id.topicId()), id.partition());
   }
 
@@ -186,28 +187,28 @@ final class DirectoryReconciler {
    * Runs one pass, which makes this directory's replicas match the image. Returns whether a step
    * has failed and the pass must be repeated.
    */
-  private boolean carryOut(ClusterImage wanted, boolean wasCutShort) {
-    node.strays().setAside(wanted, node.self().isMember(wanted), worker);
-    takeOutCorrupt(wanted);
-    takeOutFailed();
-    removeUnwanted(wanted);
-    begun = wanted;
+  private boolean applyImage(ClusterImage wanted, boolean wasCutShort) {
+    node.strays().setAside(wanted, node.self().isRegistered(wanted), worker);
+    closeCorruptReplicas(wanted);
+    closeReplicasIfDirectoryFailed();
+    deleteUnassignedReplicas(wanted);
+    lastPassImage = wanted;
     Map<TopicPartition, ReplicaOpener.Opening> toOpen = new LinkedHashMap<>();
-    for (ImageDiff.Changed topic : diff.begin(wanted, wasCutShort)) {
-      change(topic.now(), topic.before(), wanted, toOpen);
+    for (ImageDiff.Changed topic : diff.beginPass(wanted, wasCutShort)) {
+      applyTopic(topic.now(), topic.before(), wanted, toOpen);
     }
-    opener.run(toOpen);
-    node.gone().warn();
+    opener.openAll(toOpen);
+    node.missing().logNewlyMissing();
     resumeMoves();
-    diff.end(wanted);
+    diff.endPass(wanted);
     TaskStatus deletions = status(BackgroundTask.REPLICA_DELETIONS);
-    return !node.strays().deleteNeedless(directory, wanted, deletions) || diff.isUnfinished();
+    return !node.strays().deleteUnneeded(directory, wanted, deletions) || diff.hasTopicsToRecheck();
   }
 
   private void resumeMoves() {
     Map<PartitionLog, LogDirectory> targets = new LinkedHashMap<>();
     for (TopicIdPartition id : node.strays().unfinishedMoves()) {
-      own(id)
+      openReplicaInThisDirectory(id)
           .ifPresent(replica ->
               node.strays()
                   .takeUnfinishedMove(id)
@@ -222,18 +223,18 @@ final class DirectoryReconciler {
    * Closes the replicas in which corruption was found since the last pass, and reports them. The
    * same pass then decides about their repair when it tries to open them.
    */
-  private void takeOutCorrupt(ClusterImage wanted) {
+  private void closeCorruptReplicas(ClusterImage wanted) {
     for (TopicIdPartition id : List.copyOf(corruptions.keySet())) {
-      if (node.moves().isEnding(id)) {
+      if (node.moves().isSwapping(id)) {
         continue;
       }
       CorruptLogException cause = Objects.requireNonNull(corruptions.remove(id), "only taken here");
       if (node.locations().isIn(id, directory)) {
-        own(id).ifPresent(roles::takeOut);
-        if (isHere(wanted, id)) {
+        openReplicaInThisDirectory(id).ifPresent(openReplicas::closeAndRemove);
+        if (isAssignedToThisNode(wanted, id)) {
           PartitionImage known = wanted.partition(id.topicId(), id.partition()).orElseThrow();
-          setOffline(id, node.recovery().found(directory, id, cause, known));
-          diff.lookAgainAt(id.topicId());
+          setOffline(id, node.recovery().onCorruptionFound(directory, id, cause, known));
+          diff.recheckTopic(id.topicId());
         } else {
           // The replica is about to be deleted, but the finding is kept, because a newer image may
           // assign it to this node again first.
@@ -247,59 +248,59 @@ final class DirectoryReconciler {
    * Closes all replicas of this data directory and marks them as offline, if the directory has
    * failed.
    */
-  private void takeOutFailed() {
+  private void closeReplicasIfDirectoryFailed() {
     if (directory.failure().isPresent()) {
-      for (Replica replica : roles.replicas()) {
+      for (Replica replica : openReplicas.replicas()) {
         if (replica.log().directory() == directory) {
-          roles.takeOut(replica);
-          setFailed(replica.id());
+          openReplicas.closeAndRemove(replica);
+          setOfflineForFailedDirectory(replica.id());
         }
       }
     }
   }
 
-  private void setFailed(TopicIdPartition id) {
+  private void setOfflineForFailedDirectory(TopicIdPartition id) {
     setOffline(id, "its data directory %s has failed".formatted(directory.path()));
   }
 
   /** Deletes the replicas that the image no longer assigns to this node. */
-  private void removeUnwanted(ClusterImage wanted) {
+  private void deleteUnassignedReplicas(ClusterImage wanted) {
     Set<TopicIdPartition> unwanted = new LinkedHashSet<>();
     for (TopicIdPartition id = moved.poll(); id != null; id = moved.poll()) {
-      if (isHere(wanted, id)) {
-        diff.lookAgainAt(id.topicId());
+      if (isAssignedToThisNode(wanted, id)) {
+        diff.recheckTopic(id.topicId());
       } else {
         unwanted.add(id);
       }
     }
     // Only partitions of the last image can be here.
-    for (TopicImage before : begun.topics().values()) {
+    for (TopicImage before : lastPassImage.topics().values()) {
       TopicImage now = wanted.topics().get(before.id());
       if (now == null && !wanted.topicIds().containsKey(before.name())) {
         directory.deleteDamaged(before.name());
       }
       if (!before.equals(now)) {
         for (int number : before.partitions().keySet()) {
-          if (TopicChanges.isOn(node.self().nodeId(), before, number)
-              && !TopicChanges.isOn(node.self().nodeId(), now, number)) {
+          if (TopicChanges.hasReplicaOn(node.self().nodeId(), before, number)
+              && !TopicChanges.hasReplicaOn(node.self().nodeId(), now, number)) {
             unwanted.add(new TopicIdPartition(before.id(), number, before.name()));
           }
         }
       }
     }
-    unwanted.forEach(this::remove);
+    unwanted.forEach(this::deleteReplica);
   }
 
   /**
    * Deletes this data directory's files of a replica. The reconciler of each directory does so for
    * itself.
    */
-  private void remove(TopicIdPartition id) {
-    if (node.moves().isEnding(id)) {
+  private void deleteReplica(TopicIdPartition id) {
+    if (node.moves().isSwapping(id)) {
       // This reconciler is notified when the move has ended, and deletes the replica then.
       return;
     }
-    if (!takeOutUnlessBack(id)) {
+    if (!closeUnlessAssignedAgain(id)) {
       // A newer image assigns the replica to this node again, and its pass decides.
       moved.add(id);
       return;
@@ -318,11 +319,11 @@ final class DirectoryReconciler {
       LOG.error("{} cannot be deleted", id, e);
       status(BackgroundTask.REPLICA_DELETIONS).failed(id.topicPartition().toString(), e.toString());
     }
-    if (isHome || node.locations().isNowhere(id)) {
-      node.left(id);
-      if (isHere(node.context().image().get(), id)) {
+    if (isHome || node.locations().hasNoDirectory(id)) {
+      node.forgetReplica(id);
+      if (isAssignedToThisNode(node.context().image().get(), id)) {
         // A newer image assigns the replica to this node again, perhaps to another data directory.
-        lookAgainEverywhere.accept(id.topicId());
+        recheckTopicEverywhere.accept(id.topicId());
       }
     }
   }
@@ -333,13 +334,13 @@ final class DirectoryReconciler {
    * away and back may already be in the ISR again. An empty log in its place could then become the
    * leader.
    */
-  private boolean takeOutUnlessBack(TopicIdPartition id) {
-    if (isHere(node.context().image().get(), id)) {
+  private boolean closeUnlessAssignedAgain(TopicIdPartition id) {
+    if (isAssignedToThisNode(node.context().image().get(), id)) {
       return false;
     }
-    own(id).ifPresent(roles::takeOut);
+    openReplicaInThisDirectory(id).ifPresent(openReplicas::closeAndRemove);
     // The replica may have got a new role between the first check and its closing.
-    return !isHere(node.context().image().get(), id);
+    return !isAssignedToThisNode(node.context().image().get(), id);
   }
 
   /**
@@ -349,7 +350,7 @@ final class DirectoryReconciler {
    * @param before the topic's earlier state, so that only partitions that differ from it are
    *     checked; null to check all
    */
-  private void change(
+  private void applyTopic(
       TopicImage topic,
       @Nullable TopicImage before,
       ClusterImage wanted,
@@ -370,20 +371,20 @@ final class DirectoryReconciler {
           "The topic {} has invalid settings, so its replicas stay as they are", topic.name(), e);
       unusable = "the settings of its topic cannot be used: " + e.getMessage();
     }
-    for (int number : TopicChanges.partitions(before, topic)) {
+    for (int number : TopicChanges.changedPartitions(before, topic)) {
       opener.checkNotStopping();
       PartitionImage partition = topic.partitions().get(number);
       if (partition != null && partition.replicas().contains(node.self().nodeId())) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-        if (!belongsHere(id, partition)) {
+        if (!canOpenInThisDirectory(id, partition)) {
           continue;
         }
         if (config.isPresent()) {
           TopicConfig its = config.get();
-          if (!takeSettings(id, partition, its)) {
+          if (!applySettingsIfOpen(id, partition, its)) {
             toOpen.put(id.topicPartition(), () -> open(id, partition, its));
           }
-        } else if (roles.replica(id).isEmpty()) {
+        } else if (openReplicas.replica(id).isEmpty()) {
           setOffline(id, unusable);
         }
       }
@@ -394,33 +395,33 @@ final class DirectoryReconciler {
    * Whether a replica belongs in this data directory and can be opened now. If its directory is
    * gone or has failed, this marks the replica as offline.
    */
-  private boolean belongsHere(TopicIdPartition id, PartitionImage known) {
+  private boolean canOpenInThisDirectory(TopicIdPartition id, PartitionImage known) {
     try {
-      if (node.locations().of(id, known, diff.isMember()) != directory
-          || node.moves().isEnding(id)) {
+      if (node.locations().findOrChooseDirectory(id, known, diff.isRegistered()) != directory
+          || node.moves().isSwapping(id)) {
         offline.remove(id);
         return false;
       }
     } catch (OfflineDirectoryException e) {
       setOffline(id, String.valueOf(e.getMessage()));
-      if (e instanceof MissingDirectoryException && diff.isMember()) {
-        node.gone().add(id);
+      if (e instanceof MissingDirectoryException && diff.isRegistered()) {
+        node.missing().add(id);
       }
       return false;
     }
-    node.gone().remove(id);
+    node.missing().remove(id);
     if (directory.failure().isEmpty()) {
       return true;
     }
-    setFailed(id);
+    setOfflineForFailedDirectory(id);
     node.recovery().reportIfDamaged(id);
     int nodeId = node.self().nodeId();
     if (known.healthOf(nodeId) == ReplicaHealth.LOSS_ACCEPTED
         || (known.needsRepair(nodeId) && !known.isReliedOn(nodeId))) {
       // The replica will start again without its files, so another data directory can take it.
-      node.recovery().left(id);
-      node.locations().left(id);
-      lookAgainEverywhere.accept(id.topicId());
+      node.recovery().forgetReplica(id);
+      node.locations().forgetReplica(id);
+      recheckTopicEverywhere.accept(id.topicId());
     }
     return false;
   }
@@ -429,8 +430,9 @@ final class DirectoryReconciler {
    * Applies the topic's settings to a replica if it is open. Returns false if it must be opened, or
    * reopened for a repair.
    */
-  private boolean takeSettings(TopicIdPartition id, PartitionImage known, TopicConfig config) {
-    Optional<Replica> replica = roles.replica(id);
+  private boolean applySettingsIfOpen(
+      TopicIdPartition id, PartitionImage known, TopicConfig config) {
+    Optional<Replica> replica = openReplicas.replica(id);
     if (replica.isEmpty() || node.recovery().mustReopen(id, known)) {
       return false;
     }
@@ -438,9 +440,9 @@ final class DirectoryReconciler {
       node.locations().reportIfElsewhere(id, known, directory);
     }
     try {
-      replica.get().takeSettings(config);
+      replica.get().applySettings(config);
     } catch (RuntimeException e) {
-      notOpened(id, e);
+      onOpenOrUpdateFailure(id, e);
     }
     return true;
   }
@@ -453,20 +455,21 @@ final class DirectoryReconciler {
   private Optional<CompletableFuture<Void>> open(
       TopicIdPartition id, PartitionImage known, TopicConfig config) {
     try {
-      own(id).ifPresent(roles::takeOut);
+      openReplicaInThisDirectory(id).ifPresent(openReplicas::closeAndRemove);
       PartitionLog log;
       switch (node.recovery().open(directory, id, known, config.log())) {
         case ReplicaRecovery.Opened(PartitionLog opened) -> log = opened;
         case ReplicaRecovery.Offline(String reason, boolean isRetried) -> {
           setOffline(id, reason);
           if (isRetried) {
-            diff.lookAgainAt(id.topicId());
+            diff.recheckTopic(id.topicId());
           }
           return Optional.empty();
         }
       }
-      Role role = Role.of(known, node.self().nodeId(), diff.isMember());
-      Replica opened = new Replica(log, node.context(), role, config, roles.epochInDoubt(id));
+      Role role = Role.of(known, node.self().nodeId(), diff.isRegistered());
+      Replica opened =
+          new Replica(log, node.context(), role, config, openReplicas.unresolvedProposalEpoch(id));
       CompletableFuture<Void> served = new CompletableFuture<>();
       // Records from before a crash may have been acknowledged, but they count only once they are
       // durable. If the replica were served earlier, its high watermark could be lower than one
@@ -482,7 +485,7 @@ final class DirectoryReconciler {
           });
       return Optional.of(served);
     } catch (IOException | RuntimeException e) {
-      notOpened(id, e);
+      onOpenOrUpdateFailure(id, e);
       return Optional.empty();
     }
   }
@@ -491,14 +494,14 @@ final class DirectoryReconciler {
    * Handles a failure to open or reconfigure a replica: it logs the cause once, and marks a replica
    * that is not open as offline. A failure that may be temporary is retried in a later pass.
    */
-  private void notOpened(TopicIdPartition id, Exception cause) {
-    Optional<Replica> open = roles.replica(id);
+  private void onOpenOrUpdateFailure(TopicIdPartition id, Exception cause) {
+    Optional<Replica> open = openReplicas.replica(id);
     if (open.isPresent()) {
       LOG.error("{} cannot be changed", id, cause);
       status(BackgroundTask.REPLICA_CHANGES)
           .failed(id.topicPartition().toString(), cause.toString());
       if (open.get().log().isUsable()) {
-        diff.lookAgainAt(id.topicId());
+        diff.recheckTopic(id.topicId());
       }
       return;
     }
@@ -508,7 +511,7 @@ final class DirectoryReconciler {
     setOffline(id, String.valueOf(cause.getMessage()));
     if (cause instanceof KafkaStorageException) {
       // If the data directory has failed, the next pass detects that.
-      diff.lookAgainAt(id.topicId());
+      diff.recheckTopic(id.topicId());
     }
   }
 
@@ -519,18 +522,18 @@ final class DirectoryReconciler {
   private void serve(Replica opened) {
     if (opened.log().isUsable()) {
       // The thread that has flushed the log may not have notified the replica yet.
-      opened.replication().advance();
-      roles.serve(opened);
+      opened.replication().advanceHighWatermark();
+      openReplicas.serve(opened);
       offline.remove(opened.id());
     } else {
       opened.close();
-      setFailed(opened.id());
+      setOfflineForFailedDirectory(opened.id());
     }
   }
 
   private void setOffline(TopicIdPartition id, String reason) {
     offline.put(id, id.topicPartition() + " is offline: " + reason);
-    roles.waits().wake();
+    openReplicas.waits().wake();
   }
 
   /** Stops the worker thread after its current step, and waits for that. */

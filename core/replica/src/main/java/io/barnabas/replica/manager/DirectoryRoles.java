@@ -38,11 +38,11 @@ final class DirectoryRoles {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final LogDirectory directory;
-  private final OpenReplicas roles;
+  private final OpenReplicas openReplicas;
   private final NodeInImage self;
   private final Fetchers fetchers;
   private final Worker worker;
-  private final Queue<Replica> newcomers = new ConcurrentLinkedQueue<>();
+  private final Queue<Replica> newlyOpened = new ConcurrentLinkedQueue<>();
   private final ImageApplier passes;
   private final TaskStatus status;
 
@@ -52,11 +52,11 @@ final class DirectoryRoles {
   DirectoryRoles(
       World world,
       LogDirectory directory,
-      OpenReplicas roles,
+      OpenReplicas openReplicas,
       NodeInImage self,
       Fetchers fetchers) {
     this.directory = directory;
-    this.roles = roles;
+    this.openReplicas = openReplicas;
     this.self = self;
     diff = new ImageDiff(self);
     this.fetchers = fetchers;
@@ -64,7 +64,11 @@ final class DirectoryRoles {
     status = world.tasks().of(BackgroundTask.REPLICA_CHANGES);
     passes =
         new ImageApplier(
-            worker, status, "Replicas cannot take their new leaders", RETRY_NANOS, this::tellAll);
+            worker,
+            status,
+            "Replicas cannot take their new leaders",
+            RETRY_NANOS,
+            this::applyRoles);
   }
 
   /**
@@ -80,28 +84,28 @@ final class DirectoryRoles {
    * while it was being opened.
    */
   void add(Replica replica) {
-    newcomers.add(replica);
-    passes.repeat();
+    newlyOpened.add(replica);
+    passes.scheduleAnotherPass();
   }
 
-  private boolean tellAll(ClusterImage wanted, boolean wasCutShort) {
-    for (ImageDiff.Changed topic : diff.begin(wanted, wasCutShort)) {
-      tell(topic.now(), topic.before(), wanted);
+  private boolean applyRoles(ClusterImage wanted, boolean wasCutShort) {
+    for (ImageDiff.Changed topic : diff.beginPass(wanted, wasCutShort)) {
+      updateRoles(topic.now(), topic.before(), wanted);
     }
     Map<Uuid, OptionalInt> enough = new HashMap<>();
-    for (Replica each = newcomers.poll(); each != null; each = newcomers.poll()) {
+    for (Replica each = newlyOpened.poll(); each != null; each = newlyOpened.poll()) {
       TopicImage topic = wanted.topics().get(each.id().topicId());
       if (topic != null) {
-        tell(
+        updateRoles(
             topic,
             each.id().partition(),
             enough.computeIfAbsent(topic.id(), _ -> minInsyncReplicas(topic, wanted)),
             TopicMode.of(topic, wanted));
       }
     }
-    fetchers.hurry();
-    diff.end(wanted);
-    return diff.isUnfinished();
+    fetchers.refetchForNewPartitions();
+    diff.endPass(wanted);
+    return diff.hasTopicsToRecheck();
   }
 
   /**
@@ -125,16 +129,17 @@ final class DirectoryRoles {
    * Updates the roles of the partitions that differ from the topic's earlier state, or of all its
    * partitions if that state is null.
    */
-  private void tell(TopicImage topic, @Nullable TopicImage before, ClusterImage wanted) {
+  private void updateRoles(TopicImage topic, @Nullable TopicImage before, ClusterImage wanted) {
     OptionalInt minInsyncReplicas = minInsyncReplicas(topic, wanted);
     TopicMode mode = TopicMode.of(topic, wanted);
-    TopicChanges.partitions(before, topic)
-        .forEach(number -> tell(topic, number, minInsyncReplicas, mode));
+    TopicChanges.changedPartitions(before, topic)
+        .forEach(number -> updateRoles(topic, number, minInsyncReplicas, mode));
   }
 
-  private void tell(TopicImage topic, int number, OptionalInt minInsyncReplicas, TopicMode mode) {
+  private void updateRoles(
+      TopicImage topic, int number, OptionalInt minInsyncReplicas, TopicMode mode) {
     Optional<Replica> found =
-        roles
+        openReplicas
             .replica(new TopicIdPartition(topic.id(), number, topic.name()))
             .filter(replica -> replica.log().directory() == directory);
     PartitionImage partition = topic.partitions().get(number);
@@ -145,13 +150,13 @@ final class DirectoryRoles {
     try {
       // The role is applied even if the topic's settings are invalid.
       int enough = minInsyncReplicas.orElseGet(replica.replication()::minInsyncReplicas);
-      replica.changeRole(Role.of(partition, self.nodeId(), diff.isMember()), enough, mode);
+      replica.changeRole(Role.of(partition, self.nodeId(), diff.isRegistered()), enough, mode);
       fetchers.follow(replica);
-      fetchers.expect(replica, nextLeader(partition));
+      fetchers.preconnectToNextLeader(replica, nextLeader(partition));
     } catch (RuntimeException e) {
       LOG.error("The role of {} cannot be changed; trying again", replica.id(), e);
       status.failed(replica.id().topicPartition().toString(), e.toString());
-      diff.lookAgainAt(topic.id());
+      diff.recheckTopic(topic.id());
     }
   }
 

@@ -67,7 +67,7 @@ final class ImageApplier {
     lock.lock();
     try {
       newest = image;
-      return queue();
+      return queuePass();
     } finally {
       lock.unlock();
     }
@@ -77,23 +77,23 @@ final class ImageApplier {
    * Schedules another pass with the newest image. It does nothing before the first image has
    * arrived.
    */
-  void repeat() {
+  void scheduleAnotherPass() {
     lock.lock();
     try {
       if (newest != null) {
-        var _ = queue();
+        var _ = queuePass();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private CompletableFuture<Void> queue() {
+  private CompletableFuture<Void> queuePass() {
     CompletableFuture<Void> queued = waiting;
     if (queued == null) {
       queued =
           worker.submit(() -> {
-            carryOut();
+            runPass();
             return null;
           });
       waiting = queued;
@@ -111,7 +111,7 @@ final class ImageApplier {
     }
   }
 
-  private void carryOut() {
+  private void runPass() {
     ClusterImage wanted = takeNewest();
     boolean wasCutShort = cutShort;
     cutShort = true;
@@ -130,7 +130,7 @@ final class ImageApplier {
       throw e;
     } finally {
       if (!isDone) {
-        worker.later(retryNanos, this::carryOut);
+        worker.later(retryNanos, this::runPass);
       }
     }
   }

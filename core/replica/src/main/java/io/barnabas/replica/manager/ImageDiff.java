@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the topics that differ between the last applied metadata image and the next one. Only one
- * thread may use it, except that any thread may call {@link #lookAgainAt}.
+ * thread may use it, except that any thread may call {@link #recheckTopic}.
  */
 final class ImageDiff {
   private final NodeInImage self;
@@ -21,11 +21,11 @@ final class ImageDiff {
    * The IDs of the topics that the next pass must check completely, even if their metadata has not
    * changed.
    */
-  private final Set<Uuid> unfinished = ConcurrentHashMap.newKeySet();
+  private final Set<Uuid> toRecheck = ConcurrentHashMap.newKeySet();
 
-  private ClusterImage done = ClusterImage.empty("");
+  private ClusterImage lastApplied = ClusterImage.empty("");
   private Map<String, String> defaults = Map.of();
-  private boolean member;
+  private boolean registered;
 
   ImageDiff(NodeInImage self) {
     this.self = self;
@@ -41,25 +41,25 @@ final class ImageDiff {
 
   /**
    * Begins a pass, and returns the topics that have changed since the last applied image or must be
-   * checked again. Afterwards {@link #defaults} and {@link #isMember} describe the new image.
+   * checked again. Afterwards {@link #defaults} and {@link #isRegistered} describe the new image.
    *
    * @param all whether to return all topics, changed or not
    */
-  List<Changed> begin(ClusterImage wanted, boolean all) {
+  List<Changed> beginPass(ClusterImage wanted, boolean all) {
     Map<String, String> newDefaults = self.topicDefaults().apply(wanted);
-    boolean isMemberNow = self.isMember(wanted);
-    boolean allChanged = all || !newDefaults.equals(defaults) || isMemberNow != member;
+    boolean isMemberNow = self.isRegistered(wanted);
+    boolean allChanged = all || !newDefaults.equals(defaults) || isMemberNow != registered;
     defaults = newDefaults;
-    member = isMemberNow;
-    Set<Uuid> failedBefore = Set.copyOf(unfinished);
-    unfinished.removeAll(failedBefore);
+    registered = isMemberNow;
+    Set<Uuid> failedBefore = Set.copyOf(toRecheck);
+    toRecheck.removeAll(failedBefore);
     List<Changed> changed = new ArrayList<>();
     for (TopicImage topic : wanted.topics().values()) {
       boolean whole =
           allChanged
               || failedBefore.contains(topic.id())
-              || TopicChanges.inSettings(topic, done, wanted);
-      TopicImage before = done.topics().get(topic.id());
+              || TopicChanges.haveSettingsChanged(topic, lastApplied, wanted);
+      TopicImage before = lastApplied.topics().get(topic.id());
       // An unchanged topic is the same object in both images, so this comparison is cheap.
       if (whole || !topic.equals(before)) {
         changed.add(new Changed(topic, whole ? null : before));
@@ -69,21 +69,21 @@ final class ImageDiff {
   }
 
   /** Records that the image was applied, so that the next pass is compared with it. */
-  void end(ClusterImage wanted) {
-    done = wanted;
+  void endPass(ClusterImage wanted) {
+    lastApplied = wanted;
   }
 
   /**
    * Makes the next pass check all partitions of a topic, even if its metadata has not changed. Any
    * thread may call this.
    */
-  void lookAgainAt(Uuid topicId) {
-    unfinished.add(topicId);
+  void recheckTopic(Uuid topicId) {
+    toRecheck.add(topicId);
   }
 
   /** Whether some topic is waiting to be checked again, so that another pass is needed. */
-  boolean isUnfinished() {
-    return !unfinished.isEmpty();
+  boolean hasTopicsToRecheck() {
+    return !toRecheck.isEmpty();
   }
 
   Map<String, String> defaults() {
@@ -94,7 +94,7 @@ final class ImageDiff {
    * Whether the image of the current pass has the registration of the running process, and not that
    * of a process before a restart.
    */
-  boolean isMember() {
-    return member;
+  boolean isRegistered() {
+    return registered;
   }
 }

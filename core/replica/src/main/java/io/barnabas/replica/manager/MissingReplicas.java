@@ -20,7 +20,7 @@ final class MissingReplicas {
   /** The missing replicas, each with whether it has been logged. */
   private final Map<TopicIdPartition, Boolean> gone = new ConcurrentHashMap<>();
 
-  /** Adds a missing replica, which the next {@link #warn} will log. */
+  /** Adds a missing replica, which the next {@link #logNewlyMissing} will log. */
   void add(TopicIdPartition id) {
     gone.putIfAbsent(id, false);
   }
@@ -33,7 +33,7 @@ final class MissingReplicas {
   }
 
   /** Logs one error for all missing replicas that have not been logged yet. */
-  void warn() {
+  void logNewlyMissing() {
     lock.lock();
     try {
       List<String> unsaid =

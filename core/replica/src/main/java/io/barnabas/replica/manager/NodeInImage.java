@@ -23,7 +23,7 @@ record NodeInImage(
    * Whether the image has the registration of the running process, and not that of a process before
    * a restart.
    */
-  boolean isMember(ClusterImage image) {
+  boolean isRegistered(ClusterImage image) {
     return incarnation.isEmpty()
         || image.broker(nodeId).map(MetadataRecord.BrokerImage::incarnation).equals(incarnation);
   }

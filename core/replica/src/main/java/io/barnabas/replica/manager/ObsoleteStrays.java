@@ -48,14 +48,15 @@ final class ObsoleteStrays {
     return isOfBroker
         && !directory.isRestoredCopy()
         && (isOfDeletedTopic(stored.id(), image)
-            || isContinued(new Stray(stored, folders.lastLeaderEpoch(stored)), image));
+            || hasOnlyCleanElectionsSince(
+                new Stray(stored, folders.lastLeaderEpoch(stored)), image));
   }
 
   /**
    * Finds the strays that were marked as deletable, also before earlier restarts. In a directory
    * that was restored from a copy, it marks them to be kept instead.
    */
-  void find() throws IOException {
+  void findDeletableStrays() throws IOException {
     waiting.clear();
     for (StoredPartition stored : folders.obsolete()) {
       if (directory.isRestoredCopy()) {
@@ -70,14 +71,14 @@ final class ObsoleteStrays {
    * Deletes the strays that the image proves to be unneeded. Returns false if a deletion has
    * failed.
    */
-  boolean deleteNeedless(ClusterImage image, TaskStatus status) {
+  boolean deleteUnneeded(ClusterImage image, TaskStatus status) {
     boolean isDone = true;
     for (Stray stray : List.copyOf(waiting)) {
       TopicIdPartition id = stray.stored().id();
       if (directory.failure().isEmpty()) {
         if (isOfDeletedTopic(id, image)) {
           isDone &= delete(stray, "its topic was deleted", status);
-        } else if (isContinued(stray, image) && isFullyReplicated(id, image)) {
+        } else if (hasOnlyCleanElectionsSince(stray, image) && isFullyReplicated(id, image)) {
           isDone &= delete(stray, "the replica has moved, and all replicas are in sync", status);
         }
       }
@@ -108,7 +109,7 @@ final class ObsoleteStrays {
    * current replicas have all of the stray's committed records. It is false for a partition with
    * one replica, whose leader epoch proves nothing because a restore does not raise it.
    */
-  private static boolean isContinued(Stray stray, ClusterImage image) {
+  private static boolean hasOnlyCleanElectionsSince(Stray stray, ClusterImage image) {
     TopicIdPartition id = stray.stored().id();
     PartitionImage partition = image.partition(id.topicId(), id.partition()).orElse(null);
     if (partition == null

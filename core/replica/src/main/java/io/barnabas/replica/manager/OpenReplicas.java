@@ -30,7 +30,7 @@ final class OpenReplicas {
    * For each closed replica that may be reopened, the leader epoch in which one of its ISR
    * proposals may still take effect.
    */
-  private final Map<TopicIdPartition, Integer> epochsInDoubt = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, Integer> unresolvedProposalEpochs = new ConcurrentHashMap<>();
 
   private final Map<DataDirectory, DirectoryRoles> byDirectory = new LinkedHashMap<>();
 
@@ -60,40 +60,40 @@ final class OpenReplicas {
    * when they have their roles from it.
    */
   CompletableFuture<Void> accept(ClusterImage image, LogDirectory directory) {
-    return of(directory).accept(image);
+    return rolesOf(directory).accept(image);
   }
 
-  private DirectoryRoles of(DataDirectory directory) {
+  private DirectoryRoles rolesOf(DataDirectory directory) {
     return Objects.requireNonNull(byDirectory.get(directory), "one of this node's");
   }
 
   void serve(Replica replica) {
     replicas.put(replica.id(), replica);
     fetchers.follow(replica);
-    of(replica.log().directory()).add(replica);
-    waits.opened(replica.id());
+    rolesOf(replica.log().directory()).add(replica);
+    waits.onOpened(replica.id());
   }
 
   /** Closes a replica and removes it from service. It may be opened again later. */
-  void takeOut(Replica replica) {
+  void closeAndRemove(Replica replica) {
     replicas.remove(replica.id(), replica);
     // The replica is closed first, so that no thread that still refers to it can make it follow its
     // leader again.
     replica.close();
-    fetchers.forget(replica.id());
-    epochsInDoubt.put(replica.id(), replica.replication().epochInDoubt());
+    fetchers.stopFollowing(replica.id());
+    unresolvedProposalEpochs.put(replica.id(), replica.replication().unresolvedProposalEpoch());
   }
 
   /**
    * Returns the leader epoch in which an ISR proposal of a closed replica may still take effect, or
    * -1 if there is none.
    */
-  int epochInDoubt(TopicIdPartition id) {
-    return epochsInDoubt.getOrDefault(id, -1);
+  int unresolvedProposalEpoch(TopicIdPartition id) {
+    return unresolvedProposalEpochs.getOrDefault(id, -1);
   }
 
-  void left(TopicIdPartition id) {
-    epochsInDoubt.remove(id);
+  void forgetReplica(TopicIdPartition id) {
+    unresolvedProposalEpochs.remove(id);
   }
 
   void stop() {
@@ -101,7 +101,7 @@ final class OpenReplicas {
   }
 
   /** Closes all replicas. Call {@link #stop} first, so that no role change is running. */
-  void takeOutAll() {
+  void closeAll() {
     replicas.values().forEach(Replica::close);
     replicas.clear();
   }

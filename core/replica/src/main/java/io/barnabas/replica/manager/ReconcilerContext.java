@@ -14,16 +14,16 @@ record ReconcilerContext(
     ReplicaContext context,
     TaskBoard tasks,
     NodeInImage self,
-    OpenReplicas roles,
+    OpenReplicas openReplicas,
     ReplicaLocations locations,
     StrayReplicas strays,
     ReplicaRecovery recovery,
-    MissingReplicas gone,
+    MissingReplicas missing,
     ReplicaMover moves) {
-  void left(TopicIdPartition id) {
-    roles.left(id);
-    recovery.left(id);
-    gone.remove(id);
-    locations.left(id);
+  void forgetReplica(TopicIdPartition id) {
+    openReplicas.forgetReplica(id);
+    recovery.forgetReplica(id);
+    missing.remove(id);
+    locations.forgetReplica(id);
   }
 }

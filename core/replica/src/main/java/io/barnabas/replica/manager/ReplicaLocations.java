@@ -45,12 +45,12 @@ final class ReplicaLocations {
    *
    * @param known the ID of the replica's directory in the metadata, which may be outdated
    */
-  void found(TopicIdPartition id, LogDirectory directory, Uuid known) {
+  void recordFound(TopicIdPartition id, LogDirectory directory, Uuid known) {
     LogDirectory expected = directories.byId().get(known);
     if (expected == null || expected == directory) {
       locations.put(id, directory);
     } else {
-      moved(id, directory);
+      recordMoved(id, directory);
     }
   }
 
@@ -63,8 +63,8 @@ final class ReplicaLocations {
     Uuid said = known.directoryOf(nodeId);
     Uuid actual = directories.idOf(directory);
     if (!said.equals(actual) && !said.equals(PartitionImage.UNASSIGNED)) {
-      reporter.isIn(id, actual);
-      found(id, directory, said);
+      reporter.reportDirectory(id, actual);
+      recordFound(id, directory, said);
     }
   }
 
@@ -74,7 +74,7 @@ final class ReplicaLocations {
   }
 
   /** Records that a replica is in another data directory than the metadata names. */
-  void moved(TopicIdPartition id, LogDirectory directory) {
+  void recordMoved(TopicIdPartition id, LogDirectory directory) {
     // This comes first, so that the controller does not count the replica as lost if its old
     // directory fails.
     directories.moved(id, directory);
@@ -85,24 +85,24 @@ final class ReplicaLocations {
    * Searches the disks for the replicas that are assigned to this node and have not been found yet.
    * Call it with the first image, before any replica is opened.
    */
-  void search(ClusterImage first, boolean isMember) {
+  void searchDisks(ClusterImage first, boolean isRegistered) {
     if (directories.all().size() > 1) {
       directories.count();
     }
     for (TopicImage topic : first.topics().values()) {
-      for (int number : TopicChanges.partitions(null, topic)) {
+      for (int number : TopicChanges.changedPartitions(null, topic)) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-        if (TopicChanges.isOn(nodeId, topic, number) && !locations.containsKey(id)) {
-          search(id, first.partition(topic.id(), number).orElseThrow(), isMember);
+        if (TopicChanges.hasReplicaOn(nodeId, topic, number) && !locations.containsKey(id)) {
+          searchDisks(id, first.partition(topic.id(), number).orElseThrow(), isRegistered);
         }
       }
     }
   }
 
-  private void search(TopicIdPartition id, PartitionImage known, boolean isMember) {
+  private void searchDisks(TopicIdPartition id, PartitionImage known, boolean isRegistered) {
     try {
       LogDirectory home =
-          directories.home(id, known.directoryOf(nodeId), mayBeNew(known, isMember));
+          directories.home(id, known.directoryOf(nodeId), mayCreateEmpty(known, isRegistered));
       home.expect(id);
       locations.put(id, home);
     } catch (OfflineDirectoryException e) {
@@ -115,15 +115,18 @@ final class ReplicaLocations {
   /**
    * Returns the data directory of a replica, and chooses one if it has none yet.
    *
-   * @param isMember whether the image has the registration of the running process
+   * @param isRegistered whether the image has the registration of the running process
    * @throws OfflineDirectoryException if the replica's files may be in a directory that is offline
    */
-  LogDirectory of(TopicIdPartition id, PartitionImage known, boolean isMember) {
+  LogDirectory findOrChooseDirectory(
+      TopicIdPartition id, PartitionImage known, boolean isRegistered) {
     return locations.computeIfAbsent(
         id,
         _ ->
             directories.place(
-                known.directoryOf(nodeId), mayBeNew(known, isMember), missing.contains(id)));
+                known.directoryOf(nodeId),
+                mayCreateEmpty(known, isRegistered),
+                missing.contains(id)));
   }
 
   boolean isIn(TopicIdPartition id, DataDirectory directory) {
@@ -131,13 +134,13 @@ final class ReplicaLocations {
   }
 
   /** Forgets the data directory of a replica that was deleted or must be placed again. */
-  void left(TopicIdPartition id) {
+  void forgetReplica(TopicIdPartition id) {
     locations.remove(id);
     missing.remove(id);
     directories.left(id);
   }
 
-  boolean isNowhere(TopicIdPartition id) {
+  boolean hasNoDirectory(TopicIdPartition id) {
     return !locations.containsKey(id);
   }
 
@@ -147,11 +150,11 @@ final class ReplicaLocations {
    * loss. If its directory is gone, the metadata must already reflect that, because after the next
    * restart the empty log would be mistaken for the lost one.
    */
-  private boolean mayBeNew(PartitionImage known, boolean isMember) {
+  private boolean mayCreateEmpty(PartitionImage known, boolean isRegistered) {
     boolean isReliedOn =
         known.isReliedOn(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
     return directories.isGone(known.directoryOf(nodeId))
-        ? isMember && !isReliedOn
+        ? isRegistered && !isReliedOn
         : known.partitionEpoch() == 0 || !isReliedOn;
   }
 }

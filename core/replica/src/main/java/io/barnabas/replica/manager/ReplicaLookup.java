@@ -44,7 +44,7 @@ public final class ReplicaLookup {
     try {
       return replicas.require(partition);
     } catch (UnknownTopicOrPartitionException | NotLeaderOrFollowerException e) {
-      await(partition);
+      awaitOpen(partition);
       return replicas.require(partition);
     }
   }
@@ -60,7 +60,7 @@ public final class ReplicaLookup {
     } catch (UnknownTopicIdException
         | UnknownTopicOrPartitionException
         | NotLeaderOrFollowerException e) {
-      await(topicId, partition);
+      awaitOpen(topicId, partition);
       return replicas.require(topicId, partition);
     }
   }
@@ -69,35 +69,37 @@ public final class ReplicaLookup {
    * Waits briefly if the partition is unknown, or if its replica is being opened to lead on this
    * node. Returns whether the replica is open.
    */
-  public boolean await(TopicPartition partition) {
-    return await(partition.hashCode(), () -> replicas.id(partition));
+  public boolean awaitOpen(TopicPartition partition) {
+    return awaitOpen(partition.hashCode(), () -> replicas.id(partition));
   }
 
   /**
    * Waits briefly if the partition with this topic ID is unknown, or if its replica is being opened
    * to lead on this node. Returns whether the replica is open.
    */
-  public boolean await(Uuid topicId, int partition) {
-    return await(31 * topicId.hashCode() + partition, () -> replicas.id(topicId, partition));
+  public boolean awaitOpen(Uuid topicId, int partition) {
+    return awaitOpen(31 * topicId.hashCode() + partition, () -> replicas.id(topicId, partition));
   }
 
-  private boolean await(int hash, Supplier<Optional<TopicIdPartition>> known) {
+  private boolean awaitOpen(int hash, Supplier<Optional<TopicIdPartition>> known) {
     if (mayWait && known.get().flatMap(replicas::get).isEmpty()) {
       long beginNanos = waits.nanoTime();
       if (!hasDeadline) {
         hasDeadline = true;
         deadlineNanos = beginNanos + ReplicaWaits.REQUEST_NANOS;
       }
-      if (known.get().isEmpty() && !waits.wasUnknownLately(hash)) {
+      if (known.get().isEmpty() && !waits.wasRecentlyUnknown(hash)) {
         if (!hasCaughtUp) {
           hasCaughtUp = true;
           waits.awaitMetadata(deadlineNanos);
         }
         if (known.get().isEmpty()) {
-          waits.noteUnknown(hash);
+          waits.rememberUnknown(hash);
         }
       }
-      known.get().ifPresent(id -> waits.awaitOpening(id, replicas::hurry, deadlineNanos));
+      known
+          .get()
+          .ifPresent(id -> waits.awaitOpening(id, replicas::prioritizeIfOpening, deadlineNanos));
       waited.accept(waits.nanoTime() - beginNanos);
     }
     return known.get().flatMap(replicas::get).isPresent();

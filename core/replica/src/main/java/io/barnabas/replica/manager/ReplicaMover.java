@@ -48,45 +48,48 @@ final class ReplicaMover {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final World world;
-  private final OpenReplicas roles;
+  private final OpenReplicas openReplicas;
   private final ReplicationQuota quota;
-  private final Consumer<LogMove> takeOver;
-  private final Map<TopicIdPartition, Move> underWay = new ConcurrentHashMap<>();
+  private final Consumer<LogMove> swapInCopy;
+  private final Map<TopicIdPartition, Move> running = new ConcurrentHashMap<>();
 
   /** The moves in their last step, in which the copy replaces the replica. */
-  private final Map<TopicIdPartition, LogMove> ending = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, LogMove> swapping = new ConcurrentHashMap<>();
 
   private final Mutex lock = new Mutex();
 
   /** The queue of moves for each pair of source and target directories. Guarded by the lock. */
-  private final Map<List<DataDirectory>, Way> ways = new LinkedHashMap<>();
+  private final Map<List<DataDirectory>, MoveQueue> queues = new LinkedHashMap<>();
 
   /**
    * For each replica, the queue of its most recently requested move. Opening a copy waits for a
    * disk, and the move may be cancelled or replaced meanwhile. Guarded by the lock.
    */
-  private final Map<TopicIdPartition, Way> ordered = new HashMap<>();
+  private final Map<TopicIdPartition, MoveQueue> requestedQueues = new HashMap<>();
 
-  private record Move(LogMove log, Way way) {}
+  private record Move(LogMove log, MoveQueue queue) {}
 
   /**
    * Creates a mover, whose threads start with their first moves.
    *
    * @param quota limits the rate of copying
-   * @param takeOver replaces a replica with its copy once that has nearly all records. It runs on
+   * @param swapInCopy replaces a replica with its copy once that has nearly all records. It runs on
    *     the thread that has copied, and may wait for both disks
    */
   ReplicaMover(
-      World world, OpenReplicas roles, ReplicationQuota quota, Consumer<LogMove> takeOver) {
+      World world,
+      OpenReplicas openReplicas,
+      ReplicationQuota quota,
+      Consumer<LogMove> swapInCopy) {
     this.world = world;
-    this.roles = roles;
+    this.openReplicas = openReplicas;
     this.quota = quota;
-    this.takeOver = takeOver;
+    this.swapInCopy = swapInCopy;
   }
 
   List<LogMove> all() {
-    List<LogMove> all = new ArrayList<>(ending.values());
-    underWay.values().forEach(each -> all.add(each.log()));
+    List<LogMove> all = new ArrayList<>(swapping.values());
+    running.values().forEach(each -> all.add(each.log()));
     return all;
   }
 
@@ -97,14 +100,14 @@ final class ReplicaMover {
    */
   CompletableFuture<Map<TopicIdPartition, Errors>> begin(Map<PartitionLog, LogDirectory> targets) {
     Map<TopicIdPartition, Errors> results = new ConcurrentHashMap<>();
-    Map<Way, Map<PartitionLog, LogDirectory>> byWay = new LinkedHashMap<>();
+    Map<MoveQueue, Map<PartitionLog, LogDirectory>> byWay = new LinkedHashMap<>();
     targets.forEach((log, target) -> {
-      Optional<Way> way =
-          log.directory() == target ? Optional.empty() : Optional.of(way(log, target));
-      order(log.id(), way);
-      if (way.isEmpty() || underWay.containsKey(log.id())) {
+      Optional<MoveQueue> way =
+          log.directory() == target ? Optional.empty() : Optional.of(queueFor(log, target));
+      recordRequestedMove(log.id(), way);
+      if (way.isEmpty() || running.containsKey(log.id())) {
         results.put(log.id(), Errors.NONE);
-      } else if (roles.replica(log.id()).isEmpty()) {
+      } else if (openReplicas.replica(log.id()).isEmpty()) {
         // The replica may have been deleted just before the move was requested, and nothing else
         // would cancel the move then.
         cancel(log.id());
@@ -119,9 +122,9 @@ final class ReplicaMover {
         .thenApply(_ -> results);
   }
 
-  private Way way(PartitionLog log, LogDirectory target) {
+  private MoveQueue queueFor(PartitionLog log, LogDirectory target) {
     return lock.locked(
-        () -> ways.computeIfAbsent(List.of(log.directory(), target), _ -> new Way()));
+        () -> queues.computeIfAbsent(List.of(log.directory(), target), _ -> new MoveQueue()));
   }
 
   /**
@@ -129,72 +132,72 @@ final class ReplicaMover {
    * is already replacing the replica is not cancelled.
    */
   void cancel(TopicIdPartition id) {
-    order(id, Optional.empty());
+    recordRequestedMove(id, Optional.empty());
   }
 
   /**
    * Records the queue of a replica's requested move, or that it should have none, and cancels a
    * running move in any other queue.
    */
-  private void order(TopicIdPartition id, Optional<Way> way) {
+  private void recordRequestedMove(TopicIdPartition id, Optional<MoveQueue> way) {
     Optional<Move> replaced =
         lock.locked(() -> {
-          way.ifPresentOrElse(it -> ordered.put(id, it), () -> ordered.remove(id));
-          return Optional.ofNullable(underWay.get(id))
-              .filter(move -> !isOrdered(move) && underWay.remove(id, move));
+          way.ifPresentOrElse(it -> requestedQueues.put(id, it), () -> requestedQueues.remove(id));
+          return Optional.ofNullable(running.get(id))
+              .filter(move -> !isStillRequested(move) && running.remove(id, move));
         });
-    replaced.ifPresent(move -> move.way().cancel(move.log()));
+    replaced.ifPresent(move -> move.queue().cancel(move.log()));
   }
 
   /**
    * Registers a move as running after its copy has been opened. Returns false if it was cancelled
    * or replaced meanwhile.
    */
-  private boolean admit(Move move) {
+  private boolean registerIfStillRequested(Move move) {
     return lock.locked(() -> {
-      if (!isOrdered(move)) {
+      if (!isStillRequested(move)) {
         return false;
       }
-      underWay.put(move.log().id(), move);
+      running.put(move.log().id(), move);
       return true;
     });
   }
 
-  private boolean isOrdered(Move move) {
-    return ordered.get(move.log().id()) == move.way();
+  private boolean isStillRequested(Move move) {
+    return requestedQueues.get(move.log().id()) == move.queue();
   }
 
   /**
    * Begins the last step of a move, in which the copy replaces the replica. Nothing else may open,
-   * close or delete the replica until {@link #ended}. Returns false if the move was cancelled or
+   * close or delete the replica until {@link #endSwap}. Returns false if the move was cancelled or
    * replaced.
    */
-  boolean end(LogMove move) {
-    Move known = underWay.get(move.id());
+  boolean beginSwap(LogMove move) {
+    Move known = running.get(move.id());
     if (known == null || known.log() != move) {
       return false;
     }
-    ending.put(move.id(), move);
-    if (underWay.remove(move.id(), known)) {
+    swapping.put(move.id(), move);
+    if (running.remove(move.id(), known)) {
       return true;
     }
-    ending.remove(move.id());
+    swapping.remove(move.id());
     return false;
   }
 
   /** Whether this replica is being replaced by its copy in another data directory right now. */
-  boolean isEnding(TopicIdPartition id) {
-    return ending.containsKey(id);
+  boolean isSwapping(TopicIdPartition id) {
+    return swapping.containsKey(id);
   }
 
   /** Ends the last step of a move, whether the copy has replaced the replica or not. */
-  void ended(LogMove move) {
-    ending.remove(move.id(), move);
+  void endSwap(LogMove move) {
+    swapping.remove(move.id(), move);
   }
 
   /** Deletes the unfinished copy of a move that was cancelled or has failed. */
-  void remove(LogMove move) {
-    Move next = underWay.get(move.id());
+  void deleteCopy(LogMove move) {
+    Move next = running.get(move.id());
     if (next != null && next.log().target() == move.target()) {
       // A newer move has the same target, and continues with this copy.
       return;
@@ -212,24 +215,24 @@ final class ReplicaMover {
 
   /** Stops all copying. The moves continue after the next restart. */
   void stop() {
-    List<Way> all = lock.locked(() -> List.copyOf(ways.values()));
+    List<MoveQueue> all = lock.locked(() -> List.copyOf(queues.values()));
     all.forEach(each -> each.worker.stop());
   }
 
   /** The moves from one data directory to another, and the thread that copies them. */
-  private final class Way {
+  private final class MoveQueue {
     private final Worker worker = new Worker(world, "barnabas-moves");
     private final Queue<LogMove> cancelled = new ConcurrentLinkedQueue<>();
 
     /** The moves whose current failure has already been logged. Only the worker thread uses it. */
-    private final Set<LogMove> held = new HashSet<>();
+    private final Set<LogMove> failuresLogged = new HashSet<>();
 
     CompletableFuture<Boolean> begin(
         Map<PartitionLog, LogDirectory> logs, Map<TopicIdPartition, Errors> results) {
       return worker.offer(() -> {
         removeCancelled();
         logs.forEach((log, target) -> results.put(log.id(), begin(log, target)));
-        worker.later(0, this::copySome);
+        worker.later(0, this::copyNextChunk);
         return true;
       });
     }
@@ -237,8 +240,8 @@ final class ReplicaMover {
     private Errors begin(PartitionLog log, LogDirectory target) {
       try {
         LogMove move = LogMove.begin(log, target);
-        if (!admit(new Move(move, this))) {
-          remove(move);
+        if (!registerIfStillRequested(new Move(move, this))) {
+          deleteCopy(move);
         }
         return Errors.NONE;
       } catch (IOException | RuntimeException e) {
@@ -249,27 +252,27 @@ final class ReplicaMover {
 
     void cancel(LogMove move) {
       cancelled.add(move);
-      worker.later(0, this::copySome);
+      worker.later(0, this::copyNextChunk);
     }
 
     private void removeCancelled() {
       for (LogMove each = cancelled.poll(); each != null; each = cancelled.poll()) {
-        remove(each);
+        deleteCopy(each);
       }
     }
 
-    private void copySome() {
+    private void copyNextChunk() {
       removeCancelled();
       List<LogMove> own =
-          underWay.values().stream().filter(each -> each.way() == this).map(Move::log).toList();
-      boolean goesOn = own.stream().anyMatch(this::goesOn);
+          running.values().stream().filter(each -> each.queue() == this).map(Move::log).toList();
+      boolean goesOn = own.stream().anyMatch(this::tryCopyChunk);
       if (!own.isEmpty()) {
-        worker.later(goesOn ? 0 : PAUSE_NANOS, this::copySome);
+        worker.later(goesOn ? 0 : PAUSE_NANOS, this::copyNextChunk);
       }
     }
 
-    private boolean goesOn(LogMove move) {
-      Optional<Replica> replica = roles.replica(move.id());
+    private boolean tryCopyChunk(LogMove move) {
+      Optional<Replica> replica = openReplicas.replica(move.id());
       if (replica.isEmpty() || quota.isExceeded()) {
         return false;
       }
@@ -277,16 +280,16 @@ final class ReplicaMover {
         PartitionLog log = replica.get().log();
         long end = log.view().logEndOffset();
         quota.record(move.copy(log, STEP_BYTES));
-        held.remove(move);
+        failuresLogged.remove(move);
         status().succeeded(move.id().topicPartition().toString());
         if (move.endOffset() >= end) {
           // The copy lacks only the records that were appended during the last step.
-          takeOver.accept(move);
+          swapInCopy.accept(move);
         }
         return true;
       } catch (IOException | RuntimeException e) {
-        if (isUnderWay(move)) {
-          failed(move, e);
+        if (isRunning(move)) {
+          onCopyFailure(move, e);
         }
         return false;
       }
@@ -296,8 +299,8 @@ final class ReplicaMover {
       return world.tasks().of(BackgroundTask.DIRECTORY_MOVES);
     }
 
-    private boolean isUnderWay(LogMove move) {
-      Move known = underWay.get(move.id());
+    private boolean isRunning(LogMove move) {
+      Move known = running.get(move.id());
       return known != null && known.log() == move;
     }
 
@@ -305,23 +308,23 @@ final class ReplicaMover {
      * Handles a failed copying step. The move ends if the target directory has failed or the copy
      * is corrupt. After any other failure it is retried.
      */
-    private void failed(LogMove move, Exception cause) {
+    private void onCopyFailure(LogMove move, Exception cause) {
       status().failed(move.id().topicPartition().toString(), String.valueOf(cause.getMessage()));
       if (move.target().failure().isPresent()) {
         LOG.error("{} stays in its data directory: {} has failed", move.id(), move.target().path());
-        underWay.remove(move.id(), new Move(move, this));
+        running.remove(move.id(), new Move(move, this));
       } else if (!move.isPossible()) {
         LOG.error(
             "{} stays in its data directory: the copy was corrupt and is removed",
             move.id(),
             cause);
-        if (underWay.remove(move.id(), new Move(move, this))) {
-          remove(move);
+        if (running.remove(move.id(), new Move(move, this))) {
+          deleteCopy(move);
         }
-      } else if (held.add(move)) {
+      } else if (failuresLogged.add(move)) {
         LOG.warn("{} cannot be copied to {}; trying again", move.id(), move.target().path(), cause);
       }
-      held.removeIf(each -> !isUnderWay(each));
+      failuresLogged.removeIf(each -> !isRunning(each));
     }
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the replicas of one data directory on several threads, because opening a log waits for the
  * disk repeatedly. Replicas that clients have requested are opened first. Any thread may call
- * {@link #ask}; the other methods are for the directory's worker.
+ * {@link #prioritize}; the other methods are for the directory's worker.
  */
 final class ReplicaOpener {
   private static final int MAX_THREADS = 8;
@@ -39,7 +39,7 @@ final class ReplicaOpener {
 
   // The two queues are guarded by the lock.
   private final Map<TopicPartition, Opening> waiting = new LinkedHashMap<>();
-  private final Deque<TopicPartition> asked = new ArrayDeque<>();
+  private final Deque<TopicPartition> prioritized = new ArrayDeque<>();
 
   ReplicaOpener(World world, Worker worker) {
     this.world = world;
@@ -59,12 +59,12 @@ final class ReplicaOpener {
    * Moves a partition to the front of those that wait to be opened, because a client has requested
    * it.
    */
-  void ask(TopicPartition partition) {
+  void prioritize(TopicPartition partition) {
     lock.lock();
     try {
       // The queue is bounded, because clients can send any number of requests.
-      if (waiting.containsKey(partition) && asked.size() < waiting.size()) {
-        asked.add(partition);
+      if (waiting.containsKey(partition) && prioritized.size() < waiting.size()) {
+        prioritized.add(partition);
       }
     } finally {
       lock.unlock();
@@ -77,12 +77,12 @@ final class ReplicaOpener {
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the worker is stopping, in
    *     which case the remaining replicas stay closed
    */
-  void run(Map<TopicPartition, Opening> wanted) {
+  void openAll(Map<TopicPartition, Opening> wanted) {
     lock.lock();
     try {
       waiting.clear();
       waiting.putAll(wanted);
-      asked.clear();
+      prioritized.clear();
     } finally {
       lock.unlock();
     }
@@ -109,8 +109,8 @@ final class ReplicaOpener {
   private @Nullable Opening next() {
     lock.lock();
     try {
-      while (!asked.isEmpty()) {
-        Opening wanted = waiting.remove(asked.remove());
+      while (!prioritized.isEmpty()) {
+        Opening wanted = waiting.remove(prioritized.remove());
         if (wanted != null) {
           return wanted;
         }

@@ -74,24 +74,24 @@ final class ReplicaReconciler {
                 directories,
                 links.recovery(),
                 context.image(),
-                this::lookAgainAt),
+                this::recheckTopic),
             new MissingReplicas(),
-            new ReplicaMover(world, roles, context.throttles().moving(), this::takeOver));
+            new ReplicaMover(world, roles, context.throttles().moving(), this::swapInCopy));
     for (LogDirectory each : directories.all()) {
       Worker worker = Objects.requireNonNull(workers.get(each), "one for each directory");
       byDirectory.put(
           each,
           new DirectoryReconciler(
-              each, worker, new ReplicaOpener(world, worker), node, this::lookAgainAt));
+              each, worker, new ReplicaOpener(world, worker), node, this::recheckTopic));
     }
   }
 
-  private DirectoryReconciler of(DataDirectory directory) {
+  private DirectoryReconciler reconcilerOf(DataDirectory directory) {
     return Objects.requireNonNull(byDirectory.get(directory), "one of this node's");
   }
 
-  private void lookAgainAt(Uuid topicId) {
-    byDirectory.values().forEach(each -> each.lookAgainAt(topicId));
+  private void recheckTopic(Uuid topicId) {
+    byDirectory.values().forEach(each -> each.recheckTopic(topicId));
   }
 
   /**
@@ -99,19 +99,19 @@ final class ReplicaReconciler {
    * match the image.
    */
   CompletableFuture<Void> accept(ClusterImage image, LogDirectory directory) {
-    return of(directory).accept(image);
+    return reconcilerOf(directory).accept(image);
   }
 
   /**
    * Moves a partition to the front of those that wait to be opened, because a client has requested
    * it.
    */
-  void ask(TopicPartition partition) {
-    byDirectory.values().forEach(each -> each.ask(partition));
+  void prioritizeOpening(TopicPartition partition) {
+    byDirectory.values().forEach(each -> each.prioritizeOpening(partition));
   }
 
   /** Returns the reason why a replica is offline, or empty if it is not offline. */
-  Optional<String> whyOffline(TopicIdPartition id) {
+  Optional<String> offlineReason(TopicIdPartition id) {
     return byDirectory.values().stream()
         .flatMap(each -> Optional.ofNullable(each.offline().get(id)).stream())
         .findFirst();
@@ -142,7 +142,7 @@ final class ReplicaReconciler {
                         directory,
                         known.leaderEpoch(),
                         known.isReliedOn(node.self().nodeId()),
-                        node.roles().replica(id).map(Replica::log))));
+                        node.openReplicas().replica(id).map(Replica::log))));
   }
 
   /** Returns the partitions that are offline on this node, each with the reason. */
@@ -151,7 +151,7 @@ final class ReplicaReconciler {
     for (DirectoryReconciler each : byDirectory.values()) {
       each.offline()
           .forEach((id, reason) -> {
-            if (node.roles().replica(id).isEmpty()) {
+            if (node.openReplicas().replica(id).isEmpty()) {
               reasons.put(id.topicPartition(), reason);
             }
           });
@@ -177,23 +177,23 @@ final class ReplicaReconciler {
    * Closes a replica and replaces it with its copy in the target directory. It runs on the thread
    * that has made the copy.
    */
-  private void takeOver(LogMove move) {
-    Optional<Replica> replica = node.roles().replica(move.id());
+  private void swapInCopy(LogMove move) {
+    Optional<Replica> replica = node.openReplicas().replica(move.id());
     if (replica.isEmpty()) {
       return;
     }
     LogDirectory source = directories.of(replica.get().log());
     // The replica stays open until the target's worker is free to reopen it, which keeps the
     // interruption short.
-    of(move.target()).whenFree().join();
-    Optional<PartitionLog> released = of(source).release(move).join();
+    reconcilerOf(move.target()).whenWorkerIdle().join();
+    Optional<PartitionLog> released = reconcilerOf(source).closeForMove(move).join();
     if (released.isPresent()) {
       try {
         replace(released.get(), source, move);
       } finally {
-        node.moves().ended(move);
-        of(source).moveEnded(move.id());
-        of(move.target()).moveEnded(move.id());
+        node.moves().endSwap(move);
+        reconcilerOf(source).onMoveEnded(move.id());
+        reconcilerOf(move.target()).onMoveEnded(move.id());
       }
     }
   }
@@ -201,15 +201,15 @@ final class ReplicaReconciler {
   private void replace(PartitionLog log, LogDirectory source, LogMove move) {
     // The move is recorded first, because the old directory may fail during the last step; see
     // failedDirectories.
-    node.locations().moved(move.id(), move.target());
+    node.locations().recordMoved(move.id(), move.target());
     try {
       move.finish(log, source);
-      directoryReporter.isIn(move.id(), directories.idOf(move.target()));
+      directoryReporter.reportDirectory(move.id(), directories.idOf(move.target()));
       LOG.info("{} was moved to {}", move.id().topicPartition(), move.target().path());
     } catch (IOException | RuntimeException e) {
-      node.locations().moved(move.id(), source);
+      node.locations().recordMoved(move.id(), source);
       LOG.error("{} cannot be moved to {}", move.id(), move.target().path(), e);
-      node.moves().remove(move);
+      node.moves().deleteCopy(move);
     }
   }
 

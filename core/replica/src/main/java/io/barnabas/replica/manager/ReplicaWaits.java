@@ -92,12 +92,12 @@ final class ReplicaWaits {
     readBarrier = barrier;
   }
 
-  boolean wasUnknownLately(int partitionHash) {
+  boolean wasRecentlyUnknown(int partitionHash) {
     Long atNanos = unknownAtNanos.get(partitionHash);
     return atNanos != null && clock.nanoTime() - atNanos < UNKNOWN_NANOS;
   }
 
-  void noteUnknown(int partitionHash) {
+  void rememberUnknown(int partitionHash) {
     if (unknownAtNanos.size() >= MAX_UNKNOWN) {
       unknownAtNanos.clear();
     }
@@ -149,7 +149,7 @@ final class ReplicaWaits {
    * Wakes the requests that wait for a replica that has just been opened, and forgets that it was
    * slow to open.
    */
-  void opened(TopicIdPartition id) {
+  void onOpened(TopicIdPartition id) {
     slow.remove(id);
     wake();
   }
@@ -158,7 +158,7 @@ final class ReplicaWaits {
    * Forgets the slow replicas that are no longer being opened to lead on this node, and wakes the
    * waiting requests.
    */
-  void retain(Predicate<TopicIdPartition> isOpening) {
+  void forgetSlowUnlessOpening(Predicate<TopicIdPartition> isOpening) {
     slow.removeIf(isOpening.negate());
     wake();
   }

@@ -56,10 +56,10 @@ public final class Replicas implements AutoCloseable {
   private final ReplicaContext context;
   private final IsrProposer isrProposer;
   private final Fetchers fetchers;
-  private final OpenReplicas roles;
+  private final OpenReplicas openReplicas;
   private final ReplicaReconciler reconciler;
   private final TrafficCounters traffic;
-  private final LogEnds others;
+  private final LogEnds logEnds;
   private final ReplicaWaits waits;
   private final Function<ClusterImage, Map<String, String>> topicDefaults;
 
@@ -99,7 +99,7 @@ public final class Replicas implements AutoCloseable {
     this.nodeId = nodeId;
     this.topicDefaults = topicDefaults;
     traffic = new TrafficCounters(world.counters());
-    others = links.recovery().logEnds();
+    logEnds = links.recovery().logEnds();
     directories.all().forEach(each -> matching.put(each, CompletableFuture.completedFuture(null)));
     isrProposer =
         new IsrProposer(
@@ -109,8 +109,8 @@ public final class Replicas implements AutoCloseable {
             TimeUnit.MILLISECONDS.toNanos(links.lagTimeMaxMs()));
     fetchers = new Fetchers(world, links, this::brokerEpoch);
     NodeInImage self = new NodeInImage(nodeId, topicDefaults, links.incarnation());
-    roles = new OpenReplicas(world, self, fetchers, directories.all());
-    waits = roles.waits();
+    openReplicas = new OpenReplicas(world, self, fetchers, directories.all());
+    waits = openReplicas.waits();
     Map<DataDirectory, Worker> workers = new LinkedHashMap<>();
     directories.all().forEach(each -> workers.put(each, new Worker(world, "barnabas-replicas")));
     context =
@@ -122,9 +122,10 @@ public final class Replicas implements AutoCloseable {
             new RecordDeletions(workers),
             isrProposer,
             new ReplicationQuotas(world.clock(), links.throttles()),
-            new HungDiskGuard(roles.replicas()),
+            new HungDiskGuard(openReplicas.replicas()),
             () -> remoteLog);
-    reconciler = new ReplicaReconciler(world, directories, workers, context, self, links, roles);
+    reconciler =
+        new ReplicaReconciler(world, directories, workers, context, self, links, openReplicas);
   }
 
   /** The value that a topic setting has in an image, also for a topic with no replica here. */
@@ -146,7 +147,7 @@ public final class Replicas implements AutoCloseable {
         get(partition)
             .ifPresentOrElse(
                 replica -> open.put(replica, target),
-                () -> results.put(partition, whyNotMoved(partition))));
+                () -> results.put(partition, moveErrorForClosedReplica(partition))));
     return reconciler
         .move(open)
         .thenApply(begun -> {
@@ -155,12 +156,12 @@ public final class Replicas implements AutoCloseable {
         });
   }
 
-  private Errors whyNotMoved(TopicPartition partition) {
+  private Errors moveErrorForClosedReplica(TopicPartition partition) {
     Optional<TopicIdPartition> id = id(partition);
     if (id.isEmpty()) {
       return Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
-    return reconciler.whyOffline(id.get()).isPresent()
+    return reconciler.offlineReason(id.get()).isPresent()
         ? Errors.KAFKA_STORAGE_ERROR
         : Errors.REPLICA_NOT_AVAILABLE;
   }
@@ -216,12 +217,12 @@ public final class Replicas implements AutoCloseable {
 
   /** Returns the replica of a partition, if it is open on this node. */
   public Optional<Replica> get(TopicPartition partition) {
-    return id(partition).flatMap(roles::replica);
+    return id(partition).flatMap(openReplicas::replica);
   }
 
   /** Returns the replica of a partition with this topic ID, if it is open on this node. */
   public Optional<Replica> get(TopicIdPartition id) {
-    return roles.replica(id);
+    return openReplicas.replica(id);
   }
 
   /**
@@ -242,18 +243,18 @@ public final class Replicas implements AutoCloseable {
 
   private Replica require(TopicImage topic, int partition) {
     TopicIdPartition id = new TopicIdPartition(topic.id(), partition, topic.name());
-    Optional<Replica> replica = roles.replica(id);
+    Optional<Replica> replica = openReplicas.replica(id);
     if (replica.isPresent()) {
       return replica.get();
     }
     if (!topic.partitions().containsKey(partition)) {
       throw unknown(id.topicPartition());
     }
-    Optional<String> reason = reconciler.whyOffline(id);
+    Optional<String> reason = reconciler.offlineReason(id);
     if (reason.isPresent()) {
       throw new KafkaStorageException(reason.get());
     }
-    reconciler.ask(id.topicPartition());
+    reconciler.prioritizeOpening(id.topicPartition());
     throw new NotLeaderOrFollowerException(id.topicPartition() + " is not served here (yet)");
   }
 
@@ -287,10 +288,10 @@ public final class Replicas implements AutoCloseable {
    * Whether a replica is being opened to lead on this node. If so, this moves it to the front of
    * the replicas that wait to be opened.
    */
-  boolean hurry(TopicIdPartition id) {
+  boolean prioritizeIfOpening(TopicIdPartition id) {
     boolean isOpening = isOpening(id);
     if (isOpening) {
-      reconciler.ask(id.topicPartition());
+      reconciler.prioritizeOpening(id.topicPartition());
     }
     return isOpening;
   }
@@ -300,8 +301,8 @@ public final class Replicas implements AutoCloseable {
             .partition(id.topicId(), id.partition())
             .filter(it -> it.leader() == nodeId)
             .isPresent()
-        && roles.replica(id).isEmpty()
-        && reconciler.whyOffline(id).isEmpty();
+        && openReplicas.replica(id).isEmpty()
+        && reconciler.offlineReason(id).isEmpty();
   }
 
   /**
@@ -309,16 +310,16 @@ public final class Replicas implements AutoCloseable {
    * because this node's disk is hung. Clients get NOT_LEADER_OR_FOLLOWER, also those that are
    * already waiting. The caller repeats the call while the disk is hung. It never blocks.
    */
-  public void standAside(boolean aside) {
-    context.aside().ask(aside);
+  public void setDiskHung(boolean isHung) {
+    context.hungDiskGuard().setDiskHung(isHung);
   }
 
   /**
    * Whether the given broker is this node, and is refusing the clients of some partition that it
    * leads because its disk is hung.
    */
-  public boolean standsAside(int broker) {
-    return broker == nodeId && context.aside().isSeen();
+  public boolean refusesClientsForHungDisk(int broker) {
+    return broker == nodeId && context.hungDiskGuard().isRefusingClients();
   }
 
   /**
@@ -327,7 +328,7 @@ public final class Replicas implements AutoCloseable {
    */
   public CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
-    return others.highWatermarks(leader, ids);
+    return logEnds.highWatermarks(leader, ids);
   }
 
   /**
@@ -336,20 +337,20 @@ public final class Replicas implements AutoCloseable {
    */
   public CompletableFuture<Map<TopicIdPartition, Long>> lastStableOffsets(
       int leader, Collection<TopicIdPartition> ids) {
-    return others.lastStableOffsets(leader, ids);
+    return logEnds.lastStableOffsets(leader, ids);
   }
 
   /**
    * Asks another broker for which of these partitions it has a replica and knows no newer leader
    * epoch than the given one.
    */
-  public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+  public CompletableFuture<Set<TopicIdPartition>> partitionsWithoutNewerEpoch(
       int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
-    return others.withoutNewerEpoch(broker, leaderEpochs);
+    return logEnds.partitionsWithoutNewerEpoch(broker, leaderEpochs);
   }
 
-  public FetcherStats following() {
-    return fetchers.following();
+  public FetcherStats fetcherStats() {
+    return fetchers.stats();
   }
 
   public TrafficCounters traffic() {
@@ -365,7 +366,7 @@ public final class Replicas implements AutoCloseable {
   }
 
   public List<Replica> all() {
-    return List.copyOf(roles.replicas());
+    return List.copyOf(openReplicas.replicas());
   }
 
   /**
@@ -377,7 +378,7 @@ public final class Replicas implements AutoCloseable {
   }
 
   /** Returns the service that reads batches from this node's files for other brokers' repairs. */
-  public BatchSupplier batches() {
+  public BatchSupplier batchSupplier() {
     return reconciler.batches();
   }
 
@@ -400,11 +401,11 @@ public final class Replicas implements AutoCloseable {
     try {
       image = wanted;
       context.throttles().update(wanted);
-      traffic.accept(wanted);
-      waits.retain(this::isOpening);
+      traffic.removeDeletedTopics(wanted);
+      waits.forgetSlowUnlessOpening(this::isOpening);
       matching.replaceAll((directory, _) ->
           CompletableFuture.allOf(
-              roles.accept(wanted, directory), reconciler.accept(wanted, directory)));
+              openReplicas.accept(wanted, directory), reconciler.accept(wanted, directory)));
       return CompletableFuture.allOf(matching.values().toArray(CompletableFuture<?>[]::new));
     } finally {
       lock.unlock();
@@ -416,7 +417,7 @@ public final class Replicas implements AutoCloseable {
    * far. It does not wait for data directories whose disk has been blocked for at least {@code
    * hungNanos}.
    */
-  public CompletableFuture<Void> reconciled(long hungNanos) {
+  public CompletableFuture<Void> whenReconciled(long hungNanos) {
     return lock.locked(() ->
         CompletableFuture.allOf(
             matching.entrySet().stream()
@@ -432,9 +433,9 @@ public final class Replicas implements AutoCloseable {
   @Override
   public void close() {
     reconciler.stop();
-    roles.stop();
+    openReplicas.stop();
     fetchers.stop();
     isrProposer.stop();
-    roles.takeOutAll();
+    openReplicas.closeAll();
   }
 }

@@ -73,15 +73,15 @@ final class StrayReplicas {
    * done before. It returns only when that is done, because a stray may have the folder name of a
    * new partition.
    *
-   * @param isMember whether the image has the registration of the running process
+   * @param isRegistered whether the image has the registration of the running process
    * @param worker the caller's worker, which pauses and retries while too many files are open
    */
-  void setAside(ClusterImage first, boolean isMember, Worker worker) {
+  void setAside(ClusterImage first, boolean isRegistered, Worker worker) {
     while (!done) {
       try {
-        compareOnce(first, isMember);
+        compareOnce(first, isRegistered);
       } catch (KafkaStorageException e) {
-        if (!isLackOfFiles(e)) {
+        if (!isTooManyOpenFiles(e)) {
           throw e;
         }
         LOG.warn("Too many files are open to search the data directories; trying again", e);
@@ -92,16 +92,16 @@ final class StrayReplicas {
     }
   }
 
-  private void compareOnce(ClusterImage first, boolean isMember) {
+  private void compareOnce(ClusterImage first, boolean isRegistered) {
     lock.lock();
     try {
       if (!done) {
         for (LogDirectory directory : directories.all()) {
           setAside(directory, first);
           findObsolete(directory);
-          findCopies(directory, first);
+          findUnfinishedMoves(directory, first);
         }
-        locations.search(first, isMember);
+        locations.searchDisks(first, isRegistered);
         done = true;
       }
     } finally {
@@ -115,9 +115,9 @@ final class StrayReplicas {
 
   private void findObsolete(LogDirectory directory) {
     try {
-      obsoleteIn(directory).find();
+      obsoleteIn(directory).findDeletableStrays();
     } catch (IOException | KafkaStorageException e) {
-      repeatIfFilesRanOut(e);
+      throwIfTooManyOpenFiles(e);
       LOG.error("The strays in {} cannot be read, so they stay", directory.path(), e);
     }
   }
@@ -126,8 +126,8 @@ final class StrayReplicas {
    * Deletes the strays of a data directory that the image proves to be unneeded, and returns false
    * if a deletion has failed. Only that directory's worker may call it, after the comparison.
    */
-  boolean deleteNeedless(LogDirectory directory, ClusterImage image, TaskStatus status) {
-    return obsoleteIn(directory).deleteNeedless(image, status);
+  boolean deleteUnneeded(LogDirectory directory, ClusterImage image, TaskStatus status) {
+    return obsoleteIn(directory).deleteUnneeded(image, status);
   }
 
   /**
@@ -142,20 +142,20 @@ final class StrayReplicas {
     return List.copyOf(unfinishedMoves.keySet());
   }
 
-  private void findCopies(LogDirectory directory, ClusterImage wanted) {
+  private void findUnfinishedMoves(LogDirectory directory, ClusterImage wanted) {
     try {
       directory.dropUnfinished();
       for (StoredPartition stored : directory.futures()) {
         TopicImage topic = wanted.topics().get(stored.id().topicId());
         int number = stored.id().partition();
-        if (topic != null && TopicChanges.isOn(nodeId, topic, number)) {
+        if (topic != null && TopicChanges.hasReplicaOn(nodeId, topic, number)) {
           unfinishedMoves.put(new TopicIdPartition(topic.id(), number, topic.name()), directory);
         } else {
           directory.dropFuture(stored.id());
         }
       }
     } catch (IOException | RuntimeException e) {
-      repeatIfFilesRanOut(e);
+      throwIfTooManyOpenFiles(e);
       LOG.error("The unfinished moves to {} cannot be found", directory.path(), e);
     }
   }
@@ -165,30 +165,30 @@ final class StrayReplicas {
     try {
       found = directory.search();
     } catch (RuntimeException e) {
-      repeatIfFilesRanOut(e);
+      throwIfTooManyOpenFiles(e);
       LOG.error(
           "{} cannot be searched for partitions that do not belong there", directory.path(), e);
       return;
     }
     for (StoredPartition stored : found) {
       try {
-        look(directory, stored, wanted);
+        checkFolder(directory, stored, wanted);
       } catch (IOException | KafkaStorageException e) {
-        repeatIfFilesRanOut(e);
+        throwIfTooManyOpenFiles(e);
         LOG.error("It is unknown whether {} belongs to this node, so it stays", stored.folder(), e);
       }
     }
   }
 
-  private void look(LogDirectory directory, StoredPartition stored, ClusterImage wanted)
+  private void checkFolder(LogDirectory directory, StoredPartition stored, ClusterImage wanted)
       throws IOException {
     TopicImage topic = wanted.topics().get(stored.id().topicId());
-    if (topic != null && isKnown(stored.id(), topic)) {
+    if (topic != null && isAssignedToThisNode(stored.id(), topic)) {
       Uuid known =
           wanted.partition(topic.id(), stored.id().partition()).orElseThrow().directoryOf(nodeId);
-      if (isHome(directory, stored.id(), known, wanted)) {
+      if (isChosenDirectory(directory, stored.id(), known, wanted)) {
         directories.foundIn(stored.id(), directory);
-        locations.found(
+        locations.recordFound(
             new TopicIdPartition(topic.id(), stored.id().partition(), topic.name()),
             directory,
             known);
@@ -240,21 +240,22 @@ final class StrayReplicas {
         .anyMatch(broker -> broker != nodeId);
   }
 
-  private boolean isKnown(TopicIdPartition id, TopicImage topic) {
-    return topic.name().equals(id.topic()) && TopicChanges.isOn(nodeId, topic, id.partition());
+  private boolean isAssignedToThisNode(TopicIdPartition id, TopicImage topic) {
+    return topic.name().equals(id.topic())
+        && TopicChanges.hasReplicaOn(nodeId, topic, id.partition());
   }
 
-  private boolean isHome(
+  private boolean isChosenDirectory(
       LogDirectory directory, TopicIdPartition id, Uuid known, ClusterImage wanted) {
     return directories.all().size() == 1
         || directories
-            .holder(id, known, each -> wasAway(each, wanted))
+            .holder(id, known, each -> wasDirectoryMissing(each, wanted))
             .filter(directory::equals)
             .isPresent();
   }
 
   /** Whether the metadata shows that this broker has run without the data directory for a while. */
-  private boolean wasAway(Uuid directory, ClusterImage wanted) {
+  private boolean wasDirectoryMissing(Uuid directory, ClusterImage wanted) {
     return wanted
         .broker(nodeId)
         .filter(broker ->
@@ -274,7 +275,7 @@ final class StrayReplicas {
         directory.setAside(stored);
       }
     } catch (IOException | RuntimeException e) {
-      repeatIfFilesRanOut(e);
+      throwIfTooManyOpenFiles(e);
       LOG.error("{} cannot be set aside; a topic of its name cannot be opened", stored.folder(), e);
     }
   }
@@ -284,13 +285,13 @@ final class StrayReplicas {
    * repeated. That condition is temporary, and a folder that the comparison skipped would stay
    * until the next restart.
    */
-  private static void repeatIfFilesRanOut(Exception failure) {
-    if (isLackOfFiles(failure)) {
+  private static void throwIfTooManyOpenFiles(Exception failure) {
+    if (isTooManyOpenFiles(failure)) {
       throw new KafkaStorageException(failure);
     }
   }
 
-  private static boolean isLackOfFiles(Throwable failure) {
+  private static boolean isTooManyOpenFiles(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(TooManyFilesException.class::isInstance);
   }

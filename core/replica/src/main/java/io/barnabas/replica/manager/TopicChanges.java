@@ -21,7 +21,7 @@ final class TopicChanges {
    *
    * @param before the earlier state, or null to return all partitions
    */
-  static List<Integer> partitions(@Nullable TopicImage before, TopicImage now) {
+  static List<Integer> changedPartitions(@Nullable TopicImage before, TopicImage now) {
     List<Integer> changed = new ArrayList<>();
     now.partitions()
         .forEach((number, partition) -> {
@@ -34,12 +34,12 @@ final class TopicChanges {
   }
 
   /** Whether a topic's own settings differ between two metadata images. */
-  static boolean inSettings(TopicImage topic, ClusterImage before, ClusterImage now) {
+  static boolean haveSettingsChanged(TopicImage topic, ClusterImage before, ClusterImage now) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     return !Objects.equals(before.configs().get(resource), now.configs().get(resource));
   }
 
-  static boolean isOn(int nodeId, @Nullable TopicImage topic, int number) {
+  static boolean hasReplicaOn(int nodeId, @Nullable TopicImage topic, int number) {
     PartitionImage partition = topic == null ? null : topic.partitions().get(number);
     return partition != null && partition.replicas().contains(nodeId);
   }

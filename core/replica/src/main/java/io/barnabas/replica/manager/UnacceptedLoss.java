@@ -20,7 +20,7 @@ public record UnacceptedLoss(TopicPartition partition, Damaged folder) {
    * deleted topics are left out, so deleting a topic accepts them even on a node that was down and
    * has kept the folders.
    */
-  public static List<UnacceptedLoss> among(List<Damaged> folders, ClusterImage image) {
+  public static List<UnacceptedLoss> findIn(List<Damaged> folders, ClusterImage image) {
     return folders.stream()
         .filter(Damaged::isUnacceptedLoss)
         .flatMap(folder -> of(folder, image).stream())

@@ -182,7 +182,7 @@ final class BatchSearch {
     OtherLogs before = undecided;
     // If the worker's queue is full, this round fails, and the next call starts another.
     CompletableFuture<OtherLogs> next =
-        node.workers().submit(directory, () -> search(known, reliance));
+        node.workers().submit(directory, () -> runRound(known, reliance));
     round = Optional.of(new Round(basis, next));
     var _ =
         next.thenAccept(others -> {
@@ -203,7 +203,7 @@ final class BatchSearch {
    * Runs one round on the worker: it scans the damaged log, and then asks the leader or all other
    * replicas for the missing batches.
    */
-  private OtherLogs search(PartitionImage known, Reliance reliance) {
+  private OtherLogs runRound(PartitionImage known, Reliance reliance) {
     boolean isFollower =
         health == ReplicaHealth.SUPERSEDED
             || (health == ReplicaHealth.CORRUPT && reliance != Reliance.SOLE);
@@ -212,7 +212,7 @@ final class BatchSearch {
         repair.get().survey(this::checkNotCancelled);
         summary = Optional.of(repair.get().summary(condition));
       }
-      return isFollower ? askLeader(known) : askAll(known);
+      return isFollower ? fetchFromLeader(known) : fetchFromAllReplicas(known);
     } catch (DiskFullException e) {
       problem = Optional.of("Its repair needs free disk space");
       return OtherLogs.NOT_COMPARED;
@@ -224,7 +224,7 @@ final class BatchSearch {
         LOG.warn("The repair of {} has failed, and is tried again", id.topicPartition(), e);
       }
       problem = now;
-      return isFollower ? afterFollowersFailure(known) : afterFailure();
+      return isFollower ? followerResultAfterFailure(known) : resultAfterFailure();
     }
   }
 
@@ -233,9 +233,9 @@ final class BatchSearch {
    * is retried only a few times, because the partition should not wait for a repair that keeps
    * failing.
    */
-  private OtherLogs afterFailure() {
+  private OtherLogs resultAfterFailure() {
     hasFailed = true;
-    return health == ReplicaHealth.LOSS_ACCEPTED && !isFailingForGood()
+    return health == ReplicaHealth.LOSS_ACCEPTED && !countFailureAndCheckLimit()
         ? OtherLogs.NOT_COMPARED
         : OtherLogs.MAY_HAVE_THEM;
   }
@@ -244,15 +244,15 @@ final class BatchSearch {
    * Counts a failed round, and returns whether the limit is reached. A round that has copied
    * something before it failed restarts the count.
    */
-  private boolean isFailingForGood() {
+  private boolean countFailureAndCheckLimit() {
     List<OffsetRange> missing = repair.map(LogRepair::missing).orElse(List.of());
     failedRounds = missing.equals(missingAtFailure) ? failedRounds + 1 : 1;
     missingAtFailure = missing;
     return failedRounds >= MAX_FAILED_ROUNDS;
   }
 
-  private OtherLogs askLeader(PartitionImage known) throws IOException {
-    if (!isServed(known)) {
+  private OtherLogs fetchFromLeader(PartitionImage known) throws IOException {
+    if (!isLeaderServing(known)) {
       return OtherLogs.MAY_HAVE_THEM;
     }
     if (health == ReplicaHealth.CORRUPT
@@ -266,7 +266,7 @@ final class BatchSearch {
     }
     // The leader is checked again, because it may have found its own log corrupt meanwhile, and
     // would then need these files.
-    return isServed(known) ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
+    return isLeaderServing(known) ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }
 
   /**
@@ -274,20 +274,22 @@ final class BatchSearch {
    * the log again, which also works with a leader of an earlier release that cannot supply single
    * batches.
    */
-  private OtherLogs afterFollowersFailure(PartitionImage known) {
-    return isServed(known) && isFailingForGood() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
+  private OtherLogs followerResultAfterFailure(PartitionImage known) {
+    return isLeaderServing(known) && countFailureAndCheckLimit()
+        ? OtherLogs.LACK_THEM
+        : OtherLogs.MAY_HAVE_THEM;
   }
 
-  private boolean isServed(PartitionImage known) {
+  private boolean isLeaderServing(PartitionImage known) {
     return known.leader() != PartitionImage.NO_LEADER
         && signal
-            .await(node.links().logEnds().ask(known.leader(), id), MAX_WAIT_NANOS)
+            .await(node.links().logEnds().requestLogSummary(known.leader(), id), MAX_WAIT_NANOS)
             .flatMap(log -> log)
             .filter(ReplicaLog::isIntact)
             .isPresent();
   }
 
-  private OtherLogs askAll(PartitionImage known) throws DiskFullException {
+  private OtherLogs fetchFromAllReplicas(PartitionImage known) throws DiskFullException {
     ClusterImage image = node.images().get();
     List<BrokerImage> brokers =
         known.replicas().stream()
@@ -325,7 +327,7 @@ final class BatchSearch {
     if (repair().missing().isEmpty() && !repair().hasOldFormat()) {
       return OtherLogs.HAVE_THEM;
     } else if (hasFailed) {
-      return afterFailure();
+      return resultAfterFailure();
     }
     return awaited.isEmpty() ? OtherLogs.LACK_THEM : OtherLogs.MAY_HAVE_THEM;
   }

@@ -96,15 +96,15 @@ public final class ReplicaRecovery {
       throws IOException {
     UnservedReplica replica = unserved.get(id);
     if (replica == null) {
-      replica = note(directory, id, inspect(directory, id, known, config), known);
+      replica = recordInspection(directory, id, inspect(directory, id, known, config), known);
     }
     while (true) {
       try {
-        return carryOut(decide(replica, known, config), replica, known, config);
+        return performAction(decide(replica, known, config), replica, known, config);
       } catch (CorruptLogException further) {
         // The action has found damage that the inspection did not reach. The loop ends, because no
         // action opens such a log again before a new comparison.
-        replica = note(directory, id, new Inspection.Damaged(further), known);
+        replica = recordInspection(directory, id, new Inspection.Damaged(further), known);
       }
     }
   }
@@ -117,13 +117,13 @@ public final class ReplicaRecovery {
           mustReopen(id, known)
               ? directory.reopen(
                   id, config, known.leaderEpoch(), known.healthOf(nodeId) == ReplicaHealth.CORRUPT)
-              : directory.openOrCreate(id, config, opening(known, Opening.Tail.KEEP)));
+              : directory.openOrCreate(id, config, openingOptions(known, Opening.Tail.KEEP)));
     } catch (CorruptLogException finding) {
       return new Inspection.Damaged(finding);
     }
   }
 
-  private UnservedReplica note(
+  private UnservedReplica recordInspection(
       LogDirectory directory, TopicIdPartition id, Inspection inspection, PartitionImage known) {
     long knownEndOffset = 0;
     if (inspection instanceof Inspection.Damaged || mustReopen(id, known)) {
@@ -193,7 +193,7 @@ public final class ReplicaRecovery {
         .toList();
   }
 
-  private Opening opening(PartitionImage known, Opening.Tail tail) {
+  private Opening openingOptions(PartitionImage known, Opening.Tail tail) {
     return new Opening(
         tail,
         known.leaderEpoch(),
@@ -201,17 +201,19 @@ public final class ReplicaRecovery {
         known.isReliedOn(nodeId) || known.isr().size() == 1);
   }
 
-  private Outcome carryOut(
+  private Outcome performAction(
       RecoveryAction action, UnservedReplica replica, PartitionImage known, LogConfig config)
       throws IOException {
     LogDirectory directory = replica.directory();
     TopicIdPartition id = replica.id();
-    boolean isNew = replica.isNew(action);
+    boolean isNew = replica.recordActionIfChanged(action);
     return switch (action) {
       case SERVE -> serve(((Inspection.Intact) replica.inspection()).log(), known);
       case TRUNCATE ->
-          serve(directory.openOrCreate(id, config, opening(known, Opening.Tail.TRUNCATE)), known);
-      case COMPARE -> new Offline(whyOffline(replica, known), true);
+          serve(
+              directory.openOrCreate(id, config, openingOptions(known, Opening.Tail.TRUNCATE)),
+              known);
+      case COMPARE -> new Offline(offlineReason(replica, known), true);
       case REPORT_CORRUPTION -> {
         if (isNew) {
           LOG.error(
@@ -219,14 +221,14 @@ public final class ReplicaRecovery {
               id.topicPartition(),
               replica.describe());
         }
-        reporter.corrupt(id);
-        yield new Offline(whyOffline(replica, known), false);
+        reporter.reportCorrupt(id);
+        yield new Offline(offlineReason(replica, known), false);
       }
       case REPAIR, SALVAGE -> serve(finishRepair(replica, known, config), known);
       case FETCH_TAIL -> serve(fetchTail(replica, known, config), known);
       case COPY_AGAIN -> serve(copyAgain(replica, known, config), known);
       case STAY_OFFLINE -> {
-        String reason = whyOffline(replica, known);
+        String reason = offlineReason(replica, known);
         if (isNew) {
           LOG.warn("{} stays offline, and keeps its files: {}", id.topicPartition(), reason);
         }
@@ -240,10 +242,10 @@ public final class ReplicaRecovery {
     Uuid directory = directories.idOf(directories.of(log));
     Objects.requireNonNull(unserved.remove(id), "it was inspected").cancel();
     if (known.healthOf(nodeId) == ReplicaHealth.INTACT) {
-      reporter.isIn(id, directory);
+      reporter.reportDirectory(id, directory);
     } else {
       repaired.put(id, known.versionOf(nodeId));
-      reporter.repaired(id, directory, known.versionOf(nodeId));
+      reporter.reportRepaired(id, directory, known.versionOf(nodeId));
     }
     return new Opened(log);
   }
@@ -272,7 +274,7 @@ public final class ReplicaRecovery {
     PartitionLog log =
         replica
             .directory()
-            .openOrCreate(replica.id(), config, opening(known, Opening.Tail.REFETCH));
+            .openOrCreate(replica.id(), config, openingOptions(known, Opening.Tail.REFETCH));
     LOG.info(
         "{} keeps its records below offset {}, and copies the rest from node {}",
         replica.id().topicPartition(),
@@ -304,7 +306,7 @@ public final class ReplicaRecovery {
    * Explains to the operator why a damaged replica is offline and what to do. The command comes
    * before the details, because reports shorten the text.
    */
-  private String whyOffline(UnservedReplica replica, PartitionImage known) {
+  private String offlineReason(UnservedReplica replica, PartitionImage known) {
     String command =
         "'barnabas cluster elect-unclean %s:%s'"
             .formatted(replica.id().topic(), replica.id().partition());
@@ -337,15 +339,16 @@ public final class ReplicaRecovery {
    *
    * @return the reason why the replica is now offline
    */
-  public String found(
+  public String onCorruptionFound(
       LogDirectory directory,
       TopicIdPartition id,
       CorruptLogException finding,
       PartitionImage known) {
     // This is reported immediately, because the controller elects another leader only after this
     // report.
-    reporter.corrupt(id);
-    return whyOffline(note(directory, id, new Inspection.Damaged(finding), known), known);
+    reporter.reportCorrupt(id);
+    return offlineReason(
+        recordInspection(directory, id, new Inspection.Damaged(finding), known), known);
   }
 
   /**
@@ -355,7 +358,7 @@ public final class ReplicaRecovery {
   public void reportIfDamaged(TopicIdPartition id) {
     UnservedReplica replica = unserved.get(id);
     if (replica != null && replica.summary().filter(log -> !log.isDamaged()).isEmpty()) {
-      reporter.corrupt(id);
+      reporter.reportCorrupt(id);
     }
   }
 
@@ -384,7 +387,7 @@ public final class ReplicaRecovery {
    * Cancels the recovery of a replica that was deleted or has left its data directory, and forgets
    * its state.
    */
-  public void left(TopicIdPartition id) {
+  public void forgetReplica(TopicIdPartition id) {
     Optional.ofNullable(unserved.remove(id)).ifPresent(UnservedReplica::cancel);
     repaired.remove(id);
   }

@@ -67,7 +67,7 @@ final class TailComparison {
   }
 
   private CompletableFuture<Optional<ReplicaLog>> ask(int broker) {
-    CompletableFuture<Optional<ReplicaLog>> response = others.ask(broker, id);
+    CompletableFuture<Optional<ReplicaLog>> response = others.requestLogSummary(broker, id);
     var _ = response.thenRun(onResponse);
     return response;
   }

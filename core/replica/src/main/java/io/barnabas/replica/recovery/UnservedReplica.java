@@ -92,7 +92,7 @@ final class UnservedReplica {
    * Records the action that was decided, and returns whether it differs from the previous one, so
    * that each is logged once.
    */
-  boolean isNew(RecoveryAction action) {
+  boolean recordActionIfChanged(RecoveryAction action) {
     boolean differs = !lastAction.equals(Optional.of(action));
     lastAction = Optional.of(action);
     return differs;

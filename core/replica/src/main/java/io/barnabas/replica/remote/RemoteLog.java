@@ -13,7 +13,7 @@ public interface RemoteLog {
    * Requests the committed range of tiered offsets for a partition of which this node is the
    * elected leader. Clients wait until the replica has got it. The call may be repeated.
    */
-  void elected(TopicIdPartition id);
+  void requestTieredRange(TopicIdPartition id);
 
   /**
    * Commits a higher log start offset for a tiered partition. The offset may be above the end of
@@ -22,5 +22,5 @@ public interface RemoteLog {
    * @return the new committed range; otherwise the future fails with an {@code ApiException} within
    *     a bounded time
    */
-  CompletableFuture<TieredRange> raiseStart(TopicIdPartition id, int leaderEpoch, long offset);
+  CompletableFuture<TieredRange> raiseLogStart(TopicIdPartition id, int leaderEpoch, long offset);
 }

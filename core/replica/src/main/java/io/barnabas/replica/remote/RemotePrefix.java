@@ -20,7 +20,7 @@ public interface RemotePrefix {
    *
    * @param kind the special timestamp of ListOffsets that selects one of the two
    */
-  Optional<OffsetAndTimestamp> boundary(long kind);
+  Optional<OffsetAndTimestamp> tieredBoundaryOffset(long kind);
 
   /**
    * Returns the bytes that a new replica would have to copy. On a leader those are the bytes that

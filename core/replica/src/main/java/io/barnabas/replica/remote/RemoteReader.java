@@ -42,5 +42,5 @@ public interface RemoteReader {
    * Fetches the end offset and the producer state of the newest remote segment that was committed
    * before this call; empty if there is none. This is the only method that followers call.
    */
-  CompletableFuture<Optional<TieredEnd>> end(TopicIdPartition id);
+  CompletableFuture<Optional<TieredEnd>> fetchTieredEnd(TopicIdPartition id);
 }

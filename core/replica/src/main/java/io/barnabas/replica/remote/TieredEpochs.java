@@ -46,7 +46,8 @@ public final class TieredEpochs {
    *
    * @return empty while a download is in progress, in which case the caller repeats the call later
    */
-  public Optional<EpochEnd> endOf(int epoch, long startOffset, long endOffset) throws IOException {
+  public Optional<EpochEnd> findEpochEnd(int epoch, long startOffset, long endOffset)
+      throws IOException {
     EpochQuery query = new EpochQuery(epoch, startOffset, endOffset);
     Search search = last;
     if (search == null || !search.query().equals(query)) {

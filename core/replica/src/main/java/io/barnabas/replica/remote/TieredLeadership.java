@@ -43,7 +43,7 @@ public record TieredLeadership(Optional<Role.Leader> elected, int rangeEpoch, Ti
    * Whether this node is the elected leader and has got the range in its current leader epoch, so
    * that no other node can have changed the range.
    */
-  public boolean isCurrent() {
+  public boolean hasRangeOfCurrentEpoch() {
     return isElectedIn(rangeEpoch);
   }
 
@@ -52,7 +52,7 @@ public record TieredLeadership(Optional<Role.Leader> elected, int rangeEpoch, Ti
    * have uploaded records that this log lacks. An elected leader therefore acts as a follower
    * without a leader until it has compared its log with the tiered range.
    */
-  public Role admit(Role present, Role assigned) {
+  public Role allowedRole(Role present, Role assigned) {
     boolean continues =
         present instanceof Role.Leader && assigned.leaderEpoch() <= present.leaderEpoch() + 1;
     return elected.isEmpty() || continues

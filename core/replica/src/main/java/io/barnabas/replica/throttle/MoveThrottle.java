@@ -26,7 +26,7 @@ public final class MoveThrottle {
     lastNanos = clock.nanoTime();
   }
 
-  void limit(long newBytesPerSecond) {
+  void setRate(long newBytesPerSecond) {
     bytesPerSecond = newBytesPerSecond;
   }
 
@@ -36,7 +36,7 @@ public final class MoveThrottle {
    *
    * @param logBytes the current size of the leader's log, whose growth is added to the allowance
    */
-  public boolean admits(long responseBytes, long logBytes) {
+  public boolean tryAcquire(long responseBytes, long logBytes) {
     lock.lock();
     try {
       long now = clock.nanoTime();

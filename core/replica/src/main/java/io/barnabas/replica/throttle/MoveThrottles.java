@@ -40,7 +40,7 @@ public final class MoveThrottles {
           Math.max(sent.getOrDefault(copy.leader(), 1), received.getOrDefault(key.follower(), 1));
       MoveThrottle known = throttles.get(key);
       MoveThrottle throttle = known == null ? new MoveThrottle(clock) : known;
-      throttle.limit(Math.max(1, copy.bytesPerSecond() / shares));
+      throttle.setRate(Math.max(1, copy.bytesPerSecond() / shares));
       next.put(key, throttle);
     });
     throttles = next;

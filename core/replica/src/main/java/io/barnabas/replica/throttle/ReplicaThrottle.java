@@ -13,7 +13,7 @@ public final class ReplicaThrottle {
   }
 
   /** Sets whether the throttle applies to this replica, as the topic's settings say. */
-  public void apply(boolean nowApplies) {
+  public void setApplies(boolean nowApplies) {
     applies = nowApplies;
   }
 

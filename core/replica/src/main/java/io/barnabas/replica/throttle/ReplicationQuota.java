@@ -29,14 +29,14 @@ public final class ReplicationQuota {
     bytes = new long[windows];
   }
 
-  void limit(long newBytesPerSecond) {
+  void setRate(long newBytesPerSecond) {
     bytesPerSecond = newBytesPerSecond;
   }
 
   public void record(long count) {
     lock.lock();
     try {
-      forgetOld(clock.nanoTime());
+      dropExpiredWindows(clock.nanoTime());
       bytes[(int) (newest % bytes.length)] += count;
       total += count;
     } finally {
@@ -56,7 +56,7 @@ public final class ReplicationQuota {
     lock.lock();
     try {
       long now = clock.nanoTime();
-      forgetOld(now);
+      dropExpiredWindows(now);
       double seconds = countedNanos(now) / (double) TimeUnit.SECONDS.toNanos(1);
       return total > rate * seconds;
     } finally {
@@ -64,7 +64,7 @@ public final class ReplicationQuota {
     }
   }
 
-  private void forgetOld(long now) {
+  private void dropExpiredWindows(long now) {
     long current = (now - originNanos) / windowNanos;
     if (current - newest >= bytes.length) {
       Arrays.fill(bytes, 0);

@@ -24,9 +24,9 @@ public final class ReplicationQuotas {
 
   public void update(ClusterImage image) {
     ThrottleSettings.Rates rates = settings.rates().apply(image);
-    sending.limit(rates.sending());
-    fetching.limit(rates.fetching());
-    moving.limit(rates.moving());
+    sending.setRate(rates.sending());
+    fetching.setRate(rates.fetching());
+    moving.setRate(rates.moving());
     balancing.update(image);
   }
 

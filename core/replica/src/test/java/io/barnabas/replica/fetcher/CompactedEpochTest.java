@@ -11,7 +11,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,13 +63,14 @@ class CompactedEpochTest extends FollowerFixture {
       Replica replica = replicas.require(TOPIC, 0);
       FollowedPartition followed = new FollowedPartition(replica, epoch, 0);
       for (int offset = 0; offset < 4; offset++) {
-        followed.take(record(0, offset, 2 + offset / 2), 0);
+        followed.applyResponse(record(0, offset, 2 + offset / 2), 0);
       }
       PartitionLog.makeSafe(List.of(replica.log()));
-      replica.replication().advance();
+      replica.replication().advanceHighWatermark();
       assertThat(replica.highWatermark()).isEqualTo(4);
       Optional<EpochEnd> diverging = Optional.of(new EpochEnd(2, leadersEnd));
-      followed.take(new Fetched(id(0), Errors.NONE, NOTHING, 4, leadersStart, diverging, -1), 0);
+      followed.applyResponse(
+          new FetchedPartition(id(0), Errors.NONE, NOTHING, 4, leadersStart, diverging, -1), 0);
       assertThat(replica.view().logEndOffset()).isEqualTo(2);
       LogDirectory directory = (LogDirectory) replica.log().directory();
       assertThat(directory.damaged()).map(Damaged::isUnacceptedLoss).containsExactly(isLoss);

@@ -2,9 +2,9 @@ package io.barnabas.replica.fetcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.manager.Replicas;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a follower retries, logs and reports the partitions that it cannot fetch. */
 class FetchFailuresTest extends FollowerFixture {
-  private static Fetched failure(int partition) {
+  private static FetchedPartition failure(int partition) {
     return failure(partition, Errors.UNKNOWN_TOPIC_ID);
   }
 
-  private static Fetched failure(int partition, Errors error) {
-    return new Fetched(id(partition), error, NOTHING, -1, -1, Optional.empty(), -1);
+  private static FetchedPartition failure(int partition, Errors error) {
+    return new FetchedPartition(id(partition), error, NOTHING, -1, -1, Optional.empty(), -1);
   }
 
   @ParameterizedTest
@@ -37,13 +37,13 @@ class FetchFailuresTest extends FollowerFixture {
   void anErrorThatAnElectionExplainsIsReportedOnlyIfItLasts(Errors error) {
     run((replicas, image) -> {
       FollowedPartition partition = followed(replicas, 1);
-      partition.take(failure(1, error), 10 * SECOND_NANOS);
-      partition.take(failure(1, error), 14 * SECOND_NANOS);
+      partition.applyResponse(failure(1, error), 10 * SECOND_NANOS);
+      partition.applyResponse(failure(1, error), 14 * SECOND_NANOS);
       assertThat(reported(replicas)).isEmpty();
-      partition.take(failure(1, error), 15 * SECOND_NANOS);
+      partition.applyResponse(failure(1, error), 15 * SECOND_NANOS);
       assertThat(reported(replicas)).contains(error.message());
-      partition.take(record(1, 0), 16 * SECOND_NANOS);
-      partition.take(failure(1, error), 17 * SECOND_NANOS);
+      partition.applyResponse(record(1, 0), 16 * SECOND_NANOS);
+      partition.applyResponse(failure(1, error), 17 * SECOND_NANOS);
       assertThat(reported(replicas)).isEmpty();
     });
   }
@@ -63,13 +63,13 @@ class FetchFailuresTest extends FollowerFixture {
   @Test
   void whatFailsIsLeftOutForAWhile() {
     run((replicas, image) -> {
-      FetchOrder without = afterResponse(failure(3), failure(8));
-      assertThat(without.unwanted()).containsExactly(id(3), id(8));
+      FetchSessionUpdate without = afterResponse(failure(3), failure(8));
+      assertThat(without.removed()).containsExactly(id(3), id(8));
       assertThat(without.changed()).isEmpty();
       assertThat(without.maxWaitMs()).isLessThan(100);
       world.threads().sleep(SECOND_NANOS / 10);
       assertThat(afterResponse().changed())
-          .extracting(Wanted::id)
+          .extracting(FetchPosition::id)
           .containsExactlyInAnyOrder(id(3), id(8));
       assertThat(wanted()).hasSize(PARTITIONS);
     });
@@ -84,20 +84,23 @@ class FetchFailuresTest extends FollowerFixture {
       FollowedPartition gone = followed(replicas, 3);
       FollowedPartition recovered = followed(replicas, 4);
       for (FollowedPartition each : List.of(first, second, gone, recovered)) {
-        each.take(failure(each.id().partition()), 0);
-        failureLog.note(each);
+        each.applyResponse(failure(each.id().partition()), 0);
+        failureLog.recordOutcome(each);
       }
-      recovered.take(record(4, 0), SECOND_NANOS);
-      failureLog.note(recovered);
-      assertThat(failureLog.lasting(each -> true, SECOND_NANOS)).isEmpty();
-      assertThat(failureLog.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
+      recovered.applyResponse(record(4, 0), SECOND_NANOS);
+      failureLog.recordOutcome(recovered);
+      assertThat(failureLog.takeWarningIfFailuresPersist(each -> true, SECOND_NANOS)).isEmpty();
+      assertThat(
+              failureLog.takeWarningIfFailuresPersist(each -> !each.equals(gone), 6 * SECOND_NANOS))
           .hasValueSatisfying(text ->
               assertThat(text)
                   .startsWith("2 partitions of node 2 cannot be followed, such as ")
                   .contains("t-1: "));
-      first.take(failure(1), 7 * SECOND_NANOS);
-      failureLog.note(first);
-      assertThat(failureLog.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
+      first.applyResponse(failure(1), 7 * SECOND_NANOS);
+      failureLog.recordOutcome(first);
+      assertThat(failureLog.takeWarningIfFailuresPersist(each -> true, 60 * SECOND_NANOS))
+          .as("once")
+          .isEmpty();
     });
   }
 

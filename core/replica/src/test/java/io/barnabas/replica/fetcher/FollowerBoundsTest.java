@@ -7,7 +7,7 @@ import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.manager.Replicas;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -28,18 +28,20 @@ class FollowerBoundsTest extends FollowerFixture {
     return replicas.require(TOPIC, 0);
   }
 
-  private static Fetched good(ByteBuffer records, long highWatermark, long logStartOffset) {
-    return new Fetched(
+  private static FetchedPartition good(
+      ByteBuffer records, long highWatermark, long logStartOffset) {
+    return new FetchedPartition(
         id(0), Errors.NONE, records, highWatermark, logStartOffset, Optional.empty(), -1);
   }
 
-  private static Fetched outOfRange(long logStartOffset) {
-    return new Fetched(
+  private static FetchedPartition outOfRange(long logStartOffset) {
+    return new FetchedPartition(
         id(0), Errors.OFFSET_OUT_OF_RANGE, NOTHING, -1, logStartOffset, Optional.empty(), -1);
   }
 
-  private static Fetched divergingAt(long offset) {
-    return new Fetched(id(0), Errors.NONE, NOTHING, 0, 0, Optional.of(new EpochEnd(0, offset)), -1);
+  private static FetchedPartition divergingAt(long offset) {
+    return new FetchedPartition(
+        id(0), Errors.NONE, NOTHING, 0, 0, Optional.of(new EpochEnd(0, offset)), -1);
   }
 
   @Test
@@ -129,9 +131,9 @@ class FollowerBoundsTest extends FollowerFixture {
     run((replicas, _) -> {
       withTwoRecords(replicas);
       afterResponse(good(NOTHING, 9, 0));
-      assertThat(replicas.following().maxLagRecords()).isEqualTo(7);
+      assertThat(replicas.fetcherStats().maxLagRecords()).isEqualTo(7);
       afterResponse(good(NOTHING, 0, 0));
-      assertThat(replicas.following().maxLagRecords()).isZero();
+      assertThat(replicas.fetcherStats().maxLagRecords()).isZero();
     });
   }
 
@@ -140,8 +142,8 @@ class FollowerBoundsTest extends FollowerFixture {
   void theFollowerLearnsHowFarTheOtherReplicasAreCompacted() {
     run((replicas, _) -> {
       Replica replica = withTwoRecords(replicas);
-      afterResponse(new Fetched(id(0), Errors.NONE, NOTHING, 2, 0, Optional.empty(), 1));
-      assertThat(replica.compactedEnds().ofOthers(1)).isOne();
+      afterResponse(new FetchedPartition(id(0), Errors.NONE, NOTHING, 2, 0, Optional.empty(), 1));
+      assertThat(replica.compactedEnds().compactedEndOfOtherReplicas(1)).isOne();
     });
   }
 
@@ -162,12 +164,12 @@ class FollowerBoundsTest extends FollowerFixture {
   void thePauseAfterAFailedFetchDoubles() {
     run((replicas, _) -> {
       FollowedPartition followed = new FollowedPartition(withTwoRecords(replicas), 0, 0);
-      followed.take(outOfRange(0), 0);
+      followed.applyResponse(outOfRange(0), 0);
       long firstPauseNanos = followed.notBeforeNanos();
-      followed.take(outOfRange(0), 0);
+      followed.applyResponse(outOfRange(0), 0);
       assertThat(followed.notBeforeNanos()).isPositive().isEqualTo(2 * firstPauseNanos);
       assertThat(followed.failure()).contains("The leader does not have");
-      assertThat(followed.raiseStart()).isFalse();
+      assertThat(followed.raiseLogStartToLeaders()).isFalse();
     });
   }
 }

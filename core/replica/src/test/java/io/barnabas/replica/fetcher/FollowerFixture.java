@@ -11,9 +11,9 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.link.LeaderConnector;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
@@ -135,15 +135,18 @@ abstract class FollowerFixture {
 
   static List<TopicIdPartition> wanted(ScriptedLine line) {
     List<TopicIdPartition> all = new ArrayList<>();
-    for (FetchOrder order : line.orders()) {
-      all.removeAll(order.unwanted());
-      order.changed().stream().map(Wanted::id).filter(id -> !all.contains(id)).forEach(all::add);
+    for (FetchSessionUpdate order : line.orders()) {
+      all.removeAll(order.removed());
+      order.changed().stream()
+          .map(FetchPosition::id)
+          .filter(id -> !all.contains(id))
+          .forEach(all::add);
     }
     return all;
   }
 
   /** Responds, and returns the follower's next request. */
-  FetchOrder afterResponse(Fetched... response) {
+  FetchSessionUpdate afterResponse(FetchedPartition... response) {
     int before = line.orders().size();
     line.respond(List.of(response));
     for (int i = 0; i < 1_000 && line.orders().size() == before; i++) {
@@ -156,20 +159,21 @@ abstract class FollowerFixture {
   /**
    * As {@link #afterResponse}, after the follower had time to write the start offsets of its logs.
    */
-  FetchOrder afterCheckpoint(Fetched... response) {
+  FetchSessionUpdate afterCheckpoint(FetchedPartition... response) {
     afterResponse(response);
     world.threads().sleep(SECOND_NANOS);
     return afterResponse();
   }
 
-  static Fetched record(int partition, long offset) {
+  static FetchedPartition record(int partition, long offset) {
     return record(partition, offset, 0);
   }
 
-  static Fetched record(int partition, long offset, int epoch) {
+  static FetchedPartition record(int partition, long offset, int epoch) {
     ByteBuffer batch =
         MemoryRecords.withRecords(offset, Compression.NONE, epoch, new SimpleRecord(new byte[1]))
             .buffer();
-    return new Fetched(id(partition), Errors.NONE, batch, offset + 1, 0, Optional.empty(), -1);
+    return new FetchedPartition(
+        id(partition), Errors.NONE, batch, offset + 1, 0, Optional.empty(), -1);
   }
 }

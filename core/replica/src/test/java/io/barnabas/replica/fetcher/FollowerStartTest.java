@@ -13,7 +13,7 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.remote.RemoteReader;
@@ -52,17 +52,18 @@ class FollowerStartTest extends FollowerFixture {
     }
 
     @Override
-    public CompletableFuture<Optional<TieredEnd>> end(TopicIdPartition id) {
+    public CompletableFuture<Optional<TieredEnd>> fetchTieredEnd(TopicIdPartition id) {
       return end;
     }
 
     @Override
-    public void elected(TopicIdPartition id) {
+    public void requestTieredRange(TopicIdPartition id) {
       throw new AssertionError();
     }
 
     @Override
-    public CompletableFuture<TieredRange> raiseStart(TopicIdPartition id, int epoch, long offset) {
+    public CompletableFuture<TieredRange> raiseLogStart(
+        TopicIdPartition id, int epoch, long offset) {
       throw new AssertionError();
     }
 
@@ -119,9 +120,9 @@ class FollowerStartTest extends FollowerFixture {
   void aNewOrOutrunFollowerStartsAtTheTieredEndWithItsProducers(boolean isOutrun) {
     run((replicas, image) -> {
       PartitionLog log = tier(replicas, image);
-      Fetched response =
+      FetchedPartition response =
           isOutrun
-              ? new Fetched(
+              ? new FetchedPartition(
                   id(0), Errors.OFFSET_OUT_OF_RANGE, NOTHING, -1, 50, Optional.empty(), -1)
               : record(0, 0);
       afterCheckpoint(response, record(1, 0));
@@ -153,7 +154,8 @@ class FollowerStartTest extends FollowerFixture {
       afterResponse(record(0, 0, -1));
       assertThat(afterResponse(record(0, 1, -1)).changed().getFirst().lastFetchedEpoch()).isZero();
       afterResponse(
-          new Fetched(id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
+          new FetchedPartition(
+              id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
       assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
     });
   }
@@ -187,7 +189,8 @@ class FollowerStartTest extends FollowerFixture {
               0);
       batch.append(new SimpleRecord(world.clock().wallTimeMillis(), new byte[1]));
       afterResponse(
-          new Fetched(id(0), Errors.NONE, batch.build().buffer(), 1, 0, Optional.empty(), -1));
+          new FetchedPartition(
+              id(0), Errors.NONE, batch.build().buffer(), 1, 0, Optional.empty(), -1));
       assertThat(replicas.require(TOPIC, 0).highWatermark()).isOne();
       List<Integer> isr = isInSync ? List.of(2, 1) : List.of(2);
       PartitionImage later = new PartitionImage(List.of(2, 1), isr, 2, leaderEpoch, 1);
@@ -198,7 +201,8 @@ class FollowerStartTest extends FollowerFixture {
           .join();
       world.threads().sleep(SECOND_NANOS);
 
-      afterCheckpoint(new Fetched(id(0), Errors.NONE, NOTHING, 1, 1, Optional.empty(), -1));
+      afterCheckpoint(
+          new FetchedPartition(id(0), Errors.NONE, NOTHING, 1, 1, Optional.empty(), -1));
       afterResponse(record(0, 1, leaderEpoch));
 
       PartitionLog log = replicas.require(TOPIC, 0).log();

@@ -8,9 +8,9 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.link.LeaderConnector;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
-import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchPosition;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
 import java.nio.ByteBuffer;
@@ -33,10 +33,10 @@ public class LeaderFetcherTest extends FollowerFixture {
         leader -> line,
         (replicas, image) -> {
           awaitAllWanted();
-          FetchOrder withRecord = afterResponse(withWatermark(record(7, 0).records(), 0));
+          FetchSessionUpdate withRecord = afterResponse(withWatermark(record(7, 0).records(), 0));
           assertThat(withRecord.changed())
-              .map(Wanted::highWatermark)
-              .containsExactly(Wanted.NO_HURRY);
+              .map(FetchPosition::highWatermark)
+              .containsExactly(FetchPosition.HIGH_WATERMARK_NOT_AWAITED);
           assertThat(withRecord.maxWaitMs()).isEqualTo(100);
           assertThat(afterResponse().maxWaitMs())
               .as("while another follower is slow")
@@ -45,8 +45,9 @@ public class LeaderFetcherTest extends FollowerFixture {
         });
   }
 
-  private static Fetched withWatermark(ByteBuffer records, long highWatermark) {
-    return new Fetched(id(7), Errors.NONE, records, highWatermark, 0, Optional.empty(), -1);
+  private static FetchedPartition withWatermark(ByteBuffer records, long highWatermark) {
+    return new FetchedPartition(
+        id(7), Errors.NONE, records, highWatermark, 0, Optional.empty(), -1);
   }
 
   @Test
@@ -55,13 +56,13 @@ public class LeaderFetcherTest extends FollowerFixture {
     LeaderConnector connector =
         new LeaderConnector() {
           @Override
-          public Line line(int leader) {
+          public FetchConnection connectionTo(int leader) {
             lines.add(new ScriptedLine());
             return lines.getLast();
           }
 
           @Override
-          public int linesPerLeader() {
+          public int connectionsPerLeader() {
             return 4;
           }
         };
@@ -81,11 +82,11 @@ public class LeaderFetcherTest extends FollowerFixture {
   void aRoundSaysOnlyWhatChanged() {
     run((replicas, image) -> {
       assertThat(afterResponse().changed()).isEmpty();
-      FetchOrder one = afterResponse(record(7, 0));
-      assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1, -1));
-      assertThat(one.unwanted()).isEmpty();
-      FetchOrder two = afterResponse(record(7, 1), record(3, 0));
-      assertThat(two.changed()).extracting(Wanted::id).containsExactly(id(7), id(3));
+      FetchSessionUpdate one = afterResponse(record(7, 0));
+      assertThat(one.changed()).containsExactly(new FetchPosition(id(7), 0, 1, 0, 0, 1, -1));
+      assertThat(one.removed()).isEmpty();
+      FetchSessionUpdate two = afterResponse(record(7, 1), record(3, 0));
+      assertThat(two.changed()).extracting(FetchPosition::id).containsExactly(id(7), id(3));
       assertThat(afterResponse().changed()).isEmpty();
     });
   }
@@ -97,18 +98,20 @@ public class LeaderFetcherTest extends FollowerFixture {
       for (int offset = 0; offset < 6; offset++) {
         afterResponse(record(7, offset));
       }
-      Fetched parting =
-          new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
+      FetchedPartition parting =
+          new FetchedPartition(
+              id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
       assertThat(afterResponse(parting).changed())
-          .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 4, -1, 4, 4, -1));
       // The leader's log starts within this batch.
       SimpleRecord record = new SimpleRecord(new byte[1]);
       ByteBuffer batch =
           MemoryRecords.withRecords(3, Compression.NONE, 0, record, record, record).buffer();
       assertThat(
-              afterCheckpoint(new Fetched(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
+              afterCheckpoint(
+                      new FetchedPartition(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
                   .changed())
-          .containsExactly(new Wanted(id(7), 0, 6, 0, 4, 6, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 6, 0, 4, 6, -1));
     });
   }
 
@@ -123,9 +126,10 @@ public class LeaderFetcherTest extends FollowerFixture {
       ByteBuffer batch =
           MemoryRecords.withRecords(1, Compression.NONE, 0, record, record, record, record)
               .buffer();
-      Fetched within = new Fetched(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
+      FetchedPartition within =
+          new FetchedPartition(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
       assertThat(afterCheckpoint(within).changed())
-          .containsExactly(new Wanted(id(7), 0, 5, 0, 3, 5, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 5, 0, 3, 5, -1));
     });
   }
 
@@ -135,10 +139,11 @@ public class LeaderFetcherTest extends FollowerFixture {
       for (int offset = 0; offset < 6; offset++) {
         afterResponse(record(7, offset));
       }
-      Fetched parting =
-          new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
+      FetchedPartition parting =
+          new FetchedPartition(
+              id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
       assertThat(afterCheckpoint(parting).changed())
-          .containsExactly(new Wanted(id(7), 0, 4, 0, 2, 4, -1));
+          .containsExactly(new FetchPosition(id(7), 0, 4, 0, 2, 4, -1));
     });
   }
 
@@ -155,15 +160,16 @@ public class LeaderFetcherTest extends FollowerFixture {
       world.threads().sleep(SECOND_NANOS);
       afterResponse(record(7, 3, 1));
       afterResponse(record(7, 4, 1));
-      Fetched parting =
-          new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
+      FetchedPartition parting =
+          new FetchedPartition(
+              id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
       assertThat(afterResponse(parting).changed())
-          .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3, -1));
+          .containsExactly(new FetchPosition(id(7), 1, 3, 0, 0, 3, -1));
     });
   }
 
-  private static Fetched startsAt(long offset) {
-    return new Fetched(id(7), Errors.NONE, NOTHING, 3, offset, Optional.empty(), -1);
+  private static FetchedPartition startsAt(long offset) {
+    return new FetchedPartition(id(7), Errors.NONE, NOTHING, 3, offset, Optional.empty(), -1);
   }
 
   /**
@@ -185,7 +191,8 @@ public class LeaderFetcherTest extends FollowerFixture {
           .isEqualTo(2);
       world.disk().heal();
       world.threads().sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
-      assertThat(afterResponse().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
+      assertThat(afterResponse().changed())
+          .containsExactly(new FetchPosition(id(7), 0, 3, 0, 2, 3, -1));
     });
   }
 
@@ -217,9 +224,9 @@ public class LeaderFetcherTest extends FollowerFixture {
       replicas.reconcile(next).join();
       // The new epoch interrupts the fetch.
       world.threads().sleep(SECOND_NANOS / 10);
-      FetchOrder order = line.orders().get(before);
-      assertThat(order.unwanted()).containsExactly(id(4));
-      assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
+      FetchSessionUpdate order = line.orders().get(before);
+      assertThat(order.removed()).containsExactly(id(4));
+      assertThat(order.changed()).containsExactly(new FetchPosition(id(5), 1, 0, -1, 0, 0, -1));
     });
   }
 
@@ -259,7 +266,9 @@ public class LeaderFetcherTest extends FollowerFixture {
       assertThat(line.orders()).as("connections made").hasSize(before + 1);
       world.threads().sleep(SECOND_NANOS / 5);
       assertThat(line.orders()).hasSize(before + 2);
-      assertThat(line.orders().getLast().changed()).extracting(Wanted::id).containsExactly(id(4));
+      assertThat(line.orders().getLast().changed())
+          .extracting(FetchPosition::id)
+          .containsExactly(id(4));
     });
   }
 }

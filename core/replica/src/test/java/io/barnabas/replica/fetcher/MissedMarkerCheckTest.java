@@ -11,7 +11,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.RunEnd;
@@ -114,8 +114,10 @@ class MissedMarkerCheckTest {
   /** Each response comes to a new follower, as after a change of the leader. */
   private static long endAfter(Replica replica, ByteBuffer batches, long highWatermark) {
     FollowedPartition follower = new FollowedPartition(replica, 0, 0);
-    follower.take(
-        new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty(), -1), 0);
+    follower.applyResponse(
+        new FetchedPartition(
+            replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty(), -1),
+        0);
     assertThat(follower.failure()).isEmpty();
     return replica.view().logEndOffset();
   }
@@ -158,11 +160,12 @@ class MissedMarkerCheckTest {
     run(replica -> {
       assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
       replica.log().beginToFollow(1);
-      Fetched gap = new Fetched(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty(), -1);
+      FetchedPartition gap =
+          new FetchedPartition(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty(), -1);
       FollowedPartition deposed = new FollowedPartition(replica, 0, 0);
-      deposed.take(gap, 0);
-      assertThat(deposed.isGood()).isFalse();
-      new FollowedPartition(replica, 1, 0).take(gap, 0);
+      deposed.applyResponse(gap, 0);
+      assertThat(deposed.lastFetchSucceeded()).isFalse();
+      new FollowedPartition(replica, 1, 0).applyResponse(gap, 0);
       assertThat(replica.view().logEndOffset()).isZero();
     });
   }
@@ -182,7 +185,8 @@ class MissedMarkerCheckTest {
       ByteBuffer next = plain(1).putInt(BatchFormat.LEADER_EPOCH, nextEpoch);
       replica.log().beginToFollow(1);
       new FollowedPartition(replica, 1, 0)
-          .take(new Fetched(replica.id(), Errors.NONE, next, 2, 1, Optional.empty(), -1), 0);
+          .applyResponse(
+              new FetchedPartition(replica.id(), Errors.NONE, next, 2, 1, Optional.empty(), -1), 0);
       assertThat(replica.log().knowsProducer(PRODUCER)).isEqualTo(!beginsAgain);
       assertThat(replica.view().logEndOffset()).isEqualTo(beginsAgain ? 1 : 2);
     });

@@ -1,8 +1,8 @@
 package io.barnabas.replica.fetcher;
 
 import io.barnabas.replica.link.LeaderConnector;
-import io.barnabas.replica.link.LeaderConnector.FetchOrder;
-import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.FetchSessionUpdate;
+import io.barnabas.replica.link.LeaderConnector.FetchedPartition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,22 +10,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** The leader, whose responses a test gives one by one. */
-final class ScriptedLine implements LeaderConnector.Line {
-  private final List<FetchOrder> orders = new ArrayList<>();
-  private CompletableFuture<List<Fetched>> asked = new CompletableFuture<>();
+final class ScriptedLine implements LeaderConnector.FetchConnection {
+  private final List<FetchSessionUpdate> orders = new ArrayList<>();
+  private CompletableFuture<List<FetchedPartition>> asked = new CompletableFuture<>();
 
   /** All requests so far. */
-  List<FetchOrder> orders() {
+  List<FetchSessionUpdate> orders() {
     return List.copyOf(orders);
   }
 
   /** Responds to the request that waits, if one does. */
-  void respond(List<Fetched> response) {
+  void respond(List<FetchedPartition> response) {
     asked.complete(response);
   }
 
   @Override
-  public List<Fetched> fetch(FetchOrder order) throws IOException {
+  public List<FetchedPartition> fetch(FetchSessionUpdate order) throws IOException {
     orders.add(order);
     asked = new CompletableFuture<>();
     try {

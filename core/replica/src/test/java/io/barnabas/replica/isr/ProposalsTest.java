@@ -39,15 +39,16 @@ class ProposalsTest {
   }
 
   private Optional<IsrProposal> expansion(int replica, LogBounds own, long ms) {
-    return leading.expansion(replica, own, at(ms), (_, _) -> true, _ -> REGISTERED_EPOCH);
+    return leading.proposeAddingIfCaughtUp(
+        replica, own, at(ms), (_, _) -> true, _ -> REGISTERED_EPOCH);
   }
 
   private Optional<IsrProposal> shrinking(long logEnd, long ms) {
-    return leading.shrinking(logEnd, at(ms), LAG_NANOS, _ -> REGISTERED_EPOCH);
+    return leading.proposeRemovingLagging(logEnd, at(ms), LAG_NANOS, _ -> REGISTERED_EPOCH);
   }
 
   private void fetched(int replica, long offset, long logEnd, long ms) {
-    leading.fetched(replica, new LogBounds(0, offset), 0, logEnd, at(ms));
+    leading.recordFetch(replica, new LogBounds(0, offset), 0, logEnd, at(ms));
   }
 
   private IsrProposal proposeThird(long ms) {
@@ -67,7 +68,7 @@ class ProposalsTest {
 
   @Test
   void aFollowerJoinsOnceItHasDeletedWhatTheLeaderHas() {
-    leading.fetched(3, new LogBounds(3, 10), 0, 10, at(0));
+    leading.recordFetch(3, new LogBounds(3, 10), 0, 10, at(0));
     assertThat(expansion(3, new LogBounds(4, 10), 0)).isEmpty();
     assertThat(expansion(3, new LogBounds(3, 10), 0)).isPresent();
   }
@@ -83,24 +84,25 @@ class ProposalsTest {
   @Test
   void aProposedReplicaCountsWhileThePartitionEpochStays() {
     IsrProposal proposal = proposeThird(0);
-    leading.changed(role(7, 1, 2, 3), at(0));
-    assertThat(leading.replicatedEnd(12)).isEqualTo(10);
-    leading.responded(proposal, new IsrResponse(Errors.NONE, 5, List.of(1, 2), 7), at(0));
-    assertThat(leading.isInDoubt()).isTrue();
+    leading.applyRoleUpdate(role(7, 1, 2, 3), at(0));
+    assertThat(leading.replicatedEndOffset(12)).isEqualTo(10);
+    leading.onIsrResponse(proposal, new IsrResponse(Errors.NONE, 5, List.of(1, 2), 7), at(0));
+    assertThat(leading.hasUnresolvedProposal()).isTrue();
   }
 
   @ParameterizedTest
   @CsvSource({"INELIGIBLE_REPLICA, 12", "INVALID_UPDATE_VERSION, 10"})
   void aRefusedReplicaCountsOnlyIfThePartitionMayHaveChanged(Errors error, long replicatedEnd) {
-    leading.responded(proposeThird(0), IsrResponse.refused(error), at(0));
-    assertThat(leading.replicatedEnd(12)).isEqualTo(replicatedEnd);
+    leading.onIsrResponse(proposeThird(0), IsrResponse.refused(error), at(0));
+    assertThat(leading.replicatedEndOffset(12)).isEqualTo(replicatedEnd);
   }
 
   @Test
   void thePauseAfterARefusalDoubles() {
     long ms = 0;
     for (long pauseMs : List.of(50L, 100L, 200L)) {
-      leading.responded(proposeThird(ms), IsrResponse.refused(Errors.INELIGIBLE_REPLICA), at(ms));
+      leading.onIsrResponse(
+          proposeThird(ms), IsrResponse.refused(Errors.INELIGIBLE_REPLICA), at(ms));
       ms += pauseMs;
       assertThat(expansion(3, new LogBounds(0, 10), ms - 1)).isEmpty();
     }
@@ -108,10 +110,10 @@ class ProposalsTest {
 
   @Test
   void aReassignmentAddsAndRemovesFollowers() {
-    assertThat(leading.fetched(4, new LogBounds(0, 10), 0, 10, at(0))).isFalse();
-    leading.changed(role(8, 1, 2, 4), at(0));
-    assertThat(leading.fetched(4, new LogBounds(0, 10), 0, 10, at(0))).isTrue();
-    assertThat(leading.fetched(3, new LogBounds(0, 10), 0, 10, at(0))).isFalse();
+    assertThat(leading.recordFetch(4, new LogBounds(0, 10), 0, 10, at(0))).isFalse();
+    leading.applyRoleUpdate(role(8, 1, 2, 4), at(0));
+    assertThat(leading.recordFetch(4, new LogBounds(0, 10), 0, 10, at(0))).isTrue();
+    assertThat(leading.recordFetch(3, new LogBounds(0, 10), 0, 10, at(0))).isFalse();
   }
 
   @Test
@@ -138,7 +140,7 @@ class ProposalsTest {
                 2, new LogBounds(0, 3), false, at(5_000) - at(3_000), at(5_000) - at(0), false));
     assertThat(shrinking(10, 5_000).orElseThrow().removals())
         .containsExactly(Cause.of(Cause.Type.FOLLOWER_SLOW, 2, 5_000, 7));
-    leading.changed(role(8, 1, 2, 3), at(5_000));
+    leading.applyRoleUpdate(role(8, 1, 2, 3), at(5_000));
     assertThat(shrinking(10, 5_001).orElseThrow().removals())
         .containsExactly(Cause.of(Cause.Type.FOLLOWER_SILENT, 2, 2_001, 7));
   }
@@ -146,12 +148,12 @@ class ProposalsTest {
   @Test
   void aFollowerStaysStuckThroughEmptyResponsesUntilItAdvances() {
     for (long ms = 0; ms <= 5_000; ms += 1_000) {
-      leading.asksAgain(2, 3, ms == 0, at(ms));
+      leading.recordIfRepeatedFetch(2, 3, ms == 0, at(ms));
       fetched(2, 3, 10, ms);
     }
     assertThat(shrinking(10, 5_000).orElseThrow().removals())
         .containsExactly(Cause.of(Cause.Type.FOLLOWER_STUCK, 2, 4_000, 7));
-    leading.asksAgain(2, 4, false, at(5_000));
-    assertThat(leading.positions(at(5_000)).getFirst().refuses()).isFalse();
+    leading.recordIfRepeatedFetch(2, 4, false, at(5_000));
+    assertThat(leading.positions(at(5_000)).getFirst().isStuck()).isFalse();
   }
 }

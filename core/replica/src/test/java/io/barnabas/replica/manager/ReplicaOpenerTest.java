@@ -73,7 +73,7 @@ class ReplicaOpenerTest {
   @Test
   void allAreServedWhenItReturns() {
     run((openings, worker) -> {
-      openings.run(wanted(() -> {}));
+      openings.openAll(wanted(() -> {}));
       assertThat(served).hasSize(COUNT).doesNotHaveDuplicates();
     });
   }
@@ -81,11 +81,11 @@ class ReplicaOpenerTest {
   @Test
   void whatSomebodyAskedForComesFirst() {
     run((openings, worker) -> {
-      openings.run(
+      openings.openAll(
           wanted(() -> {
-            openings.ask(partition(COUNT - 1));
-            openings.ask(partition(COUNT - 1));
-            openings.ask(partition(COUNT));
+            openings.prioritize(partition(COUNT - 1));
+            openings.prioritize(partition(COUNT - 1));
+            openings.prioritize(partition(COUNT));
           }));
       assertThat(begun).hasSize(COUNT).doesNotHaveDuplicates();
       // Only those that the other threads had begun meanwhile come before it.
@@ -96,7 +96,7 @@ class ReplicaOpenerTest {
   @Test
   void noMoreAreBegunOnceTheWorkerIsToStop() {
     run((openings, worker) -> {
-      assertThatThrownBy(() -> openings.run(wanted(worker::stop)))
+      assertThatThrownBy(() -> openings.openAll(wanted(worker::stop)))
           .isInstanceOf(KafkaStorageException.class);
       assertThat(begun).hasSizeLessThan(COUNT);
       assertThat(served).hasSameSizeAs(begun);

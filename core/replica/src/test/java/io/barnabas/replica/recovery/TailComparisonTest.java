@@ -28,7 +28,8 @@ class TailComparisonTest {
       new TailComparison(
           new LogEnds() {
             @Override
-            public CompletableFuture<Optional<ReplicaLog>> ask(int broker, TopicIdPartition id) {
+            public CompletableFuture<Optional<ReplicaLog>> requestLogSummary(
+                int broker, TopicIdPartition id) {
               return responses.containsKey(broker)
                   ? CompletableFuture.completedFuture(responses.get(broker))
                   : CompletableFuture.failedFuture(new IOException("it is not there"));

@@ -46,7 +46,7 @@ class ReplicationQuotaTest {
 
   @Test
   void whatWasCopiedIsPaidOffByTime() {
-    quota.limit(1_000);
+    quota.setRate(1_000);
     assertThat(quota.isExceeded()).isFalse();
     quota.record(1_000);
     assertThat(quota.isExceeded()).isFalse();
@@ -59,7 +59,7 @@ class ReplicationQuotaTest {
 
   @Test
   void timeBeforeTheFirstByteIsNotSavedUp() {
-    quota.limit(1_000);
+    quota.setRate(1_000);
     clock.pass(5_000);
     quota.record(2_500);
     clock.pass(2_400);
@@ -70,7 +70,7 @@ class ReplicationQuotaTest {
 
   @Test
   void onlyTheLastWindowsCount() {
-    quota.limit(1_000);
+    quota.setRate(1_000);
     quota.record(1_000_000);
     clock.pass(1_000L * WINDOWS - 1);
     assertThat(quota.isExceeded()).isTrue();
@@ -80,7 +80,7 @@ class ReplicationQuotaTest {
 
   @Test
   void overALongTimeAboutAsMuchIsCopiedAsTheRateAllows() {
-    quota.limit(1_000);
+    quota.setRate(1_000);
     long copied = 0;
     for (int ms = 0; ms < 100_000; ms += 10) {
       if (!quota.isExceeded()) {
@@ -95,11 +95,11 @@ class ReplicationQuotaTest {
   @Test
   void aNewRateHoldsAtOnce() {
     quota.record(5_000);
-    quota.limit(1_000);
+    quota.setRate(1_000);
     assertThat(quota.isExceeded()).isTrue();
-    quota.limit(5_000);
+    quota.setRate(5_000);
     assertThat(quota.isExceeded()).isFalse();
-    quota.limit(0);
+    quota.setRate(0);
     assertThat(quota.isExceeded()).isTrue();
   }
 

@@ -205,7 +205,7 @@ final class WatchedReplica {
                 rule,
                 replica.id().topicPartition(),
                 node,
-                role.inWords(),
+                role.describe(),
                 stored.state().startOffset(),
                 stored.state().endOffset(),
                 detail));

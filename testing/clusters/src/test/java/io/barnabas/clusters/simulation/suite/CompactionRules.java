@@ -19,7 +19,8 @@ final class CompactionRules {
         ofAbsences(
             "A tombstone stays until all replicas have compacted past it",
             "deleted key",
-            Mutation.replaceBody(CompactedEnds.class, "ofOthers", "return Long.MAX_VALUE;")),
+            Mutation.replaceBody(
+                CompactedEnds.class, "compactedEndOfOtherReplicas", "return Long.MAX_VALUE;")),
         SimulatedBugs.rule(
             "A lost transaction index is rebuilt from the batches",
             "aborted read|torn",

@@ -80,7 +80,9 @@ final class DamageRules {
   private static Mutation believedEpoch() {
     return Mutation.replace(
             BatchJudge.class, "Math.max(place.epoch, newestEpoch)", "Integer.MAX_VALUE")
-        .and(Mutation.replaceBody(ReplicationState.class, "unlessLogIsAhead", "return assigned;"))
+        .and(
+            Mutation.replaceBody(
+                ReplicationState.class, "roleAllowedByLogEpoch", "return assigned;"))
         .and(Mutation.replaceBody(LogEpochs.class, "checkNotBehind", ""));
   }
 

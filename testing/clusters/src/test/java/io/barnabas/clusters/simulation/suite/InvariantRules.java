@@ -50,7 +50,8 @@ final class InvariantRules {
         rule(
             "A follower joins the ISR only at the start of the leader's epoch (KAFKA-7128)",
             LACKS,
-            Mutation.replace(LeaderState.class, "Math.max(own.end(), epochStart)", "own.end()"),
+            Mutation.replace(
+                LeaderState.class, "Math.max(own.end(), epochStartOffset)", "own.end()"),
             undisturbed("elect a follower whose high watermark is old")),
         rule(
             "A new follower keeps the records above its high watermark (KIP-101)",
@@ -106,7 +107,7 @@ final class InvariantRules {
   private static Mutation followerThatTruncatesToItsWatermark() {
     return Mutation.replace(
         "replica.fetcher.FollowedPartition",
-        "notBeforeNanos = nowNanos; replica.replication().noteFetchError(Optional.empty());",
+        "notBeforeNanos = nowNanos; replica.replication().setFetchError(Optional.empty());",
         "notBeforeNanos = nowNanos;"
             + " try { log.truncateTo(replica.highWatermark(), leaderEpoch); }"
             + " catch (IOException e) { throw new KafkaStorageException(e); }");

@@ -40,13 +40,13 @@ final class MirroringRules {
             "wrong cause",
             Mutation.replace(
                     MirrorReplica.class,
-                    "replica.replication().appended(); log.truncateFullyAndStartAt",
+                    "replica.replication().onAppended(); log.truncateFullyAndStartAt",
                     "log.truncateFullyAndStartAt")
                 .and(
                     Mutation.replace(
                         MirrorReplica.class,
-                        "truncated(); replica.replication().appended();",
-                        "truncated();")),
+                        "onTruncated(); replica.replication().onAppended();",
+                        "onTruncated();")),
             "trim before the mirror's first fetch",
             "!plain producer",
             "!copies are deleted",
@@ -79,7 +79,7 @@ final class MirroringRules {
         .and(
             Mutation.replace(
                 "replica.TieredReads",
-                "tieredEpochs.endOf("
+                "tieredEpochs.findEpochEnd("
                     + "spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset)",
                 "Optional.of(new EpochEnd(spec.lastFetchedEpoch().orElseThrow(), offset))"));
   }

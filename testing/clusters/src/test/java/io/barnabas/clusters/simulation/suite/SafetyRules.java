@@ -145,21 +145,21 @@ final class SafetyRules {
             LOSS,
             Mutation.replace(
                 LeaderState.class,
-                "for (int replica : perhapsAdded)",
+                "for (int replica : possiblyAddedToIsr)",
                 "for (int replica : List.<Integer>of())")),
         rule(
             "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
             "proposal",
             LOSS,
-            Mutation.replaceBody(Role.class, "enough", "return 1;"),
+            Mutation.replaceBody(Role.class, "effectiveMinIsr", "return 1;"),
             "crash a leader that is alone in sync"));
   }
 
   private static Mutation followerThatDoesNotFsync() {
     return Mutation.replace(
             "replica.fetcher.LeaderFetcher",
-            "partition.log().whenFlushed(view.logEndOffset(), this::flushed)",
-            "flushed()")
+            "partition.log().whenFlushed(view.logEndOffset(), this::onFlushed)",
+            "onFlushed()")
         .and(
             Mutation.replace(
                 "replica.fetcher.LeaderFetcher",
@@ -175,12 +175,14 @@ final class SafetyRules {
             "Consumers read no further than the high watermark",
             "fetch",
             "above-watermark",
-            Mutation.replaceBody("replica.ReplicaReads", "end", "return view.logEndOffset();")),
+            Mutation.replaceBody(
+                "replica.ReplicaReads", "readableEndOffset", "return view.logEndOffset();")),
         rule(
             "A new leader tells no lower end of a partition than an earlier leader has told",
             "epoch",
             "stale-end|end-back",
-            Mutation.replaceBody(ReplicationState.class, "isSettled", "return true;"),
+            Mutation.replaceBody(
+                ReplicationState.class, "hasHighWatermarkReachedEpochStart", "return true;"),
             "crash a leader whose high watermark is ahead"),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
@@ -189,7 +191,7 @@ final class SafetyRules {
                 "theNextLeaderDoesNotHaveThem"),
             seed -> true,
             "expected: OFFSET_OUT_OF_RANGE",
-            Mutation.replaceBody(LeaderState.class, "deletedTo", "return ownStart;")));
+            Mutation.replaceBody(LeaderState.class, "lowestLogStartInIsr", "return ownStart;")));
   }
 
   // --- in-sync replicas
@@ -220,7 +222,8 @@ final class SafetyRules {
             "A follower cuts its log where the leader's epochs say that they part",
             "epoch",
             ANY,
-            Mutation.replaceBody("replica.ReplicaReads", "divergence", "return Optional.empty();")),
+            Mutation.replaceBody(
+                "replica.ReplicaReads", "findDivergingEpoch", "return Optional.empty();")),
         rule(
             "A leader answers only requests for its own epoch",
             "epoch",

@@ -11,7 +11,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
  * A follower's pending request for the end of the tiered records, at which its emptied log will
  * continue.
  */
-final class TieredStart {
+final class TieredEndRequest {
   private final long leadersStart;
   private final CompletableFuture<Optional<TieredEnd>> end;
 
@@ -19,9 +19,9 @@ final class TieredStart {
    * Sends the request to tiered storage. It is sent after the leader has reported its local start
    * offset, so that the result is at least as recent as that offset.
    */
-  TieredStart(TieredReplica replica, long leadersStart) {
+  TieredEndRequest(TieredReplica replica, long leadersStart) {
     this.leadersStart = leadersStart;
-    end = replica.end();
+    end = replica.fetchTieredEnd();
   }
 
   boolean isDone() {
