@@ -1,4 +1,4 @@
-# An image that behaves like apache/kafka; see docs/container.md.
+# An image that behaves like apache/kafka; see docs/getting-started/container.md.
 #   docker build --tag barnabas .                           in a clone
 #   docker build --tag barnabas --file image/Dockerfile .   in the unpacked archive that has its own Java runtime
 

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Each alert says what to do. docs/monitoring.md shows how to scrape the nodes.
+# Alert rules for Prometheus. Each alert says what to do. docs/operating/monitoring.md shows how to scrape the nodes.
 # The labels namespace and cluster tell clusters apart. The targets of a single cluster need neither.
 # The label scope says whose problem an alert is: that of the cluster's operators, or that of an application's owners.
 groups:

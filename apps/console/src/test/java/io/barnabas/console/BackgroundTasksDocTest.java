@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page lists the tasks of the code; {@code -Ddocs.rewrite=true} writes its table. */
 class BackgroundTasksDocTest {
-  private static final Path PAGE = Path.of("../../docs/background-tasks.md");
+  private static final Path PAGE = Path.of("../../docs/reference/background-tasks.md");
   private static final String MARK = "writes the rest of this page. -->\n";
 
   @Test

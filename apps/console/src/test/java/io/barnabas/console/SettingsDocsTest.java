@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page that people read says what the code does; {@code -Ddocs.rewrite=true} writes it. */
 class SettingsDocsTest {
-  private static final Path PAGE = Path.of("../../docs/settings.md");
+  private static final Path PAGE = Path.of("../../docs/reference/settings.md");
 
   private final String reference = SettingsDocs.reference(ConsoleSettings.CATALOG);
 

@@ -25,7 +25,7 @@ class TablesTest {
   void writeFiles() throws IOException {
     write("README.md", README);
     write("docs/images/benchmarks.svg", "old");
-    write("docs/benchmarks.md", "old");
+    write("docs/reference/benchmarks.md", "old");
     write(
         "bench/pages/benchmarks.md.in",
         "{{commit}} on {{machine}}: {{warm KAFKA.. BARNABAS BARNABAS/KAFKA: a, b: records/s}}\n");
@@ -69,10 +69,10 @@ class TablesTest {
     assertThat(new Tables(root, COMMIT).write(Page.values())).isEmpty();
     assertThat(new Tables(root, COMMIT).write(Page.values())).isEmpty();
 
-    assertThat(root.resolve("docs/benchmarks.md"))
+    assertThat(root.resolve("docs/reference/benchmarks.md"))
         .content()
         .startsWith("01234567 on 2 processors: 0.12 to 90,000 | 20,800 | 0.50\n");
-    assertThat(root.resolve("docs/chaos.md")).content().startsWith("3 nodes: 1,234\n");
+    assertThat(root.resolve("docs/reference/chaos.md")).content().startsWith("3 nodes: 1,234\n");
     assertThat(root.resolve("README.md"))
         .content()
         .startsWith("before\n")
@@ -92,8 +92,8 @@ class TablesTest {
 
     assertThat(new Tables(root, COMMIT).write(Page.CHAOS)).isEmpty();
 
-    assertThat(root.resolve("docs/chaos.md")).content().startsWith("3 nodes: 1,234\n");
-    assertThat(root.resolve("docs/benchmarks.md")).hasContent("old");
+    assertThat(root.resolve("docs/reference/chaos.md")).content().startsWith("3 nodes: 1,234\n");
+    assertThat(root.resolve("docs/reference/benchmarks.md")).hasContent("old");
     assertThat(root.resolve("README.md")).hasContent(README);
   }
 
@@ -130,7 +130,7 @@ class TablesTest {
 
   private void assertRefused(String... problems) throws IOException {
     assertThat(String.join("\n", new Tables(root, COMMIT).write(Page.values()))).contains(problems);
-    assertThat(root.resolve("docs/benchmarks.md")).hasContent("old");
+    assertThat(root.resolve("docs/reference/benchmarks.md")).hasContent("old");
     assertThat(root.resolve("README.md")).hasContent(README);
   }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Settings with which some clients could do everything, although ACLs are enforced. */
 final class SecurityGaps {
-  private static final String ADVICE = "See docs/security.md.";
+  private static final String ADVICE = "See docs/operating/security.md.";
   private static final String CLIENT_AUTH = "ssl.client.auth";
 
   private final NodeSettings settings;

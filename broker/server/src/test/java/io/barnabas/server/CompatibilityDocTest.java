@@ -24,7 +24,7 @@ class CompatibilityDocTest {
   /** With {@code -Dtidy.rewrite=true} the page is rewritten and the test passes. */
   private static final boolean REWRITE = Boolean.getBoolean("tidy.rewrite");
 
-  private static final Path PAGE = Path.of("../../docs/compatibility.md");
+  private static final Path PAGE = Path.of("../../docs/reference/compatibility.md");
 
   @Test
   void thePageIsTrue() throws Exception {

@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 /**
  * A page of the users' manual.
  *
- * @param name of its file, without the extension
+ * @param name the name of its file without the extension, which is unique among all folders
  * @param prose the text outside its code blocks
  * @param blocks its indented code blocks and those fenced as shell code
  */
 record ManualPage(String name, String prose, List<Block> blocks) {
   private static final Path ROOT = Path.of("../..");
 
-  /** Their commands are the programs that measure and test Barnabas. */
-  private static final Set<String> FOR_DEVELOPERS = Set.of("benchmarks.md", "chaos.md");
+  /** The table of contents, and the pages whose commands measure and test Barnabas itself. */
+  private static final Set<String> WITHOUT_TASKS = Set.of("README.md", "benchmarks.md", "chaos.md");
 
   private static final Pattern SHELL_FENCE = Pattern.compile("```(sh|bash|shell|console)");
 
@@ -62,10 +62,12 @@ record ManualPage(String name, String prose, List<Block> blocks) {
 
   static List<ManualPage> all() throws IOException {
     List<ManualPage> pages = new ArrayList<>(List.of(read(ROOT.resolve("README.md"))));
-    try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       for (Path file : files.sorted().toList()) {
         String name = file.getFileName().toString();
-        if (name.endsWith(".md") && !FOR_DEVELOPERS.contains(name)) {
+        if (name.endsWith(".md")
+            && !WITHOUT_TASKS.contains(name)
+            && !file.startsWith(ROOT.resolve("docs/internals"))) {
           pages.add(read(file));
         }
       }

@@ -118,7 +118,7 @@ class ManualTest {
   void eachSettingIsInTheReferenceOrAClients() throws IOException {
     Set<String> known = new HashSet<>(ProducerConfig.configNames());
     known.addAll(ConsumerConfig.configNames());
-    found(CODE, Files.readString(Path.of("../../docs/settings.md"))).forEach(known::add);
+    found(CODE, Files.readString(Path.of("../../docs/reference/settings.md"))).forEach(known::add);
     Files.readAllLines(ManualScript.DIRECTORY.resolve("other-names.txt")).stream()
         .filter(line -> !line.startsWith("#"))
         .forEach(line -> known.addAll(words(line)));

@@ -222,8 +222,8 @@ public final class QuorumCheck {
       findings.note(risk + " Let only the nodes reach its port.");
     } else {
       findings.obstacle(
-          ("%s Give it TLS or SASL, as docs/security.md describes. If only the nodes can reach its"
-                  + " port, set %s with %s:PLAINTEXT and your other listeners.")
+          ("%s Give it TLS or SASL, as docs/operating/security.md describes. If only the nodes can"
+               + " reach its port, set %s with %s:PLAINTEXT and your other listeners.")
               .formatted(risk, PROTOCOLS, listeners.quorumName()));
     }
   }

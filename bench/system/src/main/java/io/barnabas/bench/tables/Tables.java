@@ -61,13 +61,13 @@ public final class Tables {
       switch (page) {
         case BENCHMARKS -> {
           String headline = fill("headline.md.in");
-          files.put("docs/benchmarks.md", fill("benchmarks.md.in") + NOTICE);
+          files.put("docs/reference/benchmarks.md", fill("benchmarks.md.in") + NOTICE);
           files.put("README.md", readmeWith(headline));
           if (problems.isEmpty()) {
             files.put("docs/images/benchmarks.svg", Chart.of(headline));
           }
         }
-        case CHAOS -> files.put("docs/chaos.md", fill("chaos.md.in") + NOTICE);
+        case CHAOS -> files.put("docs/reference/chaos.md", fill("chaos.md.in") + NOTICE);
       }
     }
     if (problems.isEmpty()) {

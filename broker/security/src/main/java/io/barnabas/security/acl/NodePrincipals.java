@@ -60,7 +60,7 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     LOG.warn(
         "super.users lacks this node's principal {}. So each principal that is allowed"
             + " cluster-action can act as any user at the listener {}. Add the principals of all"
-            + " nodes to super.users. See docs/security.md.",
+            + " nodes to super.users. See docs/operating/security.md.",
         String.join(" or ", own),
         listener);
     return new NodePrincipals(superUsers, Optional.of(listener));

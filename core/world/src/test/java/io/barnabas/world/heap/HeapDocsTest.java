@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page's table says what the code does; {@code -Ddocs.rewrite=true} writes it. */
 class HeapDocsTest {
-  private static final Path PAGE = Path.of("../../docs/heap.md");
+  private static final Path PAGE = Path.of("../../docs/reference/heap.md");
   private static final String BEGIN = "<!-- Generated from HeapShare. -->\n";
   private static final String END = "<!-- End of the generated part. -->\n";
 

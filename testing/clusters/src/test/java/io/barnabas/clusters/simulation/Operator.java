@@ -239,7 +239,7 @@ public final class Operator {
 
   /**
    * Whether a compacted partition would return to a node that still has its files from before. No
-   * tombstone has waited for these; docs/transactions.md tells operators to avoid that.
+   * tombstone has waited for these; docs/developing/transactions.md tells operators to avoid that.
    */
   private boolean revivesOldFiles(TopicPartition partition, List<Integer> replicas) {
     return run.isCompacted(partition.topic())

@@ -7,7 +7,7 @@ run <<replication: export BARNABAS_BOOTSTRAP>> <<replication: topics create paym
 shows '^ +0 +1 +1,2,3 +1,2,3 +0 +3$'
 run <<replication: kill -9 $NODE3...>>
 shows 'offsets 3 to 3'
-exits 3 <<troubleshooting: explain partition>>
+exits 3 <<symptoms: explain partition>>
 shows 'node 3 is not in the ISR'
 run <<replication: min.insync.replicas=3...>> './barnabas consume payments | tail -n 1'
 shows '^four$'
@@ -32,7 +32,7 @@ shows 'Elected new leader 2 \(was 1\)'
 run <<replication: node-1.properties>>
 prints 'Truncated payments-0 to offset 6: 2 records'
 await ./barnabas cluster status
-run <<troubleshooting: events --only>>
+run <<symptoms: events --only>>
 shows 'Broker 1 is (un)?fenced'
 
 run <<cluster: cluster status>> <<balancer: maintenance 2 on>> './barnabas cluster maintenance 2 off'

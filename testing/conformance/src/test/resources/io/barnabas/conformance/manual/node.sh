@@ -5,19 +5,19 @@ shows '^two$'
 run <<README: kafka-topics.sh>>
 briefly '^hello$' <<README: kafka-console-consumer.sh>>
 
-run <<commands: topics describe notes...>> <<commands: --group readers>> <<commands: groups list>>
-briefly '^readers: ' <<commands: --watch>>
-run <<commands: groups reset>>
+run <<topics: topics describe notes...>> <<topics: --group readers>> <<topics: groups list>>
+briefly '^readers: ' <<topics: --watch>>
+run <<topics: groups reset>>
 run <<console: /api/v1/topics -d>>
 shows '"topic":"orders".*"partitions":1,"replicas":1,"warnings":\[\]'
 ./barnabas produce orders --format json <<END
 {"timestamp":$((EPOCHSECONDS - 3600))000,"key":"order-1234","value":"{\"customer\":{\"id\":42},\"item\":\"tea\"}","headers":[{"name":"source","value":"web"}]}
 END
-for search in <<commands: --key order-1234...>> <<console: records/search>>; do
+for search in <<topics: --key order-1234...>> <<console: records/search>>; do
   run "$search"
   shows tea
 done
-run <<commands: --committed...>>
+run <<topics: --committed...>>
 shows '^Wrote 1 record'
 
 run <<queues: topics create jobs...>> <<queues: --share --max 1...>>
@@ -36,7 +36,7 @@ stop node
 mkdir config
 cp ../../../../../packaging/barnabas.properties config
 briefly '^ready ' <<install: ./barnabas start>> <<install: --config config/>> <<install: advertised.listeners>> \
-  <<heap: -Xmx4g>> <<monitoring: jmxremote>> <<troubleshooting: =debug>>
+  <<heap: -Xmx4g>> <<monitoring: jmxremote>> <<symptoms: =debug>>
 
 launch dev <<testing: dev --nodes 1>>
 prints '"bootstrapServers":"127.0.0.1:9092","console":"http://127.0.0.1:9095/"'
