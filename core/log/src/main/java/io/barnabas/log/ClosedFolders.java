@@ -14,8 +14,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Renames and removes the folders of logs that are not open, and makes the directory's journal and
- * checkpoints forget them. Thread-safe, except for two calls about one partition at a time.
+ * Renames and removes the folders of logs that are not open, and removes those logs from the data
+ * directory's journal and checkpoints. Thread-safe, but calls about the same partition must not
+ * overlap.
  */
 final class ClosedFolders {
   private static final String DELETED = "-delete";
@@ -30,12 +31,18 @@ final class ClosedFolders {
     files = directory.files();
   }
 
-  /** A new name under which a partition's folder is removed, at the latest by the next start. */
+  /**
+   * Returns a unique path ending in {@code -delete} for a partition's folder. A folder with such a
+   * name is removed, at the latest during the next startup.
+   */
   Path deletedName(TopicIdPartition id) {
     return files.folders().renamed(files.folders().of(id), "." + drawn() + DELETED);
   }
 
-  /** Whether a partition has files here. A checkpoint can stand in for its partition.metadata. */
+  /**
+   * Returns whether this data directory has the partition's folder. If {@code partition.metadata}
+   * is missing, a checkpoint entry with the topic ID identifies the folder instead.
+   */
   boolean has(TopicIdPartition id) throws IOException {
     Path folder = files.folders().of(id);
     return files.bounds().has(id)
@@ -43,7 +50,10 @@ final class ClosedFolders {
         : files.folders().isOf(folder, id);
   }
 
-  /** Gives a partition's folder another name; whether it was there. */
+  /**
+   * Renames a partition's folder, and removes the partition from the journal and the checkpoints.
+   * Returns false if the folder does not exist.
+   */
   boolean takeAway(TopicIdPartition id, Path name) throws IOException {
     Path folder = files.folders().of(id);
     if (!has(id)) {
@@ -57,13 +67,17 @@ final class ClosedFolders {
     rename(folder, name);
     JournalledLog gone = recovery.journalled(id, folder);
     directory.journal().fsynced(gone, gone.newestEntry());
-    // The next folder of this name may be another topic's, and lose the file that says so.
+    // Invalidates the journal entries. Another topic may get this folder name and then lose its
+    // partition.metadata, and a replay must not write these records there.
     directory.journal().forget(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);
     forget(id);
   }
 
-  /** Durably, or not at all if no file can be opened for that. */
+  /**
+   * Renames a folder durably. Undoes the rename if too many files are open to fsync the data
+   * directory.
+   */
   void rename(Path from, Path to) throws IOException {
     files.disk().rename(from, to);
     try {
@@ -75,8 +89,9 @@ final class ClosedFolders {
   }
 
   /**
-   * Forgets a log that has left. The housekeeper writes the files that name it, for all that are
-   * gone by then, and when there is space; or they are written before a log of that name is made.
+   * Removes a deleted or moved log from the checkpoints in memory. The housekeeper later rewrites
+   * the files once for all removed logs, when the disk has space. They are also rewritten before a
+   * new log with the same name is created.
    */
   void forget(TopicIdPartition id) {
     files.bounds().forget(id);
@@ -84,7 +99,10 @@ final class ClosedFolders {
     files.cleaned().forget(id.topicPartition());
   }
 
-  /** The housekeeper repeats this if it fails for lack of files. */
+  /**
+   * Deletes a renamed folder with its files, and reports the outcome as a background task. The
+   * housekeeper retries if too many files are open.
+   */
   void remove(Path deleted) throws IOException {
     try {
       files.folders().remove(deleted);
@@ -99,29 +117,35 @@ final class ClosedFolders {
     return directory.world().tasks().of(BackgroundTask.REPLICA_DELETIONS);
   }
 
-  /** As {@link LogDirectory#setAside}. */
+  /** Renames a closed partition's folder to a stray name, and keeps its files for the operator. */
   void setAside(StoredPartition stored) throws IOException {
     rename(stored.folder(), files.folders().aside(stored.folder(), drawn()));
     files.bounds().disown(stored.id());
   }
 
-  /** As {@link LogDirectory#setAsideAsObsolete}. */
+  /**
+   * Renames a closed partition's folder to the name of an obsolete stray, which the node deletes
+   * once the metadata allows that.
+   */
   void setAsideAsObsolete(StoredPartition stored) throws IOException {
     rename(stored.folder(), files.folders().asideAsObsolete(stored.folder(), drawn()));
     files.bounds().disown(stored.id());
   }
 
-  /** As {@link LogDirectory#deleteStray}. After the rename, a restart finishes the deletion. */
+  /**
+   * Renames a stray folder for deletion, and schedules the removal of its files. After a crash, the
+   * next startup finishes the deletion.
+   */
   void deleteStray(StoredPartition stray) throws IOException {
     Path gone = deletedName(stray.id());
-    // The operator may have deleted it.
+    // The operator may have deleted the folder already.
     if (files.disk().exists(stray.folder())) {
       rename(stray.folder(), gone);
       directory.later(0, () -> remove(gone));
     }
   }
 
-  /** Removes the folders that were deleted before the directory was opened. */
+  /** Removes the folders that were renamed for deletion before this startup. */
   void removeDeletedFolders() throws IOException {
     for (Path name : files.disk().list(directory.path())) {
       if (name.toString().endsWith(DELETED)) {

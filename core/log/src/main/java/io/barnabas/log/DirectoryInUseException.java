@@ -2,7 +2,10 @@ package io.barnabas.log;
 
 import java.io.IOException;
 
-/** Another process, or this one, uses the data directory. */
+/**
+ * Thrown when a data directory cannot be opened because a process, possibly this one, holds its
+ * lock file.
+ */
 public final class DirectoryInUseException extends IOException {
   DirectoryInUseException(String message) {
     super(message);

@@ -2,7 +2,10 @@ package io.barnabas.log;
 
 import java.io.IOException;
 
-/** A partition's folder has files of another partition, or of an unknown one. */
+/**
+ * Thrown when a partition's folder contains the files of another partition, or of an unknown
+ * partition.
+ */
 final class ForeignFilesException extends IOException {
   ForeignFilesException(String message) {
     super(message);

@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets aside the segments that a copy over another directory has left there, although compaction or
- * a truncation had removed them at its source.
+ * Sets aside stale segments in a data directory over which another copy was written without
+ * deleting, for example by {@code cp -a}. At the copy's source, compaction or a truncation had
+ * already removed those segments.
  *
- * <p>From the log start offset to the recovery point, each segment of a log ends where the next one
- * begins. A segment that begins inside one of those is therefore a leftover. If no such sequence
- * exists, nothing is proven, and recovery judges the folder as it is.
+ * <p>From the log start offset to the recovery point, each segment of a log ends where the next
+ * segment begins. A segment that begins inside a member of that chain is therefore a leftover. If
+ * no such chain exists, nothing is set aside, and recovery checks the folder as it is.
  */
 record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders damaged) {
   private static final Logger LOG = LoggerFactory.getLogger(LeftoverSegments.class);
@@ -36,13 +37,16 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
           + " other segments for their offsets.";
 
   /**
-   * The offsets of a segment's valid batches.
+   * The offset range of a segment's valid batches.
    *
-   * @param lastEpoch the leader epoch of the last one; -1 if there is none
+   * @param lastEpoch the leader epoch of the last valid batch, or -1 if there is none
    */
   private record Extent(long baseOffset, long endOffset, int lastEpoch) {}
 
-  /** Must come before any log of the directory is opened. */
+  /**
+   * Moves the leftover segments of every partition into set-aside folders. Must run before any log
+   * of the data directory is opened.
+   */
   void setAside() throws IOException {
     for (StoredPartition stored : files.folders().stored()) {
       List<Long> leftovers = find(stored.folder(), files.bounds().of(stored.id(), 0));
@@ -59,7 +63,10 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
     }
   }
 
-  /** The base offsets of a folder's leftovers. Recovery removes those below the first segment. */
+  /**
+   * Returns the base offsets of the leftover segments in a folder. Segments below the log's first
+   * segment are omitted, because recovery removes them.
+   */
   private List<Long> find(Path folder, CheckpointedOffsets known) throws IOException {
     NavigableSet<Long> bases = new TreeSet<>();
     for (Path name : disk.list(folder)) {
@@ -79,9 +86,10 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
   }
 
   /**
-   * The segments that may be the log's first, beginning with the most likely. Of two that have the
-   * log start offset, compaction has merged the higher into the lower one. The exception is a lower
-   * one that ends in an earlier leader epoch, which a truncation has replaced.
+   * Returns the base offsets of the segments that may be the log's first, the most likely first. If
+   * two segments contain the log start offset, compaction has merged the higher into the lower, so
+   * the lower is preferred. The exception is a lower segment that ends in an earlier leader epoch,
+   * which a truncation has replaced.
    */
   private List<Long> possibleFirsts(Path folder, NavigableSet<Long> bases, long startOffset)
       throws IOException {
@@ -99,7 +107,10 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
         .toList();
   }
 
-  /** The segments that follow each other from one on; empty if they end below an offset. */
+  /**
+   * Returns the base offsets of the chain of segments that begins at {@code first}, in which each
+   * segment begins where the previous ends. Empty if the chain breaks below {@code upToOffset}.
+   */
   private Optional<Set<Long>> sequence(Path folder, Set<Long> bases, long first, long upToOffset)
       throws IOException {
     Set<Long> sequence = new TreeSet<>();
@@ -111,7 +122,10 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
     return Optional.of(sequence);
   }
 
-  /** An index saves reading the whole segment. */
+  /**
+   * Reads the offset range of a segment. If the offset index is usable, only the batches from its
+   * last entry on are read.
+   */
   private Extent extent(Path folder, long baseOffset) throws IOException {
     Segment segment = new Segment(disk, folder, baseOffset, 0);
     try {

@@ -10,7 +10,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes logs cleanly, several at a time, because each may wait for the disk. */
+/**
+ * Closes logs cleanly at shutdown. It uses several threads, because each log may wait for an fsync.
+ */
 final class LogCloser {
   private static final Logger LOG = LoggerFactory.getLogger(LogCloser.class);
   private static final int MAX_THREADS = 8;
@@ -23,9 +25,10 @@ final class LogCloser {
   }
 
   /**
-   * Closes all logs, also after an error, which fails the directory.
+   * Closes all given logs in parallel. An I/O error fails the data directory, but the remaining
+   * logs are still closed.
    *
-   * @return whether all of their records are on disk
+   * @return whether all records of these logs are fsynced
    */
   static boolean closeAll(World world, Collection<PartitionLog> logs) {
     LogCloser closing = new LogCloser(logs);
@@ -38,10 +41,10 @@ final class LogCloser {
   }
 
   /**
-   * Closes a log.
+   * Fsyncs and closes one log.
    *
-   * @return whether all of its records are on disk. True for a log that was out of use before;
-   *     false if no file could be opened to fsync it
+   * @return false if records remain unsynced, as when too many files are open. True if all records
+   * are fsynced, or if the log was already unusable
    */
   static boolean close(PartitionLog log) {
     boolean isUsable = log.isUsable();

@@ -19,11 +19,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The data directories of a node, and the directory of each partition. Each directory has threads
- * and files of its own, and fails alone. A partition is in only one of them. Thread-safe.
+ * All data directories of a node, and the mapping from partitions to directories. Each directory
+ * has its own threads and files, and fails independently. A partition is in only one directory.
+ * Thread-safe.
  */
 public final class LogDirectories {
-  /** The id of a directory whose id is not known. */
+  /** The placeholder ID of a data directory whose real ID is not known. */
   private static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
   private final Map<Uuid, LogDirectory> byId;
@@ -31,46 +32,57 @@ public final class LogDirectories {
   private final ReentrantLock lock = new ReentrantLock();
 
   /**
-   * The partitions in each directory when they were first counted, plus the new ones since; under
-   * the lock.
+   * The number of partitions in each data directory: a count from the disk, plus the partitions
+   * placed there since. Guarded by {@link #lock}.
    */
   private final Map<LogDirectory, Integer> counts = new HashMap<>();
 
-  /** The directories of partitions that were moved or found. The cluster may not know these yet. */
+  /**
+   * The data directories of partitions that were moved, or were found in an unexpected directory.
+   * The cluster metadata may not show these locations yet.
+   */
   private final Map<TopicIdPartition, LogDirectory> moved = new ConcurrentHashMap<>();
 
   /**
-   * Open directories.
+   * Creates the set of a node's data directories from directories that are already open.
    *
-   * @param byId at least one, by the ids that the cluster uses; in their order
-   * @param missing the paths of those that could not be opened and may have partitions
+   * @param byId at least one directory, by the IDs in the cluster metadata, in the configured order
+   * @param missing the paths of the directories that could not be opened and may contain partitions
    */
   public LogDirectories(Map<Uuid, LogDirectory> byId, List<Path> missing) {
     this.byId = Collections.unmodifiableMap(new LinkedHashMap<>(byId));
     this.missing = List.copyOf(missing);
   }
 
-  /** The only directory of a node, whose id the cluster need not know. */
+  /**
+   * Creates the set for a node with a single data directory, whose ID the cluster need not know.
+   */
   public static LogDirectories of(LogDirectory only) {
     return new LogDirectories(Map.of(UNKNOWN, only), List.of());
   }
 
-  /** All directories that were open at the start, in their order. */
+  /**
+   * Returns the data directories that were opened at startup, in the configured order. Some may
+   * have failed since.
+   */
   public Collection<LogDirectory> all() {
     return byId.values();
   }
 
-  /** All directories that were open at the start, by id. */
+  /** Returns the data directories that were opened at startup, by their directory IDs. */
   public Map<Uuid, LogDirectory> byId() {
     return byId;
   }
 
-  /** The directories that could not be opened. */
+  /** Returns the paths of the data directories that could not be opened at startup. */
   public List<Path> missing() {
     return missing;
   }
 
-  /** The directory at a path, in any spelling of it. */
+  /**
+   * Returns the open data directory at a path. Paths are compared in their absolute, normalized
+   * form.
+   */
   public Optional<LogDirectory> at(Path path) {
     Path plain = path.toAbsolutePath().normalize();
     return all().stream()
@@ -90,7 +102,7 @@ public final class LogDirectories {
         .getKey();
   }
 
-  /** The ids of the directories that have failed since the start. */
+  /** Returns the IDs of the data directories that have failed since startup. */
   public Set<Uuid> failed() {
     return byId.entrySet().stream()
         .filter(each -> each.getValue().failure().isPresent())
@@ -98,7 +110,10 @@ public final class LogDirectories {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The ids of the directories that have no space for more records. Never waits. */
+  /**
+   * Returns the IDs of the data directories whose disks have no space for more records. Never
+   * blocks.
+   */
   public Set<Uuid> full() {
     return byId.entrySet().stream()
         .filter(each -> each.getValue().room().isFull())
@@ -114,19 +129,23 @@ public final class LogDirectories {
     return missing.isEmpty() && failed().isEmpty();
   }
 
-  /** Whether a directory that the cluster knows is not here, not even under an unknown id. */
+  /**
+   * Returns whether a directory ID from the cluster metadata matches none of this node's open data
+   * directories. False for reserved IDs, and if a directory's ID is unknown.
+   */
   public boolean isGone(Uuid known) {
     return !Uuid.RESERVED.contains(known) && !byId.containsKey(known) && !byId.containsKey(UNKNOWN);
   }
 
   /**
-   * The directory that has a partition's log, or in which it is to be made.
+   * Searches the data directories for a partition's log. Returns the directory that has the log, or
+   * else the directory in which to create it.
    *
-   * @param known the directory that the cluster has for it; if that is none of these, the log can
-   *     be in any
+   * @param known the directory ID in the cluster metadata. If no open directory has that ID, the
+   * log may be in any
    * @param mayBeNew whether the log may not exist yet
    * @throws OfflineDirectoryException if the log may be in a directory that cannot be used
-   * @throws MissingDirectoryException if its directory is gone, and no other has the log
+   * @throws MissingDirectoryException if the log's directory is gone, and no other has the log
    */
   public LogDirectory home(TopicIdPartition id, Uuid known, boolean mayBeNew) {
     boolean isOnly = isOnly(known, mayBeNew);
@@ -146,14 +165,15 @@ public final class LogDirectories {
   }
 
   /**
-   * The directory for a new log. Unlike {@link #home} it searches no disk, so a hung one delays
-   * nothing.
+   * Chooses the data directory for a new log. Unlike {@link #home} it searches no disk, so a hung
+   * disk does not delay it.
    *
-   * @param known the directory in the cluster metadata
+   * @param known the directory ID in the cluster metadata
    * @param mayBeNew whether the log may begin empty
-   * @param mayBeElsewhere whether its files may be in a directory that cannot be used
-   * @throws OfflineDirectoryException as {@link #home}
-   * @throws MissingDirectoryException as {@link #home}
+   * @param mayBeElsewhere whether the log's files may be in a directory that cannot be used
+   * @throws OfflineDirectoryException if the log may be in a directory that cannot be used
+   * @throws MissingDirectoryException if the log's directory is gone, and the log must not begin
+   * empty
    */
   public LogDirectory place(Uuid known, boolean mayBeNew, boolean mayBeElsewhere) {
     Optional<LogDirectory> wanted =
@@ -175,7 +195,10 @@ public final class LogDirectories {
     return wanted.orElseGet(this::emptiest);
   }
 
-  /** Whether a log can only be in the one directory that this node has. */
+  /**
+   * Returns whether the node has a single data directory, and the log cannot have been in any
+   * other.
+   */
   private boolean isOnly(Uuid known, boolean mayBeNew) {
     return byId.size() == 1 && missing.isEmpty() && (mayBeNew || !isGone(known));
   }
@@ -188,10 +211,10 @@ public final class LogDirectories {
   }
 
   /**
-   * The directory that has files of a partition. Of several, the one that the cluster has for it,
-   * or else the first whose files are not older than the others.
+   * Returns the usable data directory that contains a partition's files. If several do, prefers the
+   * directory in the cluster metadata, and then the first that cannot hold an older copy.
    *
-   * @param mayBeOlder whether a directory may have older files
+   * @param mayBeOlder tests whether the directory with an ID may hold an older copy of the files
    */
   public Optional<LogDirectory> holder(
       TopicIdPartition id, Uuid known, Predicate<Uuid> mayBeOlder) {
@@ -211,7 +234,8 @@ public final class LogDirectories {
   }
 
   /**
-   * Gives the directory in which a start has found a log what the others know of that log.
+   * Transfers a log's checkpoint entries from the other data directories to the directory in which
+   * startup found the log. This matters if an operator has moved the folder by hand.
    *
    * @throws IOException if another directory cannot be read
    */
@@ -223,11 +247,18 @@ public final class LogDirectories {
     }
   }
 
-  /** The offset up to which a log is known to have had records, in any directory. */
+  /**
+   * Returns the highest end offset that any data directory has recorded for a log, or 0 if none
+   * has.
+   */
   public long knownEndOffset(TopicIdPartition id) {
     return all().stream().mapToLong(each -> each.knownEndOffset(id)).reduce(0, Math::max);
   }
 
+  /**
+   * Records the data directory that now has a partition, which the cluster metadata may not show
+   * yet.
+   */
   public void moved(TopicIdPartition id, LogDirectory directory) {
     moved.put(id, directory);
   }
@@ -236,12 +267,15 @@ public final class LogDirectories {
     return Map.copyOf(moved);
   }
 
-  /** Forgets where a partition was, because it has left this node. */
+  /** Forgets the recorded data directory of a partition that is no longer on this node. */
   public void left(TopicIdPartition id) {
     moved.remove(id);
   }
 
-  /** Counts the partitions in each directory, so that {@link #place} need not wait for that. */
+  /**
+   * Counts the partitions in each data directory in advance, so that {@link #place} need not read
+   * the disks.
+   */
   public void count() {
     lock.lock();
     try {
@@ -252,8 +286,8 @@ public final class LogDirectories {
   }
 
   /**
-   * The usable directory with the fewest partitions. The controller normally chooses one for a new
-   * partition.
+   * Returns the usable data directory with the fewest partitions, and counts one more partition for
+   * it. This is a fallback: the controller normally chooses a new partition's directory.
    */
   private LogDirectory emptiest() {
     lock.lock();

@@ -55,14 +55,24 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One data directory, on one disk, with its flusher, housekeeper and cleaner. Thread-safe. */
+/**
+ * One data directory of a node. It opens, recovers and deletes the logs on its disk, and runs their
+ * journal, flushers, housekeeper and cleaner. After an I/O error it stays failed until a restart.
+ * Thread-safe.
+ */
 public final class LogDirectory implements DataDirectory, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
-  /** A file that was not used for so long, or up to twice that, is closed. */
+  /**
+   * The interval of the check that closes idle segment files. A file is closed after one to two
+   * intervals without use.
+   */
   private static final long IDLE_FILE_MS = 5_000;
 
-  /** How long after a start disk space is reserved. The start itself has more urgent writes. */
+  /**
+   * The delay after startup before the file that reserves disk space is written. Startup has more
+   * urgent writes.
+   */
   private static final long RESERVE_DELAY_MS = 3_000;
 
   private final WatchedDisk disk;
@@ -83,7 +93,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   private volatile boolean keepsKafkaFiles;
 
-  /** When the last retention check began, or the directory was opened. */
+  /**
+   * The monotonic time at which the last retention check began, or at which the directory was
+   * opened.
+   */
   private volatile long retentionCheckedNanos;
 
   private LogDirectory(
@@ -95,8 +108,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
     disk = new WatchedDisk(world.disk(), world.clock());
     reserve = new ReservedSpace(disk.unwatched(), path);
     reserve.open();
-    // A killed process may have renamed or removed a folder and not fsynced that. A later power
-    // loss would bring it back, and with it a partition that has moved since.
+    // A killed process may have renamed or removed a folder without an fsync. A later power failure
+    // would bring the folder back, and with it a partition that has moved since.
     disk.fsyncDirectory(path);
     stamp = new DirectoryStamp(world, disk, path);
     JournalReplay.Outcome replay = replay(world, mark, stamp.isMixed());
@@ -147,9 +160,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Takes a directory, making it if it is not there, and starts its threads.
+   * Opens and locks a data directory, replays its journal, and starts its threads. Creates the
+   * directory if it does not exist.
    *
-   * @throws DirectoryInUseException if another holds it
+   * @throws DirectoryInUseException if a process already holds the directory's lock
    */
   public static LogDirectory open(World world, Path directory, LogDirectoryOptions options)
       throws IOException {
@@ -157,9 +171,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * The same for a directory that releases without a journal may open, too.
+   * Opens and locks a data directory that older releases without a journal may also open. Creates
+   * the directory if necessary, replays its journal, and starts its threads.
    *
-   * @param mark keeps them from that while it has a journal
+   * @param mark prevents those releases from opening the directory while it has a journal
    */
   public static LogDirectory open(
       World world, Path directory, LogDirectoryOptions options, JournalMarker mark)
@@ -184,14 +199,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
     housekeeper.every(
         options.watermarkIntervalMs(), CHECKPOINTS, "high watermarks", opened::writeWatermarks);
     housekeeper.every(IDLE_FILE_MS, RETENTION, "idle files", opened::freeResources);
-    // This comes first, because the node reports no unaccepted loss until it has run.
+    // This task runs first, because the node reports no unaccepted loss until it has run.
     housekeeper.later(0, opened::tidy);
     housekeeper.later(0, opened.logs.folders()::removeDeletedFolders);
     housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
 
-  /** Takes what can change while it is open: how producers are forgotten and logs compacted. */
+  /**
+   * Applies the options that can change while the directory is open: producer expiration and the
+   * cleaner's settings.
+   */
   public void change(LogDirectoryOptions changed) {
     services.change(changed);
     cleaner.ifPresent(each -> each.change(changed.cleaner()));
@@ -202,58 +220,71 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return path;
   }
 
-  /** Whether the directory was marked as restored from a backup when it was opened. */
+  /** Returns whether the directory was marked as restored from a backup when it was opened. */
   public boolean isRestoredCopy() {
     return epochs.isRestoredCopy();
   }
 
-  /** Whether the last process that used the directory closed it cleanly. */
+  /** Returns whether the last process that used the directory shut down cleanly. */
   public boolean wasCleanlyClosed() {
     return epochs.isLeft();
   }
 
   /**
-   * The epoch of the broker that closed the directory cleanly; -1 if none did, or if that broker
-   * was not registered.
+   * Returns the broker epoch that was recorded at the last clean shutdown. It is -1 after a crash,
+   * or if the broker was not registered.
    */
   public long leftWithEpoch() {
     return epochs.left();
   }
 
-  /** The epoch of the broker that used it last; -1 if none did. */
+  /**
+   * Returns the broker epoch under which this directory was last used, or -1 if no broker has
+   * registered with it.
+   */
   public long usedWithEpoch() {
     return epochs.used();
   }
 
   /**
-   * The broker's starts whose registrations were begun since then, and not heard of: the directory
-   * is theirs, too.
+   * Returns the incarnation IDs of the registrations that the broker began after its last recorded
+   * broker epoch, and whose outcome it never learned. The directory is also current for those
+   * registrations.
    */
   public Set<Uuid> begunRegistrations() {
     return epochs.begun();
   }
 
-  /** As {@link #useWithEpoch}: a registration of this start of the broker begins. */
+  /**
+   * Durably records that this incarnation of the broker is about to register. Fails like {@link
+   * #useWithEpoch} on a full or failed disk.
+   */
   public void beginRegistration(Uuid incarnation) throws IOException {
     note(() -> epochs.begin(incarnation));
   }
 
   /**
-   * From now on a broker uses it with this epoch; a power loss does not undo that.
+   * Durably records the broker epoch under which the directory is used from now on.
    *
-   * @throws IOException if the disk is full: nothing changed
+   * @throws IOException if the disk is full, in which case nothing has changed
    * @throws KafkaStorageException if the directory has failed
    */
   public void useWithEpoch(long epoch) throws IOException {
     note(() -> epochs.use(epoch));
   }
 
-  /** What a standalone node had noted before this start. */
+  /**
+   * Returns the metadata version that a standalone node had recorded in this directory before this
+   * startup, if any.
+   */
   public Optional<SeenMetadata> seenMetadata() {
     return seen;
   }
 
-  /** As {@link SeenMetadata#write}; fails as {@link #useWithEpoch}. */
+  /**
+   * Durably records in this directory how far a standalone node's metadata has advanced. Fails like
+   * {@link #useWithEpoch} on a full or failed disk.
+   */
   public void seeMetadata(SeenMetadata metadata) throws IOException {
     note(() -> metadata.write(disk, path));
   }
@@ -269,22 +300,25 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * The topics of which a crash may have lost, or may lose, what was acknowledged here: their
-   * flush.messages is, or was, not 1. Empty if it can be any topic.
+   * Returns the IDs of the topics that may lose acknowledged records here in a crash, because their
+   * {@code flush.messages} is or was not 1. An empty Optional means that any topic may be affected.
    */
   public Optional<Set<Uuid>> deferredFsyncTopics() {
     return files.unflushed().known();
   }
 
   /**
-   * For how many nanoseconds the disk has not responded to the oldest call that is under way; 0 if
-   * none is. Any thread, never waits.
+   * Returns how many nanoseconds the oldest pending disk call has been running, or 0 if none is
+   * pending. Never blocks.
    */
   public long busyNanos() {
     return disk.busyNanos();
   }
 
-  /** As {@link WatchedDisk#slowestNanos}. */
+  /**
+   * Returns the duration in nanoseconds of the slowest disk call that is running or has ended
+   * recently.
+   */
   public long slowestNanos() {
     return disk.slowestNanos();
   }
@@ -294,12 +328,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return failure.get();
   }
 
-  /** Calls back once when the directory has failed; at once if it has already. Must not block. */
+  /**
+   * Registers a listener that is called once when the directory fails, or at once if it has already
+   * failed. The listener must not block.
+   */
   public void onFailure(Consumer<IOException> listener) {
     failure.onFailure(listener);
   }
 
-  /** Has one listener hear of corruption that is found from now on. */
+  /**
+   * Sets the single listener that is notified when an open log of this directory is found corrupt.
+   */
   public void onCorruption(CorruptionListener listener) {
     services.onCorruption(listener);
   }
@@ -313,9 +352,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Whether a partition has files here.
+   * Returns whether this directory contains the partition's folder.
    *
-   * @throws KafkaStorageException if the directory has failed, of which this may be the first sign
+   * @throws KafkaStorageException if the directory cannot be read, which also marks it as failed
    */
   boolean has(TopicIdPartition id) {
     try {
@@ -326,33 +365,44 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Opens a copy that is to take a partition's place, making it if it is not there.
+   * Opens or creates the future log of a partition: the copy that will replace the log in another
+   * data directory when a move completes.
    *
-   * @throws KafkaStorageException as {@link #openOrCreate}
+   * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   PartitionLog openFuture(TopicIdPartition id, LogConfig config) throws IOException {
     return logs.openFuture(id, config);
   }
 
-  /** Fsyncs an open copy and closes it; from then on it is the partition, whatever happens. */
+  /**
+   * Fsyncs and closes a partition's future log, and durably gives its folder the partition's name.
+   * From then on it is the partition's log, even after a crash.
+   */
   void promote(TopicIdPartition id) throws IOException {
     logs.promote(id);
   }
 
-  /** Removes a copy, if there is one. */
+  /**
+   * Deletes a partition's future log, the unfinished copy of a move between data directories, if
+   * there is one.
+   */
   public void dropFuture(TopicIdPartition id) throws IOException {
     logs.dropFuture(id);
   }
 
-  /** Removes the copies and the empty folders that name no topic: they were hardly begun. */
+  /**
+   * Removes the future logs and empty partition folders whose creation was interrupted before they
+   * got a {@code partition.metadata} file.
+   */
   public void dropUnfinished() throws IOException {
     logs.dropUnfinished();
   }
 
   /**
-   * The partitions of which there is a copy that has not taken their place.
+   * Lists the partitions that have a future log here: a copy from an unfinished move between data
+   * directories.
    *
-   * @throws KafkaStorageException as {@link #search}
+   * @throws KafkaStorageException if the directory cannot be read, or too many files are open
    */
   public List<StoredPartition> futures() {
     try {
@@ -363,9 +413,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * As {@link #stored}, for a start, which must not overlook any of them.
+   * Lists the partitions on disk during startup, which must not overlook any. Unlike {@link
+   * #stored}, a read error fails the directory.
    *
-   * @throws KafkaStorageException if it cannot be read, which fails it, or too many files are open
+   * @throws KafkaStorageException if the directory cannot be read, or too many files are open
    */
   public List<StoredPartition> search() {
     try {
@@ -375,7 +426,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
-  /** How many partitions are on disk now, whether they are open or not. */
+  /** Counts the partition folders on disk, whether their logs are open or not. */
   int countPartitions() {
     try {
       return files.folders().named().size();
@@ -384,7 +435,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
-  /** Whether nothing is left that a start found and did not write anew. */
+  /**
+   * Returns whether every partition on disk has an open log, so that recovery has processed all of
+   * them.
+   */
   private boolean areAllOpen() throws IOException {
     Set<TopicIdPartition> open =
         logs.all().stream().map(PartitionLog::id).collect(Collectors.toSet());
@@ -409,22 +463,27 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
-  /** The partitions that are on disk now; one that does not say which it is is left out. */
+  /**
+   * Lists the partitions on disk. A folder without a valid {@code partition.metadata} is omitted.
+   */
   public List<StoredPartition> stored() throws IOException {
     return files.folders().stored();
   }
 
-  /** Opens or creates a log with {@link Opening#STANDALONE}. */
+  /**
+   * Opens or creates a log for which there is no cluster metadata, as with {@link
+   * Opening#STANDALONE}.
+   */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config) throws IOException {
     return openOrCreate(id, config, Opening.STANDALONE);
   }
 
   /**
-   * Opens a partition's log, recovering or making it; the same object while it is open.
+   * Opens a partition's log, and recovers or creates it if necessary. Returns the same object while
+   * the log is open.
    *
-   * @throws CorruptLogException if it is corrupt, or is gone while the cluster relies on it
-   * @throws KafkaStorageException if the disk has no space for it now, or the directory has failed,
-   *     of which this may be the first sign
+   * @throws CorruptLogException if the log is corrupt, or is gone while the cluster relies on it
+   * @throws KafkaStorageException if the disk is full, or the directory has failed or fails now
    */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening opening)
       throws IOException {
@@ -433,12 +492,13 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Opens a log again without creating it or changing its tail. What was open of it is closed.
+   * Closes a log if it is open, and loads it again. It neither creates the log nor truncates its
+   * tail.
    *
-   * @param leaderEpoch of the partition
-   * @param readAll whether every batch is checked, as for a log that was found corrupt
-   * @throws CorruptLogException if it is not intact
-   * @throws KafkaStorageException as {@link #openOrCreate}
+   * @param leaderEpoch the partition's current leader epoch
+   * @param readAll whether to verify every batch, as for a log that was found corrupt
+   * @throws CorruptLogException if the log is not intact
+   * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   public PartitionLog reopen(
       TopicIdPartition id, LogConfig config, int leaderEpoch, boolean readAll) throws IOException {
@@ -446,21 +506,22 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Checks that a log's folder is still there.
+   * Checks that a log's folder still exists.
    *
-   * @throws CorruptLogException if it is gone
+   * @throws CorruptLogException if the folder is gone
    */
   public void checkFolder(TopicIdPartition id) throws IOException {
     logs.checkFolder(id);
   }
 
   /**
-   * Closes a damaged log for a repair, whose slow steps need no lock of this directory.
+   * Closes a damaged log and begins its repair. The slow steps of the returned repair need no lock
+   * of this directory.
    *
-   * @param leaderEpoch of the partition
+   * @param leaderEpoch the partition's current leader epoch
    * @param suspect the offsets in which damage was found
-   * @param leastEndOffset as {@link LogDirectories#knownEndOffset}
-   * @throws KafkaStorageException as {@link #openOrCreate}
+   * @param leastEndOffset the offset up to which the log is known to have had records
+   * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   public LogRepair beginRepair(
       TopicIdPartition id,
@@ -473,11 +534,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Rewrites a log after its survey, and opens it. Offsets that are still missing are skipped.
+   * Rewrites a damaged log with the batches that its repair has copied, and opens the log. Offsets
+   * that are still missing are skipped.
    *
-   * @param isLossAccepted whether an operator has accepted that. Otherwise the status reports it
-   * @throws CorruptLogException if the log has further damage that the survey did not cover
-   * @throws KafkaStorageException as {@link #openOrCreate}
+   * @param isLossAccepted whether an operator has accepted the loss of those offsets. Otherwise the
+   * cluster's status reports the loss
+   * @throws CorruptLogException if the log has further damage that the repair's survey did not
+   * cover
+   * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   public PartitionLog finishRepair(
       TopicIdPartition id, LogConfig config, LogRepair repair, boolean isLossAccepted)
@@ -486,18 +550,23 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * The readable batches of a log, whether it is open or not; empty if it has no folder here.
+   * Returns a source of a log's readable batches, from which another replica can repair itself. The
+   * log need not be open. Empty if the log has no folder here.
    *
-   * @param leaderEpoch of the partition
+   * @param leaderEpoch the partition's current leader epoch
    * @param isInSync whether the replica is in the ISR or the ELR. Otherwise it may be copying its
-   *     log again, and also offers the files that it has set aside for that
+   * log again, and the source also offers the files that it has set aside
    */
   public Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {
     return logs.batchesOf(id, leaderEpoch, isInSync);
   }
 
-  /** Notes that the metadata had a log here before this start, and no folder of it was found. */
+  /**
+   * Records that the metadata assigned a log to this directory before this startup, although its
+   * folder was not found. An old checkpoint entry without a topic ID then counts as evidence of
+   * that log.
+   */
   public void expect(TopicIdPartition id) {
     files.bounds().claim(id);
   }
@@ -506,7 +575,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return logs.knownEndOffset(id);
   }
 
-  /** Takes another directory's checkpoints of a log whose folder was moved from there by hand. */
+  /**
+   * Transfers a log's checkpoint entries from another data directory, out of which an operator has
+   * moved the log's folder by hand.
+   */
   void takeCheckpoints(TopicIdPartition id, LogDirectory from) throws IOException {
     if (!from.files.bounds().has(id)
         || from.has(id)
@@ -522,7 +594,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
     from.logs.folders().forget(id);
   }
 
-  /** Removes what was set aside of a topic that is deleted. A replica that moves away leaves it. */
+  /**
+   * Schedules the removal of a deleted topic's set-aside folders. They are kept if a replica merely
+   * moves to another node.
+   */
   public void deleteDamaged(String topic) {
     services.later(0, () -> services.damaged().removeAllOf(topic));
   }
@@ -532,12 +607,18 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return services.damaged().unreadableFrom(id, offset);
   }
 
-  /** The folders with files that were set aside, the newest first. Never waits. */
+  /**
+   * Returns the folders with files that recovery or a truncation has set aside, the newest first.
+   * Never blocks.
+   */
   public List<DamagedFolders.Damaged> damaged() {
     return services.damaged().all();
   }
 
-  /** Marks the loss in one of the {@link #damaged} folders as accepted, durably. Never waits. */
+  /**
+   * Durably marks the loss that a set-aside folder reports as accepted by an operator. The
+   * housekeeper does the work and completes the future.
+   */
   public CompletableFuture<Void> acceptLoss(Path folder) {
     CompletableFuture<Void> accepted = new CompletableFuture<>();
     services.later(
@@ -554,28 +635,38 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return accepted;
   }
 
-  /** Takes a partition away at once; its files go after the topic's file.delete.delay.ms. */
+  /**
+   * Closes a partition's log and renames its folder at once. The files are deleted after the
+   * topic's {@code file.delete.delay.ms}.
+   */
   public void delete(TopicIdPartition id) throws IOException {
     logs.delete(id);
   }
 
   /**
-   * Takes a partition's corrupt files out of the way, and keeps them among the {@link #damaged}.
+   * Closes a corrupt log, and renames its folder to a set-aside folder, which {@link #damaged} then
+   * lists.
    *
    * @param reason sentences for the operator
-   * @return where they are now; empty if there were none
+   * @return the folder's new path, or empty if the log had no folder
    */
   public Optional<Path> setCorruptAside(TopicIdPartition id, String reason) throws IOException {
     return logs.setCorruptAside(id, reason);
   }
 
-  /** Takes a partition that is not open out of the way; its files stay, for people to decide. */
+  /**
+   * Renames the folder of a partition that is not open to a stray name. Its files stay until an
+   * operator decides about them.
+   */
   public void setAside(StoredPartition stored) throws IOException {
     logs.folders().setAside(stored);
     strays.added();
   }
 
-  /** As {@link #setAside}, but the folder is then among {@link StrayFolders#obsolete}. */
+  /**
+   * Renames the folder of a partition that is not open to an obsolete stray, which the node deletes
+   * later. See {@link StrayFolders#obsolete}.
+   */
   public void setAsideAsObsolete(StoredPartition stored) throws IOException {
     logs.folders().setAsideAsObsolete(stored);
     strays.added();
@@ -589,12 +680,18 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return new StrayFolders(disk, path);
   }
 
-  /** The folders of partitions that the cluster does not have on this node. Never waits. */
+  /**
+   * Returns the last count of stray folders, whose partitions the metadata does not assign to this
+   * node. Never blocks.
+   */
   public StrayCount.Strays strays() {
     return strays.last();
   }
 
-  /** Whether it has {@link KafkaFiles}, as of a few seconds ago. Never waits. */
+  /**
+   * Returns whether the directory still contains Apache Kafka's files from before a takeover. The
+   * result may be a few seconds old. Never blocks.
+   */
   public boolean keepsKafkaFiles() {
     return keepsKafkaFiles;
   }
@@ -610,7 +707,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     onEach(
         logs.all(),
         log -> {
-          // What was put off when the disk was full.
+          // Writes the indexes and snapshots that were postponed while the disk was full.
           log.seal().ifPresent(postponed::add);
           log.makeRecoverable();
         });
@@ -635,8 +732,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Closes idle files. Tiered logs, and deleted records on a full disk, do not wait for the
-   * retention check.
+   * Closes idle files and tidies set-aside folders. It also applies retention ahead of the regular
+   * check to tiered logs and, on a full disk, to logs with deleted records.
    */
   private void freeResources() throws IOException {
     services.openFiles().closeIdle();
@@ -662,12 +759,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
     onEach(tiered, log -> log.parts().retention().rollIfIdle(retentionCheckIntervalMs));
   }
 
-  /** Whether the cleaner has given up on one of its logs. Never waits. */
+  /**
+   * Returns whether the cleaner has stopped compacting this log because of an error. Never blocks.
+   */
   public boolean isUncleanable(PartitionLog log) {
     return log.config().compacted() && cleaner.filter(it -> it.isAside(log.parts())).isPresent();
   }
 
-  /** What keeps the oldest records of one of its logs. Never waits. */
+  /**
+   * Returns a report that explains why retention and compaction have not removed the log's oldest
+   * records. Never blocks.
+   */
   public PartitionRetention retentionOf(PartitionLog log) {
     long sinceCheckMs =
         TimeUnit.NANOSECONDS.toMillis(services.world().clock().nanoTime() - retentionCheckedNanos);
@@ -685,9 +787,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Runs work on logs. A log that is corrupt or has no space does not stop the work on the others.
+   * Runs a task on each log. A log that is corrupt or lacks disk space does not stop the task on
+   * the other logs.
    *
-   * @throws NotWrittenException at the end, if a log had no space
+   * @throws NotWrittenException after all logs were processed, if one of them lacked disk space
    */
   private static void onEach(Iterable<PartitionLog> logs, Work work) throws NotWrittenException {
     Optional<NotWrittenException> full = Optional.empty();
@@ -704,7 +807,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Removes the records that the topics' settings no longer keep, with one checkpoint for all logs.
+   * Removes the records that the topics' retention settings no longer keep. One checkpoint records
+   * the new start offsets of all logs.
    */
   private void applyRetention(Iterable<PartitionLog> logs, boolean rollsForUpload)
       throws IOException {
@@ -718,9 +822,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
             }
           });
     } finally {
-      // Also after an error: a full disk needs the space.
+      // This also runs after an error, because a full disk needs the space.
       if (!raised.isEmpty()) {
-        // The files of a segment may go only once its log's higher start is on disk.
+        // A segment's files may be removed only after the higher log start offset is durable.
         services.checkpoint();
         onEach(raised, PartitionLog::removeBelowStart);
       }
@@ -728,8 +832,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Fsyncs and closes all logs and marks the directory as closed in good order, by the broker that
-   * used it last.
+   * Fsyncs and closes all logs, writes the clean shutdown marker if that succeeded, and releases
+   * the directory's lock.
    */
   @Override
   public void close() throws IOException {
@@ -743,8 +847,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Forgets what a crash or a failure may have done to logs once all of them are on disk. A start
-   * that ends early has not even opened them.
+   * At a clean shutdown, clears the failure marker and drops outdated entries from the list of
+   * topics with deferred fsync. This requires that all logs were opened and fsynced, which is not
+   * so after an aborted startup.
    */
   private void forgetFailures() throws IOException {
     Set<Uuid> unflushed = logs.deferredFsyncTopics();
@@ -766,7 +871,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
       services.checkpoint();
       files.watermarks().write(logs.checkpointed());
       forgetFailures();
-      // In this order, a journal beside the marker of a clean stop always comes from a copy.
+      // The journal is removed first, so a journal beside a clean shutdown marker always comes from
+      // a copy of the directory.
       if (journal.remove()) {
         epochs.leave();
       }

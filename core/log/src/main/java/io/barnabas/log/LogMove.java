@@ -18,35 +18,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a log to another data directory. A copy there follows the log until it replaces it. Until
- * then no reader uses the copy, and a start continues the move. The last steps:
+ * Moves a log to another data directory of the same node. A copy in the target directory, Kafka's
+ * future log, catches up with the log and then replaces it. No reader uses the copy before that,
+ * and the move continues after a restart. The final steps are:
  *
  * <ol>
- *   <li>The log takes no more appends, and the copy gets the rest and is fsynced.
- *   <li>The copy's folder gets the partition's name. If the power fails now, both directories have
- *       the partition with the same records, and recovery takes one of them.
- *   <li>The log's folder is deleted.
+ * <li>The log refuses appends. The copy receives the remaining batches and is fsynced.
+ * <li>The copy's folder gets the partition's name. After a power failure at this point, both
+ * directories have the same records, and recovery picks one.
+ * <li>The log's old folder is deleted.
  * </ol>
  *
- * For one thread at a time.
+ * <p>Only one thread at a time may use a move.
  */
 public final class LogMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogMove.class);
 
-  /** The bytes that are copied at a time in the last steps. */
+  /** The number of bytes that are copied at a time while the move finishes. */
   private static final int STEP_BYTES = 1 << 20;
 
-  /** The copy has no leader, so it takes every write. */
+  /**
+   * A leader epoch that passes every fencing check. The copy has no leader, so it accepts every
+   * write.
+   */
   private static final int ANY_EPOCH = Integer.MAX_VALUE;
 
   private final LogDirectory target;
   private final PartitionLog copy;
   private volatile long highWatermark;
 
-  /** The open log from which the last bytes were copied. */
+  /** The open source log from which the last batches were copied, or null before the first copy. */
   private @Nullable PartitionLog followed;
 
-  /** The number of that log's truncations at that time. */
+  /** The source log's truncation count when the last batches were copied. */
   private long truncations;
 
   private LogMove(LogDirectory target, PartitionLog copy) {
@@ -56,10 +60,10 @@ public final class LogMove {
   }
 
   /**
-   * Begins to move a log, or continues a move.
+   * Begins to move a log to the target data directory, or resumes an interrupted move.
    *
-   * @throws IOException if another folder is in the way
-   * @throws KafkaStorageException if the directory has failed, or its disk is full
+   * @throws IOException if the target already has a folder with the partition's name
+   * @throws KafkaStorageException if the target has failed, or its disk is full
    */
   public static LogMove begin(PartitionLog log, LogDirectory target) throws IOException {
     PartitionLog copy = target.openFuture(log.id(), log.config());
@@ -83,20 +87,24 @@ public final class LogMove {
     return copy.view().logEndOffset();
   }
 
-  /** Whether the move can go on: the copy is intact, and its directory works. */
+  /**
+   * Returns whether the move can continue: the copy is intact, and the target directory has not
+   * failed.
+   */
   public boolean isPossible() {
     return copy.isUsable();
   }
 
   /**
-   * Copies some of the missing batches.
+   * Copies the next missing batches from the source log to the copy.
    *
-   * @param log as it is open now; it may have been truncated or opened again since the last call
-   * @return the number of bytes; 0 if the copy has all batches
-   * @throws CorruptLogException if the log is corrupt
+   * @param log the source log as it is open now. It may have been truncated or reopened since the
+   * last call
+   * @return the number of bytes copied, or 0 if the copy has all batches
+   * @throws CorruptLogException if the source log is corrupt
    */
   public int copy(PartitionLog log, int mostBytes) throws IOException {
-    // Before the ends are compared, so that the next call notices a truncation from now on.
+    // Read before the end offsets are compared, so that the next call notices any later truncation.
     long truncationsNow = log.truncations();
     follow(log);
     log.highWatermark().ifPresent(known -> highWatermark = known);
@@ -110,7 +118,7 @@ public final class LogMove {
     }
     ByteBuffer batches = read(log, next, from.logEndOffset(), mostBytes);
     if (batches.getLong(0) < next) {
-      // The log starts within a batch.
+      // The source log's start offset is inside a batch.
       restartAt(batches.getLong(0), log);
     }
     try {
@@ -123,10 +131,10 @@ public final class LogMove {
   }
 
   /**
-   * Stops compaction of the log while it is copied. Compaction before that may have removed a
-   * tombstone of a key that the copy has. After a truncation the log may lack records that its
-   * leader has compacted, and its epochs no longer tell which records the copy must lose. So the
-   * copy of a compacted log begins again.
+   * Suspends compaction of the source log, and empties the copy of a compacted log if the source
+   * was truncated or reopened. An earlier compaction may have removed the tombstone of a key that
+   * the copy has. After a truncation, the source may also lack records that its leader has
+   * compacted, and its leader epochs no longer tell which records the copy must drop.
    */
   private void follow(PartitionLog log) throws IOException {
     if (isFollowing(log)) {
@@ -140,14 +148,17 @@ public final class LogMove {
   }
 
   /**
-   * Whether the copy can continue: the log was neither truncated nor opened again since the last
-   * {@link #copy}. Otherwise {@link #finish} may have to copy all of it.
+   * Returns whether the source log was neither truncated nor reopened since the last {@link #copy}.
+   * Otherwise {@link #finish} may have to copy the whole log again.
    */
   public boolean isFollowing(PartitionLog log) {
     return followed == log && truncations == log.truncations();
   }
 
-  /** Empties the copy. It keeps the producers of tiered records, which it will not see. */
+  /**
+   * Empties the copy and starts it at an offset. For a tiered log it gets the producer state at
+   * that offset, because it will never receive the tiered records.
+   */
   private void restartAt(long offset, PartitionLog log) throws IOException {
     Optional<ByteBuffer> producers =
         log.config().localRetention().isPresent()
@@ -168,13 +179,13 @@ public final class LogMove {
     }
   }
 
-  /** Removes all records from the copy that the log does not have. */
+  /** Removes from the copy all records that the source log no longer has, at either end. */
   private void align(PartitionLog log) throws IOException {
     truncateWhereTheyDiverge(log);
     LogView from = log.view();
     LogView to = copy.view();
-    // The copy starts above the log if the log was emptied and begun at a lower offset, or if
-    // retention ran on the copy first.
+    // The copy starts above the source log if that was emptied and restarted at a lower offset, or
+    // if retention ran on the copy first.
     boolean lacksStart = to.logStartOffset() > from.logStartOffset() && !isFollowing(log);
     if (to.logEndOffset() < from.logStartOffset()
         || lacksStart
@@ -187,15 +198,18 @@ public final class LogMove {
   }
 
   /**
-   * Whether the copy ends where the log starts, and may be from before the log was emptied. Its
-   * open transactions would never end.
+   * Returns whether the copy ends where the source log starts, and may date from before the source
+   * was emptied. The open transactions of such a copy would never end.
    */
   private boolean isOfAnother(PartitionLog log, LogView from, LogView to) {
     boolean isNew = to.logStartOffset() == to.logEndOffset() && copy.producers().isEmpty();
     return to.logEndOffset() == from.logStartOffset() && !isNew && !isFollowing(log);
   }
 
-  /** Truncates the copy where the last common epoch ends, as a follower does. */
+  /**
+   * Truncates the copy to the end of the last leader epoch that it shares with the source log, as a
+   * follower does.
+   */
   private void truncateWhereTheyDiverge(PartitionLog log) throws IOException {
     boolean isCut = true;
     while (isCut) {
@@ -215,8 +229,8 @@ public final class LogMove {
   }
 
   /**
-   * Replaces the log by the copy. The caller must have stopped all use of the log. If this fails,
-   * the log is unchanged.
+   * Copies the remaining batches, replaces the log by the copy, and deletes the old folder. The
+   * caller must have stopped all use of the log. If the move fails, the log is unchanged.
    */
   public void finish(PartitionLog log, LogDirectory source) throws IOException {
     boolean isMoved = false;
@@ -245,7 +259,10 @@ public final class LogMove {
     }
   }
 
-  /** The end of the mirrored batches without a leader epoch that a log begins with, or -1. */
+  /**
+   * Returns the offset at which a log's leading batches without a leader epoch end, or -1 if it has
+   * none. Only a mirror writes such batches.
+   */
   private static long endWithoutEpoch(PartitionLog log) {
     LogView view = log.view();
     NavigableMap<Long, Integer> epochs = log.parts().epochs().byStart();

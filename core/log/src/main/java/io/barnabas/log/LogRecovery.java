@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a log's folder with what its data directory knows of it, and loads or creates the log.
- * For one thread at a time for each partition, whose log must be closed.
+ * Compares a log's folder with the data directory's checkpoints, and then loads, creates or repairs
+ * the log. The log must be closed, and only one thread at a time may work on a partition.
  */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -41,13 +41,16 @@ final class LogRecovery {
   private final DirectoryFiles files;
   private final boolean wasCleanlyClosed;
 
-  /** The files that the replay has fsynced, until their folder is first opened. */
+  /**
+   * The segment files that the journal's replay has fsynced, by folder. An entry is removed when
+   * its log is first opened.
+   */
   private final Map<Path, List<Path>> replayed;
 
   /**
-   * Reads nothing yet.
+   * Creates the recovery for a data directory, without reading any file.
    *
-   * @param replayed by folder, the files that the replay of the journal has fsynced
+   * @param replayed the files that the journal's replay has fsynced, by folder
    */
   LogRecovery(
       DirectoryServices directory, boolean wasCleanlyClosed, Map<Path, List<Path>> replayed) {
@@ -58,10 +61,11 @@ final class LogRecovery {
   }
 
   /**
-   * Loads a log, or creates it unless the directory had it and the cluster relies on that.
+   * Loads a log from its folder. If the folder is gone, creates an empty log, unless a checkpoint
+   * names the log and the cluster relies on this replica.
    *
-   * @param readAll whether all batches are checked
-   * @throws CorruptLogException if it has lost records
+   * @param readAll whether to verify all batches
+   * @throws CorruptLogException if the log has lost records
    */
   PartitionLog load(
       Path folder, TopicIdPartition id, LogConfig config, Opening opening, boolean readAll)
@@ -75,7 +79,8 @@ final class LogRecovery {
     } else {
       create(folder, id);
     }
-    // A topic that is not fsynced may lose much in a crash, and the cluster does not rely on it.
+    // A topic with deferred fsync may lose acknowledged records in a crash, so its checkpointed
+    // high watermark is no evidence of a loss.
     boolean isDurable =
         config.flushMessages() == 1 && !files.unflushed().mayBeDeferred(id.topicId());
     boolean isFuture = directory.isFuture(id, folder);
@@ -89,7 +94,7 @@ final class LogRecovery {
             files.failure().isFound(),
             Objects.requireNonNullElse(replayed.remove(folder), List.of()));
     PartitionLog log = new PartitionLog(directory, id, folder, config, known);
-    // The log may have lost its end, or the checkpoints may be from an earlier topic of this name.
+    // The log may have lost its tail, or the checkpoints may be from an earlier topic of this name.
     try {
       files.watermarks().truncate(id.topicPartition(), log.view().logEndOffset());
       files.cleaned().truncate(id.topicPartition(), log.view().logEndOffset());
@@ -110,7 +115,10 @@ final class LogRecovery {
     return new CorruptLogException(folder, 0, evidence.startOffset(), last, "is gone").asMissing();
   }
 
-  /** With the high watermark of any topic: it tells which offsets were used. */
+  /**
+   * Returns a log's checkpointed offsets. They include the high watermark even for a topic with
+   * deferred fsync, because it shows which offsets were used.
+   */
   CheckpointedOffsets evidenceOf(TopicIdPartition id) {
     return files.bounds().of(id, files.watermarks().of(id));
   }
@@ -137,7 +145,8 @@ final class LogRecovery {
       }
     }
     if (!files.bounds().has(id)) {
-      // A topic that is gone was taken away, so most likely it is this one's.
+      // A deleted topic's folder is renamed, so this folder most likely belongs to the current
+      // topic.
       throw new CorruptLogException(mark, 0, 0, Long.MAX_VALUE, "is gone or names no topic")
           .asMissing();
     }
@@ -149,8 +158,8 @@ final class LogRecovery {
     if (files.bounds().has(id)) {
       LOG.warn("{} is gone, and begins empty. The cluster does not rely on this replica", folder);
     }
-    // The bounds may be left from an earlier topic of the same name, and would describe its
-    // records.
+    // The checkpoints may be left from an earlier topic of the same name, and would describe that
+    // topic's records.
     if (files.bounds().forget(id)) {
       directory.checkpoint();
     }
@@ -170,10 +179,10 @@ final class LogRecovery {
   }
 
   /**
-   * As {@link LogDirectory#beginRepair}. Ends what a crash left half done in the folder, or makes
-   * the folder if it is gone.
+   * Prepares a log's folder for a repair, and returns the repair. Completes file operations that a
+   * crash interrupted, or creates the folder if it is gone.
    *
-   * @param known about the log's batches
+   * @param known the offsets and leader epochs against which the log's batches are checked
    */
   LogRepair beginRepair(
       Path folder,
@@ -193,7 +202,11 @@ final class LogRecovery {
         directory.disk(), folder, tidied(folder, id), known, suspect, leastEndOffset);
   }
 
-  /** An open log knows the epochs of all its batches, and the files only of the older ones. */
+  /**
+   * Collects the offsets and leader epochs against which a log's batches can be checked. An open
+   * log knows the epochs of all its batches, while the checkpoint file covers only the older
+   * batches.
+   */
   KnownBatches knownBatches(
       TopicIdPartition id, int leaderEpoch, boolean isCompacted, Optional<PartitionLog> open)
       throws IOException {
@@ -203,12 +216,15 @@ final class LogRecovery {
     if (open.isEmpty()) {
       return stored;
     }
-    // The end is read first, so that the epochs cover it even while batches are appended.
+    // The end offset is read first, so that the epochs cover it even while batches are appended.
     long endOffset = open.get().view().logEndOffset();
     return stored.withEpochs(open.get().parts().epochs().byStart(), endOffset);
   }
 
-  /** As {@link LogDirectory#batchesOf}. A log that is not open may be a compacted one. */
+  /**
+   * Returns a source of the readable batches in a log's folder, for the repair of another replica.
+   * A log that is not open is assumed to be compacted.
+   */
   BatchSource batchesOf(TopicIdPartition id, int leaderEpoch, Optional<PartitionLog> open)
       throws IOException {
     boolean mayBeCompacted = open.map(log -> log.config().compacted()).orElse(true);
@@ -220,7 +236,10 @@ final class LogRecovery {
         false);
   }
 
-  /** The batches in the newest folder that was a replica's whole log, if one is left. */
+  /**
+   * Returns a source of the batches in the newest set-aside folder that held the replica's whole
+   * log, or empty if there is no such folder.
+   */
   Optional<BatchSource> setAsideBatchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
     Optional<Path> old = directory.damaged().newestLogOf(id);
     if (old.isEmpty()) {
@@ -232,9 +251,10 @@ final class LogRecovery {
   }
 
   /**
-   * Checkpoints the high watermark of a log that was closed for a repair, so that a restart during
-   * the wait still knows which records are missing. A follower's proof raises it, unless the log
-   * has uncommitted records that would then pass for committed ones.
+   * Checkpoints the high watermark of a log that was closed for a repair, so that a restart before
+   * the repair still knows which records are missing. If a follower has proved that more records
+   * were acknowledged, that higher offset is used, unless the log has uncommitted records that
+   * would then count as committed.
    */
   void keepHighWatermark(PartitionLog closed) throws IOException {
     long proved =
@@ -257,7 +277,10 @@ final class LogRecovery {
     files.watermarks().write(List.of());
   }
 
-  /** Lists a folder. A corrupt file of an interrupted compaction is set aside. */
+  /**
+   * Completes interrupted file operations in a log's folder, and lists the folder. A corrupt file
+   * from an interrupted compaction is set aside.
+   */
   private FolderListing tidied(Path folder, TopicIdPartition id) throws IOException {
     while (true) {
       try {
@@ -276,12 +299,15 @@ final class LogRecovery {
     return directory.world().clock().wallTimeMillis();
   }
 
-  /** As {@link LogDirectory#finishRepair}, but only prepares the files. */
+  /**
+   * Rewrites a repaired log's files and updates its checkpoint entries. The caller opens the log
+   * afterwards.
+   */
   void finishRepair(TopicIdPartition id, LogRepair repair, boolean isLossAccepted)
       throws IOException {
     OptionalLong copied = repair.firstCopiedOffset();
     if (copied.isPresent()) {
-      // The other replica may have values that compaction had already removed here.
+      // The copied batches may contain values that compaction had already removed here.
       files.cleaned().truncate(id.topicPartition(), copied.getAsLong());
     }
     SetAsideFiles.Keeper notes = reason -> directory.damaged().forPartition(id, reason);
@@ -293,7 +319,10 @@ final class LogRecovery {
     files.bounds().put(id, evidenceOf(id).startOffset(), repair.rewrite(notes, losses, nowMs()));
   }
 
-  /** Keeps a replay from writing the records of an earlier log of this name into the folder. */
+  /**
+   * Invalidates the journal entries of an earlier log with this folder name, so that a replay does
+   * not write them into the folder.
+   */
   void forgetJournal(TopicIdPartition id, Path folder) throws IOException {
     directory.journal().forget(journalled(id, folder), Long.MAX_VALUE, 0);
   }

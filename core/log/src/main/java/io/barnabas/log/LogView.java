@@ -1,10 +1,11 @@
 package io.barnabas.log;
 
 /**
- * A partition's bounds at one moment.
+ * A snapshot of a log's offsets.
  *
  * @param logStartOffset the first offset that may be read
  * @param logEndOffset the offset that the next record gets
- * @param acknowledgedEnd all records below it may be acknowledged
+ * @param acknowledgedEnd the offset below which all records are flushed as far as {@code
+ * flush.messages} requires
  */
 public record LogView(long logStartOffset, long logEndOffset, long acknowledgedEnd) {}

@@ -39,22 +39,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open logs of a directory. Opens, closes and deletes them. An I/O error there fails the
- * directory, like any other. The step would not be tried again: the node would lead a partition
- * that it does not serve, or leftover files would block a new topic of that name. Thread-safe.
+ * The open logs of a data directory, with the operations that open, close and delete them.
+ * Thread-safe.
+ *
+ * <p>An I/O error in these operations fails the data directory, because they are not retried.
+ * Otherwise the node would lead a partition that it does not serve, or leftover files would block a
+ * new topic of the same name.
  */
 final class OpenLogs {
   private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
 
-  /** The pause before a deletion is tried again, if too many files were open. */
+  /** The delay before a deletion is retried after too many files were open. */
   private static final long RETRY_MS = 1_000;
 
-  /** More than are opened at a time, so that hardly any two that are wait for each other. */
+  /**
+   * The number of lock stripes for opening logs. It exceeds the number of logs that are opened at a
+   * time, so that they rarely share a lock.
+   */
   private static final int OPENING = 64;
 
   /**
-   * A checkpoint names a new log this soon, so that a loss of its folder is noticed. It lists all
-   * logs, so each of them adds a millisecond to the delay, up to the second limit.
+   * The minimum delay before a new log is checkpointed, after which a loss of its folder is
+   * noticed. A checkpoint lists all logs, so each open log adds a millisecond, up to {@link
+   * #MOST_NEW_LOG_MS}.
    */
   private static final long NEW_LOG_MS = 100;
 
@@ -67,20 +74,26 @@ final class OpenLogs {
   private final ClosedFolders folders;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentHashMap<>();
 
-  /** Threads that open logs share this lock. All other work holds it alone. */
+  /**
+   * Threads that open logs hold the read lock. All other changes to the set of logs hold the write
+   * lock.
+   */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-  /** Locks by partition, so that only one thread at a time opens a partition. */
+  /** Locks striped by partition name, so that only one thread at a time opens a given partition. */
   private final List<ReentrantLock> opening =
       Stream.generate(ReentrantLock::new).limit(OPENING).toList();
 
-  /** Changed while nothing else is done. */
+  /**
+   * Whether the data directory has been closed, so that no log may be opened. Written under the
+   * write lock.
+   */
   private boolean closed;
 
   /**
-   * None are open yet.
+   * Creates an empty set of open logs.
    *
-   * @param scrubber reads the logs that are open, to find corruption
+   * @param scrubber verifies the checksums of the open logs in the background
    */
   OpenLogs(DirectoryServices directory, Scrubber scrubber, LogRecovery recovery) {
     this.recovery = recovery;
@@ -90,28 +103,36 @@ final class OpenLogs {
     folders = new ClosedFolders(directory, recovery);
   }
 
-  /** For the work on folders that needs none of the locks here. */
+  /**
+   * Returns the operations on the folders of closed logs, which need none of this class's locks.
+   */
   ClosedFolders folders() {
     return folders;
   }
 
-  /** A live view of the open logs. */
+  /** Returns a live, unmodifiable view of the open logs. */
   Collection<PartitionLog> all() {
     return Collections.unmodifiableCollection(logs.values());
   }
 
-  /** A live view of the open logs' parts, for the cleaner. */
+  /** Returns a live view of the open logs' components, for the cleaner. */
   Iterable<LogParts> parts() {
     return () -> logs.values().stream().map(PartitionLog::parts).iterator();
   }
 
-  /** The open logs, for the checkpoint files: each iteration sees the logs of that moment. */
+  /**
+   * Returns a live view of the open logs for writing checkpoints. Each iteration sees the logs that
+   * are open at that moment.
+   */
   Iterable<CheckpointedLog> checkpointed() {
     return () ->
         logs.values().stream().<CheckpointedLog>map(log -> log.parts().flushes()).iterator();
   }
 
-  /** The topics that may lose acknowledged records in a crash. */
+  /**
+   * Returns the IDs of the open logs' topics whose {@code flush.messages} is not 1. They may lose
+   * acknowledged records in a crash.
+   */
   Set<Uuid> deferredFsyncTopics() {
     return logs.values().stream()
         .filter(log -> log.config().flushMessages() != 1)
@@ -142,7 +163,11 @@ final class OpenLogs {
     }
   }
 
-  /** Like {@link #under}, for a log that may have no space now. The caller may try again later. */
+  /**
+   * Runs work that opens a log while holding a lock. A full disk causes a {@code
+   * KafkaStorageException}, after which the caller may retry. Other I/O errors fail the data
+   * directory.
+   */
   private <T> T opened(TopicIdPartition id, Lock held, Work<T> opening) throws IOException {
     try {
       return under(held, opening);
@@ -151,10 +176,13 @@ final class OpenLogs {
     }
   }
 
-  /** As {@link LogDirectory#openOrCreate(TopicIdPartition, LogConfig, Opening)}. */
+  /**
+   * Returns a partition's log if it is open, and otherwise recovers or creates it. An unusable open
+   * log is reloaded if its tail is to be fetched again.
+   */
   PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening asked)
       throws IOException {
-    // By name, as that is the folder's.
+    // The lock is chosen by topic name and partition, because these determine the folder.
     Lock its = opening.get(Math.floorMod(id.topicPartition().hashCode(), OPENING));
     its.lock();
     try {
@@ -176,7 +204,10 @@ final class OpenLogs {
     }
   }
 
-  /** As {@link LogDirectory#openFuture}. */
+  /**
+   * Opens or creates a partition's future log, the copy that a move between data directories
+   * writes.
+   */
   PartitionLog openFuture(TopicIdPartition id, LogConfig config) throws IOException {
     return opened(
         id,
@@ -192,7 +223,10 @@ final class OpenLogs {
         });
   }
 
-  /** As {@link LogDirectory#promote}. */
+  /**
+   * Fsyncs and closes a partition's future log, and durably renames its folder to the partition's
+   * name.
+   */
   void promote(TopicIdPartition id) throws IOException {
     alone(() -> {
       PartitionLog log = Objects.requireNonNull(logs.get(id), "an open copy");
@@ -200,8 +234,8 @@ final class OpenLogs {
         logs.remove(id);
         throw new KafkaStorageException("The copy of " + id + " could not be fsynced");
       }
-      // So that the log is opened without being read, and with the high watermark that clients
-      // have seen.
+      // With these checkpoints the log is reopened without a scan, and keeps the high watermark
+      // that clients have seen.
       files.watermarks().write(List.of(log.parts().flushes()));
       directory.checkpoint();
       logs.remove(id);
@@ -211,7 +245,7 @@ final class OpenLogs {
     });
   }
 
-  /** As {@link LogDirectory#dropFuture}. */
+  /** Closes and deletes a partition's future log, if there is one. */
   void dropFuture(TopicIdPartition id) throws IOException {
     alone(() -> {
       Path folder = files.folders().future(id);
@@ -225,10 +259,14 @@ final class OpenLogs {
     });
   }
 
-  /** As {@link LogDirectory#dropUnfinished}. */
+  /**
+   * Removes the future logs and empty partition folders whose creation was interrupted before they
+   * got a {@code partition.metadata} file.
+   */
   void dropUnfinished() throws IOException {
     alone(() -> {
-      // An empty folder that has had a log is a loss, which its replica reports.
+      // An empty folder that a checkpoint names has lost its log. It stays, so that its replica
+      // reports the loss.
       Set<TopicPartition> known = files.bounds().partitions();
       files.folders().named().stream()
           .filter(partition -> !known.contains(partition))
@@ -247,7 +285,7 @@ final class OpenLogs {
     return log;
   }
 
-  /** As {@link LogDirectory#reopen}. */
+  /** Closes a log if it is open, and loads it again without creating it or truncating its tail. */
   PartitionLog reopen(TopicIdPartition id, LogConfig config, int leaderEpoch, boolean readAll)
       throws IOException {
     alone(() -> close(id));
@@ -259,7 +297,7 @@ final class OpenLogs {
         () -> lookedAfter(open(files.folders().of(id), id, config, strict, readAll)));
   }
 
-  /** As {@link LogDirectory#checkFolder}. */
+  /** Throws a {@code CorruptLogException} if the partition's folder is gone. */
   void checkFolder(TopicIdPartition id) throws IOException {
     Path folder = files.folders().of(id);
     if (!opened(id, lock.readLock(), () -> files.folders().mayBeOf(folder, id.topicId()))) {
@@ -267,7 +305,7 @@ final class OpenLogs {
     }
   }
 
-  /** As {@link LogDirectory#beginRepair}. */
+  /** Closes a damaged log, checkpoints its high watermark, and returns a repair for it. */
   LogRepair beginRepair(
       TopicIdPartition id,
       LogConfig config,
@@ -290,7 +328,7 @@ final class OpenLogs {
         });
   }
 
-  /** As {@link LogDirectory#finishRepair}. */
+  /** Rewrites a damaged log with the result of its repair, checkpoints it, and opens it. */
   PartitionLog finishRepair(
       TopicIdPartition id, LogConfig config, LogRepair repair, boolean isLossAccepted)
       throws IOException {
@@ -305,7 +343,10 @@ final class OpenLogs {
         });
   }
 
-  /** As {@link LogDirectory#batchesOf}. */
+  /**
+   * Returns a source of a log's readable batches for the repair of another replica, or empty if the
+   * log has no files here. A replica that is not in sync also offers its set-aside folder.
+   */
   Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {
     checkUsable();
@@ -322,7 +363,10 @@ final class OpenLogs {
     return Optional.ofNullable(logs.get(id));
   }
 
-  /** The offset up to which this directory knows that a log has had records. */
+  /**
+   * Returns the offset up to which a log has had records, according to the checkpoints or the open
+   * log. Returns 0 if neither exists.
+   */
   long knownEndOffset(TopicIdPartition id) {
     long checkpointed = files.bounds().has(id) ? recovery.evidenceOf(id).endOffset() : 0;
     return Math.max(checkpointed, find(id).map(log -> log.view().logEndOffset()).orElse(0L));
@@ -346,7 +390,7 @@ final class OpenLogs {
     return log;
   }
 
-  /** As {@link LogDirectory#delete}. */
+  /** Closes a partition's log, renames its folder, and schedules the deletion of its files. */
   void delete(TopicIdPartition id) throws IOException {
     alone(() -> {
       PartitionLog log = logs.get(id);
@@ -356,7 +400,10 @@ final class OpenLogs {
     });
   }
 
-  /** Returns false if the deletion has to be tried again. The caller does not ask twice. */
+  /**
+   * Renames a closed log's folder, and schedules the deletion of its files. If too many files are
+   * open, schedules a retry and returns false, because the caller does not retry.
+   */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     String subject = files.folders().of(id).toString();
     try {
@@ -390,7 +437,10 @@ final class OpenLogs {
     return deleteClosed(id, delayMs);
   }
 
-  /** As {@link LogDirectory#setCorruptAside}. */
+  /**
+   * Closes a corrupt log and renames its folder to a set-aside folder. Returns the new path, or
+   * empty if the log had no folder.
+   */
   Optional<Path> setCorruptAside(TopicIdPartition id, String reason) throws IOException {
     return opened(
         id,
@@ -409,7 +459,7 @@ final class OpenLogs {
         });
   }
 
-  /** Returns whether the log was open. */
+  /** Closes a log without an fsync, and returns whether it was open. */
   private boolean close(TopicIdPartition id) {
     PartitionLog log = logs.remove(id);
     if (log != null) {
@@ -419,7 +469,10 @@ final class OpenLogs {
     return log != null;
   }
 
-  /** Runs the task once, and opens no more logs afterwards. Other threads wait meanwhile. */
+  /**
+   * Runs the shutdown task under the write lock, and refuses to open logs afterwards. Later calls
+   * do nothing.
+   */
   void end(Housekeeper.Task closing) throws IOException {
     lock.writeLock().lock();
     try {

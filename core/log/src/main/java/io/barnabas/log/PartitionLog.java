@@ -38,7 +38,11 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
-/** One partition on disk. Thread-safe: one lock serialises changes, and reading takes no lock. */
+/**
+ * The log of one replica: its segments, leader epochs and producer state. This class is the
+ * interface to the components in {@code io.barnabas.log.partition}. Thread-safe: a lock serializes
+ * changes, and reads normally take no lock.
+ */
 public final class PartitionLog {
   private final LogParts parts;
 
@@ -61,66 +65,74 @@ public final class PartitionLog {
   }
 
   /**
-   * Checks batches and writes them to the end of the log. Writes their offsets, leader epoch and
-   * log-append times into the buffer.
+   * Validates batches and appends them to the log. Their offsets, leader epoch and log append times
+   * are written into the buffer.
    *
-   * @param batches whole batches of version 2 between position and limit, which stay as they are
-   * @throws org.apache.kafka.common.errors.ApiException with the error code for the client; nothing
-   *     was appended
+   * @param batches whole batches of format v2. The buffer's position and limit do not change
+   * @throws org.apache.kafka.common.errors.ApiException with the error code for the client, if
+   * nothing was appended
    */
   public Appended append(ByteBuffer batches, AppendContext context) throws IOException {
     return parts.appender().append(batches, context);
   }
 
   /**
-   * The first step before a transactional batch is appended.
+   * Begins the verification of a transactional batch, which must precede its append.
    *
-   * @return the guard that the append must bring. It says whether the transaction's coordinator
-   *     must confirm the partition before
-   * @throws org.apache.kafka.common.errors.InvalidProducerEpochException if a later epoch is known
+   * @return the guard to pass to the append. It tells whether the transaction coordinator must
+   * first confirm that the partition is part of the transaction
+   * @throws org.apache.kafka.common.errors.InvalidProducerEpochException if the log knows a later
+   * epoch of the producer
    */
   public VerificationGuard guard(TransactionStart start) {
     return parts.producers().guard(start);
   }
 
   /**
-   * The open transactions whose producers have written nothing here for some time, by this node's
-   * clock.
+   * Returns the open transactions whose producers have not written to this log for {@code forMs}
+   * milliseconds, by this node's clock.
    */
   public List<IdleTransaction> idleTransactions(long forMs) {
     return parts.producers().idleTransactions(forMs);
   }
 
   /**
-   * Writes the marker that ends a transaction; also where the producer has none, as the coordinator
-   * does not know whether it wrote anything. A marker that repeats the last one writes nothing.
+   * Appends the marker that commits or aborts a transaction. It does so even if the producer has no
+   * open transaction here, because the coordinator cannot know that. A repetition of the last
+   * marker is not written.
    *
    * @throws org.apache.kafka.common.errors.ApiException INVALID_PRODUCER_EPOCH or
-   *     TRANSACTION_COORDINATOR_FENCED if the marker is older than the latest epoch; nothing was
-   *     appended
+   * TRANSACTION_COORDINATOR_FENCED if the marker has an outdated epoch. Nothing was appended
    */
   public Appended endTransaction(TransactionEnd end, int leaderEpoch) throws IOException {
     return parts.appender().append(end, leaderEpoch);
   }
 
-  /** Refuses appends and truncations in every leader epoch, or allows them again. */
+  /**
+   * Blocks or unblocks all appends and truncations, in any leader epoch. They are refused while a
+   * move to another data directory finishes.
+   */
   void hold(boolean held) {
     parts.epochs().hold(held);
   }
 
-  /** As {@link LogLifecycle#attempt}. */
+  /**
+   * Runs a task on the log's files. Corruption takes the log out of use, a lack of space is thrown,
+   * and any other I/O error fails the data directory.
+   */
   void attempt(Housekeeper.Task work) throws NotWrittenException {
     parts.lifecycle().attempt(work);
   }
 
-  /** Fsyncs all earlier appends on this thread, which must be a platform thread. */
+  /** Fsyncs all earlier appends on the calling thread, which must be a platform thread. */
   public void flush() {
     parts.flushes().flush();
   }
 
   /**
-   * Brings the records of some logs to the disk, as far as their acknowledgement needs that. Works
-   * on this thread unless that is slower. It must be a platform thread.
+   * Flushes several logs as far as acknowledgements require, through the journal or by an fsync.
+   * The calling platform thread does the work, except that fsyncs of all but the last log run in
+   * parallel on flusher threads.
    */
   public static void makeSafe(List<PartitionLog> logs) {
     for (int i = 0; i < logs.size(); i++) {
@@ -134,89 +146,101 @@ public final class PartitionLog {
   }
 
   /**
-   * Has other threads bring the appended records to the disk, as far as their acknowledgement needs
-   * that.
+   * Asks the journal's or the flusher's thread to flush the appended records as far as
+   * acknowledgements require. Returns without waiting.
    */
   public void makeSafeSoon() {
     parts.flushes().makeSafeSoon();
   }
 
-  /** Has another thread fsync all earlier appends. */
+  /** Asks a flusher thread to fsync all earlier appends. Returns without waiting. */
   public void flushSoon() {
     parts.flushes().flushSoon();
   }
 
-  /** Writes the indexes and the producers of segments that are full. */
+  /**
+   * Writes the indexes and producer snapshots of rolled segments. Returns the error if a lack of
+   * space has postponed some of them.
+   */
   Optional<NotWrittenException> seal() throws IOException {
     return parts.maintenance().seal();
   }
 
-  /** Writes the files that spare a recovery from reading the whole log. */
+  /**
+   * Writes the active segment's indexes and a producer snapshot, so that recovery after a crash has
+   * less to read.
+   */
   void makeRecoverable() throws IOException {
     parts.maintenance().makeRecoverable();
   }
 
-  /** Runs all waiting actions, because the log will never be flushed again. */
+  /** Runs all callbacks that wait for a flush, because the log will never be flushed again. */
   void failWaiters() {
     parts.flushes().fail();
   }
 
   /**
-   * Reads batches and checks them against their checksums. If one does not match, the log is
-   * corrupt: it takes no appends and no reads from then on, and the directory calls its listener.
-   * May wait for the disk.
+   * Reads batches and verifies their checksums, which may wait for the disk. A mismatch marks the
+   * log as corrupt: it refuses appends and reads from then on, and the data directory's listener is
+   * notified.
    *
-   * @param fromOffset of the first batch to check; the log's start if that is higher
-   * @param mostBytes ends the check after so many bytes, but not before one batch
-   * @return the offset to go on with; the log end if nothing is left to check
-   * @throws CorruptLogException if it is corrupt
+   * @param fromOffset the offset at which to begin, or the log start offset if that is higher
+   * @param mostBytes the number of bytes after which to stop. At least one batch is verified
+   * @return the offset at which to continue, or the log end offset if nothing is left
+   * @throws CorruptLogException if the log is corrupt
    */
   public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
     return parts.verification().verify(fromOffset, mostBytes);
   }
 
-  /** Marks the log as corrupt for lacking these offsets. The result is for the caller to throw. */
+  /**
+   * Marks the log as corrupt because it lacks acknowledged records in an offset range. Returns the
+   * exception for the caller to throw.
+   */
   public KafkaStorageException foundShort(long fromOffset, long belowOffset, String what) {
     EpochEnd end = new EpochEnd(epochOf(fromOffset - 1).value(), fromOffset);
     return parts.lifecycle().foundShort(end, belowOffset, what);
   }
 
-  /** Whether it still takes appends: it is open and intact, and its directory has not failed. */
+  /**
+   * Returns whether the log accepts appends: it is open, it is not corrupt, and its data directory
+   * has not failed.
+   */
   public boolean isUsable() {
     return parts.lifecycle().isUsable();
   }
 
   /**
-   * Runs an action once all records below an offset may be acknowledged, or never will be. The
-   * action must check {@link #isUsable}, and that the records were not truncated. It must not
-   * block. It runs at once on the caller's thread, or later on a flusher's thread, in the order of
-   * the offsets.
+   * Runs a callback when all records below an offset are flushed, or when they never will be. The
+   * callback must check {@link #isUsable} and that the records were not truncated, and must not
+   * block. It runs at once on the caller's thread, or later on a flushing thread in offset order.
    */
   public void whenFlushed(long offsetExclusive, Runnable action) {
     parts.flushes().whenFlushed(offsetExclusive, action);
   }
 
   /**
-   * The offset below which all records may be acknowledged. With flush.messages=1 these are on
-   * disk. With N up to N-1 of them may not be. Without flush.messages it is the log end.
+   * Returns the offset below which records are flushed far enough to be acknowledged. With {@code
+   * flush.messages=1} they are all durable, and with N up to N-1 of them may not be. If flushing is
+   * disabled, this is the log end offset.
    */
   public long acknowledgedEnd() {
     return parts.flushes().acknowledgedEnd();
   }
 
-  /** The offset below which all records are on disk. */
+  /** Returns the offset below which all records are fsynced in the log's segments. */
   long durableEnd() {
     return parts.flushes().durableEnd();
   }
 
-  /** The start of the log that a crash would leave. */
+  /** Returns the checkpointed log start offset, which the log would have after a crash. */
   public long startOnDisk() {
     return parts.flushes().startOnDisk();
   }
 
   /**
-   * Sets the only listener. It is called without the lock after the acknowledged end has advanced,
-   * and when the log is no longer {@link #isUsable}.
+   * Sets the single listener for flushes. It gets the acknowledged end after that has advanced, and
+   * also when the log becomes unusable. It is called without the log's lock.
    */
   public void onFlushed(LongConsumer listener) {
     parts.flushes().onFlushed(listener);
@@ -229,24 +253,31 @@ public final class PartitionLog {
   }
 
   /**
-   * The offset below which every transaction has ended and its marker is replicated.
+   * Returns the last stable offset, below which every transaction has ended and its marker is
+   * replicated.
    *
-   * @param replicatedEnd the offset below which all records are replicated
+   * @param replicatedEnd the high watermark
    */
   public long lastStableOffset(long replicatedEnd) {
     return parts.producers().lastStableOffset(replicatedEnd);
   }
 
-  /** The newest leader epoch that has a start in this log, or NONE. */
+  /**
+   * Returns the newest leader epoch that has a start offset in this log, or {@code
+   * LeaderEpoch.NONE}.
+   */
   public LeaderEpoch latestEpoch() {
     return parts.epochs().latest();
   }
 
   /**
-   * Finds whole batches from the one that contains an offset, below another offset.
+   * Returns whole batches, beginning with the batch that contains {@code fromOffset} and ending
+   * below {@code upToOffsetExclusive}. The caller must close the slice.
    *
-   * @param maxBytes not exceeded, except by a first batch when {@code atLeastOneBatch}
-   * @throws OffsetOutOfRangeException if the offset is below the start or above the end
+   * @param maxBytes the size limit, which only the first batch may exceed, and only if {@code
+   * atLeastOneBatch}
+   * @throws OffsetOutOfRangeException if the offset is below the log start offset or above the log
+   * end offset
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public LogSlice read(
@@ -256,8 +287,9 @@ public final class PartitionLog {
   }
 
   /**
-   * As {@link #read}, with the batches' {@link LogSlice#abortedTransactions}. The slice ends early
-   * if there are very many of them.
+   * Reads batches for a {@code read_committed} consumer, together with the aborted transactions
+   * that overlap them. The slice ends early if there are very many aborted transactions. Otherwise
+   * it works like {@link #read}.
    */
   public LogSlice readCommitted(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
@@ -266,39 +298,54 @@ public final class PartitionLog {
   }
 
   /**
-   * Removes all records from an offset on, durably. An offset at or above the end changes nothing.
-   * Runs the actions that wait for removed records.
+   * Durably removes all records from an offset on, and runs the callbacks that waited for their
+   * flush. An offset at or above the log end offset changes nothing.
    *
-   * @param leaderEpoch in which the caller leads or follows
-   * @throws NotLeaderOrFollowerException if a later epoch has begun; nothing was removed
-   * @throws KafkaStorageException if the disk is full; nothing was removed
+   * @param leaderEpoch the epoch in which the caller leads or follows
+   * @throws NotLeaderOrFollowerException if a later epoch has begun. Nothing was removed
+   * @throws KafkaStorageException if the disk is full. Nothing was removed
    */
   public void truncateTo(long offset, int leaderEpoch) throws IOException {
     parts.truncation().truncateTo(offset, leaderEpoch);
   }
 
-  /** Like {@link #truncateTo}, but reports no loss: the leader has the records. */
+  /**
+   * Durably removes all records from an offset on so that they can be fetched again. Unlike {@link
+   * #truncateTo} it reports no loss, because the leader has the records.
+   */
   public void truncateEndToFetchAgain(long offset, int leaderEpoch) throws IOException {
     parts.truncation().truncateEndToFetchAgain(offset, leaderEpoch);
   }
 
-  /** Removes all records, as {@link #truncateTo}. The log then begins and ends at an offset. */
+  /**
+   * Durably removes all records, so that the empty log starts and ends at the given offset. It is
+   * fenced and fails like {@link #truncateTo}.
+   */
   public void truncateFullyAndStartAt(long offset, int leaderEpoch) throws IOException {
     truncateFullyAndStartAt(offset, Optional.empty(), leaderEpoch);
   }
 
-  /** The same with the producer snapshot at that offset, if the records below it are tiered. */
+  /**
+   * Durably removes all records and restarts the log at an offset. If the earlier records are in
+   * tiered storage, {@code producers} is the producer snapshot at that offset.
+   */
   public void truncateFullyAndStartAt(long offset, Optional<ByteBuffer> producers, int leaderEpoch)
       throws IOException {
     parts.truncation().truncateFullyAndStartAt(offset, producers, leaderEpoch);
   }
 
-  /** Like {@link #truncateFullyAndStartAt}, but reports no loss: the leader has the records. */
+  /**
+   * Durably removes all records and restarts the log at an offset, so that they can be fetched
+   * again. It reports no loss, because the leader has the records.
+   */
   public void truncateToFetchAgain(long offset, int leaderEpoch) throws IOException {
     parts.truncation().truncateToFetchAgain(offset, leaderEpoch);
   }
 
-  /** Lets appends go on for a while on a full disk, because other logs need them to shrink. */
+  /**
+   * Lets this log's appends use half of the disk's reserved space. This is for logs whose records
+   * are needed before other logs can shrink.
+   */
   public void allowReserve() {
     parts.appender().allowReserve();
   }
@@ -307,17 +354,19 @@ public final class PartitionLog {
     return new LogUploads(parts);
   }
 
-  /** The log's retention, which a replica limits for tiering and for its followers. */
+  /**
+   * Returns the hooks by which a replica holds retention back, for tiered storage and for its
+   * followers.
+   */
   public RetentionLimits retentionLimits() {
     return parts.retention();
   }
 
   /**
-   * Makes an offset the first one that may be read, durably. Whole segments below it are removed
-   * later.
+   * Durably raises the log start offset. The segments that are entirely below it are removed later.
    *
-   * @return the log start offset now
-   * @throws OffsetOutOfRangeException if it is above the acknowledged end
+   * @return the resulting log start offset
+   * @throws OffsetOutOfRangeException if the offset is above the acknowledged end
    */
   public long deleteRecordsBefore(long offset) throws IOException {
     long start = raiseStart(offset);
@@ -326,7 +375,8 @@ public final class PartitionLog {
   }
 
   /**
-   * Writes the starts of logs in one directory to disk, if they are not there yet.
+   * Checkpoints the raised log start offsets of several logs in one data directory, unless they are
+   * already durable.
    *
    * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
@@ -337,27 +387,42 @@ public final class PartitionLog {
     }
   }
 
-  /** As {@link #deleteRecordsBefore}, but a crash may undo it until {@link #persistStarts}. */
+  /**
+   * Raises the log start offset in memory, and returns the result. A crash may undo that until
+   * {@link #persistStarts} is called.
+   */
   public long raiseStart(long offset) {
     return parts.retention().raiseStartTo(offset);
   }
 
-  /** Raises the start as retention asks; whether {@link #removeBelowStart} may have work. */
+  /**
+   * Raises the log start offset as far as retention allows. Returns whether {@link
+   * #removeBelowStart} may have segments to remove.
+   */
   boolean raiseStartByRetention(boolean rollsForUpload) throws IOException {
     return parts.retention().raiseStartByRetention(rollsForUpload);
   }
 
-  /** Removes whole segments below the start, which must be on disk. */
+  /**
+   * Removes the segments that are entirely below the log start offset, which must have been
+   * checkpointed.
+   */
   void removeBelowStart() throws IOException {
     parts.retention().removeBelowStart();
   }
 
-  /** Notes that the log is copied to another directory, as long as the copy is usable. */
+  /**
+   * Records that the log is being copied to another data directory, which suspends compaction while
+   * the copy is usable.
+   */
   void copiedTo(PartitionLog copy) {
     parts.compaction().copiedTo(copy.parts.lifecycle());
   }
 
-  /** How often the log was truncated. Waits for a truncation that is under way. */
+  /**
+   * Returns how often the log was truncated since it was opened. Waits for a truncation that is in
+   * progress.
+   */
   public long truncations() {
     return parts.compaction().truncations();
   }
@@ -371,7 +436,7 @@ public final class PartitionLog {
   }
 
   /**
-   * The first record whose timestamp is not below this one.
+   * Returns the first record whose timestamp is at least the given one, or empty if there is none.
    *
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
@@ -380,8 +445,8 @@ public final class PartitionLog {
   }
 
   /**
-   * The first record with the greatest timestamp below an offset; offset and timestamp -1 if there
-   * is none.
+   * Returns the first record with the greatest timestamp below an offset. The result's offset and
+   * timestamp are -1 if there is no such record.
    *
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
@@ -389,19 +454,25 @@ public final class PartitionLog {
     return parts.times().greatest(belowOffset);
   }
 
-  /** The leader epoch of the record at an offset, or of the last one below it; NONE if unknown. */
+  /**
+   * Returns the leader epoch of the record at an offset, or of the last record below it. Returns
+   * {@code LeaderEpoch.NONE} if that is unknown.
+   */
   public LeaderEpoch epochOf(long offset) {
     return parts.epochs().epochOf(offset);
   }
 
-  /** The end of an epoch, as OffsetForLeaderEpoch reports it. */
+  /**
+   * Returns the offset at which a leader epoch ends in this log, as an OffsetForLeaderEpoch
+   * response reports it.
+   */
   public EpochEnd endOffsetForEpoch(int epoch) {
     return parts.epochs().endOf(epoch);
   }
 
   /**
-   * Begins a leader epoch of this node at the log's end. Appends and truncations of an earlier
-   * epoch are refused from now on.
+   * Begins an epoch in which this node leads, at the log end offset. Appends and truncations of
+   * earlier epochs are refused from now on.
    *
    * @return the offset at which the epoch begins
    */
@@ -410,35 +481,42 @@ public final class PartitionLog {
   }
 
   /**
-   * Begins a leader epoch of another node, or of none. Appends and truncations of an earlier epoch
-   * are refused from now on. An epoch without records is forgotten.
+   * Begins a leader epoch in which this node does not lead. Appends and truncations of earlier
+   * epochs are refused from now on. A previous epoch without records is forgotten.
    */
   public void beginToFollow(int leaderEpoch) {
     parts.epochs().follow(leaderEpoch);
   }
 
   /**
-   * Sets the source of the high watermark. Retention removes no records above it. The directory
-   * writes it to disk from time to time and when it closes.
+   * Sets the supplier of the high watermark. Retention removes no records above that offset, and
+   * the data directory checkpoints it periodically and at shutdown.
    */
   public void watchHighWatermark(LongSupplier watermark) {
     parts.segments().watchHighWatermark(watermark);
   }
 
   /**
-   * The last known high watermark, within the log's bounds: from the source of {@link
-   * #watchHighWatermark}, or from the checkpoint that was there when the log was opened.
+   * Returns the last known high watermark, limited to the log's offsets. It comes from the supplier
+   * given to {@link #watchHighWatermark}, or else from the checkpoint at the time the log was
+   * opened.
    */
   public long recoveredHighWatermark() {
     return highWatermark().orElse(parts.recoveredHighWatermark());
   }
 
-  /** Rolls the log and makes it due for compaction. Returns the {@link #compactedEnd} to come. */
+  /**
+   * Rolls the active segment and makes the log due for compaction. Returns the offset that {@link
+   * #compactedEnd} will reach when that compaction is complete.
+   */
   public long compactSoon() throws IOException {
     return parts.compaction().request();
   }
 
-  /** The offset below which the log is compacted; empty if its topic is not. Does not wait. */
+  /**
+   * Returns the offset below which the log has been compacted, or empty if the topic is not
+   * compacted. Never blocks.
+   */
   public OptionalLong compactedEnd() {
     return config().compacted()
         ? OptionalLong.of(parts.compaction().compactedEnd())
@@ -446,14 +524,17 @@ public final class PartitionLog {
   }
 
   /**
-   * Sets the source of the offset below which all other replicas are compacted. Compaction keeps
-   * the tombstones and markers from that offset on.
+   * Sets the supplier of the offset below which all other replicas have been compacted. Compaction
+   * keeps tombstones and transaction markers from that offset on.
    */
   public void watchCompactedByOthers(LongSupplier offset) {
     parts.compaction().watchCompactedByOthers(offset);
   }
 
-  /** The high watermark, but at most the log end; empty while it has no source. */
+  /**
+   * Returns the high watermark, limited to the log end offset. Empty until a supplier of the high
+   * watermark has been set.
+   */
   OptionalLong highWatermark() {
     return parts.segments().highWatermark();
   }
@@ -462,12 +543,15 @@ public final class PartitionLog {
     return parts.segments().state().sizeBytes();
   }
 
-  /** How many segments there are, at least 1. */
+  /** Returns the number of segments, which is at least 1. */
   public int segmentCount() {
     return parts.segments().state().segments().size();
   }
 
-  /** Whether the log knows a producer, and so takes only the next sequence from it. */
+  /**
+   * Returns whether the log has state for a producer, and therefore accepts only that producer's
+   * next sequence number.
+   */
   public boolean knowsProducer(long producerId) {
     return parts.producers().knows(producerId);
   }
@@ -480,8 +564,8 @@ public final class PartitionLog {
    * Applies changed topic settings. Call this on a platform thread, because it may wait for the
    * disk.
    *
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk is too full for the
-   *     settings that recovery must know; nothing changed
+   * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk is too full to record
+   * a setting that recovery needs. Nothing has changed
    */
   public void updateConfig(LogConfig changed) {
     if (parts.context().configure(changed)) {
@@ -493,7 +577,10 @@ public final class PartitionLog {
     return parts.context().config();
   }
 
-  /** Closes the files. A clean close first fsyncs the log and spares the next recovery a scan. */
+  /**
+   * Closes the log's files. A clean close first fsyncs the log and writes its indexes, so that the
+   * next startup need not scan it.
+   */
   void close(boolean clean) {
     parts.maintenance().close(clean);
   }

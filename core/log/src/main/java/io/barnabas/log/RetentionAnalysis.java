@@ -13,11 +13,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Says why a log still has its oldest records, by the rules of {@code LogRetention} and {@link
- * Cleaner}. Reads one state of the log, and takes no lock.
+ * Explains why a log still has its oldest records, by the rules of {@code LogRetention} and {@link
+ * Cleaner}. It reads one snapshot of the log's state, and takes no lock.
  */
 final class RetentionAnalysis {
-  /** Producers' clocks may be this far ahead without being the cause of anything. */
+  /**
+   * How far a record's timestamp may be in the future before the report names it as the reason why
+   * a segment is retained.
+   */
   private static final long CLOCK_SKEW_MS = 60_000;
 
   private final LogParts log;

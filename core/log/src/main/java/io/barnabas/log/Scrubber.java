@@ -15,16 +15,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the logs of a directory in turn, slowly, and compares them with their checksums. Begins
- * again after a long pause. Otherwise corruption of old records would stay unnoticed until the
- * other replicas are corrupt, too. Any thread may call {@link #add} and {@link #remove}; the rest
+ * Slowly reads the logs of a data directory in turn and verifies their checksums, and repeats that
+ * after a long pause. Otherwise corruption of old records could stay unnoticed until the other
+ * replicas are corrupt too. Any thread may call {@link #add} and {@link #remove}. Everything else
  * runs on the housekeeper's thread.
  */
 final class Scrubber {
-  /** The bytes that are read at a time. */
+  /** The number of bytes that one step verifies. */
   private static final int STEP_BYTES = 1 << 20;
 
-  /** The pause before the first log, because a starting node needs its disks. */
+  /**
+   * The delay before the first log is verified, because a starting node needs its disks. It is also
+   * the interval of checks for new logs.
+   */
   private static final long FIRST_PAUSE_MS = 5_000;
 
   private record Change(PartitionLog log, boolean isOpen) {}
@@ -33,15 +36,18 @@ final class Scrubber {
   private final Housekeeper housekeeper;
   private final LogDirectoryOptions options;
 
-  /** The openings and closings of logs that the housekeeper has not seen yet, in order. */
+  /**
+   * The logs that were opened or closed, in order, and that the housekeeper's thread has not
+   * processed yet.
+   */
   private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean running = new AtomicBoolean();
 
-  // Used by the housekeeper's thread only.
+  // Only the housekeeper's thread uses the following fields.
   private final Set<PartitionLog> unread = new LinkedHashSet<>();
 
-  /** The time at which each log was read to its end, the earliest first. */
+  /** The monotonic time at which each log was last verified to its end, the earliest first. */
   private final Map<PartitionLog, Long> readNanos = new LinkedHashMap<>();
 
   private @Nullable PartitionLog reading;
@@ -63,7 +69,7 @@ final class Scrubber {
     }
   }
 
-  /** Removes a log that was closed, so that it can leave the memory soon. */
+  /** Stops verifying a log that was closed, so that it can be garbage collected soon. */
   void remove(PartitionLog log) {
     if (options.scrubBytesPerSecond() > 0) {
       changes.add(new Change(log, false));
@@ -98,7 +104,10 @@ final class Scrubber {
     housekeeper.later(1 + 1_000 * bytes / options.scrubBytesPerSecond(), this::step);
   }
 
-  /** Begins with the next log; null if none is due. */
+  /**
+   * Selects the next log to verify, preferring logs that were never verified. Returns null if no
+   * log is due.
+   */
   private @Nullable PartitionLog begin() {
     PartitionLog log = unread.stream().findFirst().orElse(null);
     if (log == null && !readNanos.isEmpty() && untilDueMs() <= 0) {
@@ -114,7 +123,7 @@ final class Scrubber {
     return log;
   }
 
-  /** Reads a part of a log; whether more of it is left. */
+  /** Verifies the next part of a log, and returns whether more of it remains. */
   private boolean readOn(PartitionLog log) {
     if (nextOffset >= untilOffset || !log.isUsable()) {
       return false;
@@ -122,15 +131,18 @@ final class Scrubber {
     try {
       long before = nextOffset;
       nextOffset = log.verify(before, STEP_BYTES);
-      // The offset stays the same if the log was truncated below it.
+      // The offset does not advance if the log was truncated below it.
       return nextOffset > before;
     } catch (CorruptLogException e) {
-      // The log has called the directory's listener.
+      // The log has already notified the data directory's corruption listener.
       return false;
     }
   }
 
-  /** The time until a log is due again, or until the next look for new ones. */
+  /**
+   * Returns the milliseconds until a log is due for verification again, or until the next check for
+   * new logs.
+   */
   private long untilDueMs() {
     if (readNanos.isEmpty()) {
       return FIRST_PAUSE_MS;

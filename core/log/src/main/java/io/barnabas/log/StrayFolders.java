@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions' folders in a data directory that have no open log: those in their places, and
- * strays. A node sets a folder aside as a stray if the cluster's metadata do not have the partition
- * on it. For one thread.
+ * Inspects and renames the partition folders of a data directory whose logs are not open, both
+ * regular folders and strays. A node sets a folder aside as a stray if the cluster metadata does
+ * not assign the partition to it. Not thread-safe.
  */
 public final class StrayFolders {
   private static final Logger LOG = LoggerFactory.getLogger(StrayFolders.class);
@@ -41,12 +41,18 @@ public final class StrayFolders {
     folders = new PartitionFolders(disk, directory);
   }
 
-  /** Whether a node of a cluster has used the directory, and not only a standalone node. */
+  /**
+   * Returns whether a broker of a cluster has used the data directory, and not only a standalone
+   * node.
+   */
   public boolean isOfCluster() throws IOException {
     return BrokerEpochs.areIn(disk, directory);
   }
 
-  /** The partitions that a node would find. */
+  /**
+   * Lists the partitions whose folders have their regular names, so that a starting node would find
+   * them.
+   */
   public List<StoredPartition> inPlace() throws IOException {
     return folders.stored();
   }
@@ -70,7 +76,10 @@ public final class StrayFolders {
     return all;
   }
 
-  /** The strays that the node is to delete. The names of their topics may be incomplete. */
+  /**
+   * Lists the strays that the node will delete. A very long topic name may be truncated in the
+   * result.
+   */
   public List<StoredPartition> obsolete() throws IOException {
     return folders.setAside().stream()
         .filter(stray -> PartitionFolders.isObsolete(stray.folder()))
@@ -93,7 +102,10 @@ public final class StrayFolders {
     return names.size() == 1 ? Optional.of(names.getFirst()) : Optional.empty();
   }
 
-  /** The newest leader epoch of a partition's records; -1 if it is unknown. */
+  /**
+   * Returns the newest leader epoch in a partition's leader epoch checkpoint, or -1 if it is
+   * unknown.
+   */
   public int lastLeaderEpoch(StoredPartition stored) throws IOException {
     return epochs(stored).map(EpochCache::latest).orElse(-1);
   }
@@ -107,7 +119,7 @@ public final class StrayFolders {
     }
   }
 
-  /** Whether a partition has, or ever had, a record. */
+  /** Returns whether a partition's folder shows that the log has, or ever had, a record. */
   public boolean hasRecords(StoredPartition stored) throws IOException {
     for (Path name : disk.list(stored.folder())) {
       if (name.toString().endsWith(".log")
@@ -120,8 +132,9 @@ public final class StrayFolders {
   }
 
   /**
-   * Whether a partition has records in Kafka's format v0 or v1, so that no node can serve it. Reads
-   * the headers of all batches, unless a node has written the folder's leader epochs.
+   * Returns whether a partition has records in Kafka's format v0 or v1, which no node can serve. It
+   * reads the headers of all batches, unless Barnabas has written the folder's leader epoch
+   * checkpoint.
    */
   public boolean hasOldFormat(StoredPartition stored) throws IOException {
     if (epochs(stored).filter(epochs -> !epochs.isKafkas() && epochs.latest() >= 0).isPresent()) {
@@ -147,10 +160,10 @@ public final class StrayFolders {
   }
 
   /**
-   * Puts a partition that was set aside back in its place, durably. A folder in that place is set
-   * aside, or removed if it never had a record.
+   * Durably gives a stray folder its partition's regular name again. A folder that has that name is
+   * set aside, or removed if it never had a record.
    *
-   * @param unique part of the other folder's new name
+   * @param unique an ID for the new name of the displaced folder
    */
   public void putBack(StoredPartition stray, Uuid unique) throws IOException {
     Path home = folders.of(stray.id());
@@ -167,7 +180,10 @@ public final class StrayFolders {
     disk.fsyncDirectory(directory);
   }
 
-  /** Replaces the checkpoints' entries, which are from the other folder's log. */
+  /**
+   * Replaces the checkpoint entries of a stray's partition, because they describe the log that the
+   * stray displaces.
+   */
   private void forgetOther(StoredPartition stray) throws IOException {
     TopicPartition partition = stray.id().topicPartition();
     new OffsetCheckpoints(disk, directory, folders, false).replace(stray);

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a start does with a data directory whose journal is corrupt, or that is a mix of two copies.
+ * Handles the startup of a data directory whose journal is corrupt, or that contains a mix of two
+ * copies of the directory.
  */
 record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, ReservedSpace reserve) {
   private static final Logger LOG = LoggerFactory.getLogger(UntrustedFiles.class);
@@ -28,8 +29,9 @@ record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, Reserve
           + " 'rsync --delete'";
 
   /**
-   * Notes that any log may lack records, and sets aside what recovery must not use. The evidence of
-   * a mixed directory goes last, so that an interrupted start does all of this again.
+   * Records that any log may lack records, and sets aside the journal and leftover segments that
+   * recovery must not use. The evidence of a mixed directory is removed last, so that an
+   * interrupted startup repeats these steps.
    */
   void setAside(World world, boolean isMixed) throws IOException {
     DamagedFolders damaged = new DamagedFolders(world, disk, path, reserve);

@@ -5,14 +5,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Walks the batches of a stretch of a segment's file by their headers, for one thread. */
+/**
+ * Iterates over the batches in a byte range of a segment file by reading their headers. Not
+ * thread-safe.
+ */
 public final class BatchCursor {
   private static final int CHUNK_BYTES = 8 * 1024;
 
-  /** Enough for a header. */
+  /** The read size when only a batch's header is needed. */
   private static final int SMALL_BYTES = 512;
 
-  /** A large batch is read in parts of this size for its checksum. */
+  /** The read size when the checksum of a large batch is computed. */
   private static final int PART_BYTES = 64 * 1024;
 
   private final DiskFile file;
@@ -27,7 +30,10 @@ public final class BatchCursor {
     this(file, start, end, CHUNK_BYTES);
   }
 
-  /** Reads the file in chunks of the given size. */
+  /**
+   * Creates a cursor before the batch at position {@code start}, which reads the file in chunks of
+   * {@code chunkBytes}.
+   */
   public BatchCursor(DiskFile file, int start, int end, int chunkBytes) {
     this.chunkBytes = Math.max(chunkBytes, BatchFormat.HEADER_BYTES);
     chunk = ByteBuffer.allocate(0);
@@ -37,14 +43,17 @@ public final class BatchCursor {
     chunkStart = start;
   }
 
-  /** Goes to the next batch; false when no whole header is left. */
+  /**
+   * Moves to the next batch. Returns false if no complete batch remains in the range, or if its
+   * length is invalid.
+   */
   public boolean advance() throws IOException {
     if (end - next < BatchFormat.HEADER_BYTES) {
       return false;
     }
     int into = next - chunkStart;
     if (into < 0 || into + BatchFormat.HEADER_BYTES > chunk.limit()) {
-      // Batches are larger than a chunk here, and most callers need only their headers.
+      // The batches here are larger than a chunk, and most callers need only their headers.
       boolean small = into > chunkBytes;
       fill(next, small ? SMALL_BYTES : chunkBytes);
       if (chunk.limit() < BatchFormat.HEADER_BYTES) {
@@ -72,14 +81,20 @@ public final class BatchCursor {
     chunkStart = from;
   }
 
-  /** Whether the header can be that of a batch whose first offset is at least this one. */
+  /**
+   * Returns whether the current header has format v2, a valid offset range, and a base offset of at
+   * least {@code notBelow}.
+   */
   public boolean isPlausible(long notBelow) {
     return chunk.get(at + BatchFormat.MAGIC) == 2
         && baseOffset() >= notBelow
         && lastOffset() >= baseOffset();
   }
 
-  /** Reads the whole batch into the buffer, at {@link #at}; null if the file ends first. */
+  /**
+   * Reads the whole current batch, and returns the buffer in which it begins at {@link #at}.
+   * Returns null if the file ends before the batch does.
+   */
   @org.jspecify.annotations.Nullable
   public ByteBuffer whole() throws IOException {
     int size = size();
@@ -94,8 +109,8 @@ public final class BatchCursor {
   }
 
   /**
-   * Whether the batch matches its checksum; false if the file ends first. Reads small parts,
-   * because a corrupt header can claim any size.
+   * Returns whether the current batch matches its checksum, and false if the file ends before the
+   * batch does. It reads in small chunks, because a corrupt header can state any size.
    */
   public boolean crcHolds() throws IOException {
     int size = size();
@@ -123,7 +138,7 @@ public final class BatchCursor {
     return chunk;
   }
 
-  /** Where in the buffer the batch begins. */
+  /** Returns the index at which the current batch begins in the cursor's buffer. */
   public int at() {
     return at;
   }

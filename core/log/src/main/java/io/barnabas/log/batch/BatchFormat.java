@@ -6,7 +6,10 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** The header of a record batch of version 2, read and written in place. */
+/**
+ * The field positions in the header of a record batch of format v2, with methods that read the
+ * header in place.
+ */
 public final class BatchFormat {
   static final int LENGTH = 8;
   public static final int LEADER_EPOCH = 12;
@@ -22,7 +25,7 @@ public final class BatchFormat {
   static final int COUNT = 57;
   public static final int HEADER_BYTES = 61;
 
-  /** The bytes that the length field does not count. */
+  /** The size of the base offset and length fields, which a batch's length field does not count. */
   static final int LOG_OVERHEAD = 12;
 
   static final int COMPRESSION_MASK = 0x07;
@@ -61,7 +64,7 @@ public final class BatchFormat {
     return (int) crc.getValue();
   }
 
-  /** A batch of one offset and no record. */
+  /** Creates a batch without records that covers one offset. Such a batch fills a gap in a log. */
   public static ByteBuffer emptyBatch(long offset, int leaderEpoch, long timestampMs) {
     ByteBuffer batch = ByteBuffer.allocate(HEADER_BYTES);
     DefaultRecordBatch.writeEmptyHeader(
@@ -80,7 +83,10 @@ public final class BatchFormat {
     return batch.flip();
   }
 
-  /** Whether a batch has neither records nor a producer, as one from {@link #emptyBatch}. */
+  /**
+   * Returns whether a batch has neither records nor a producer, like the batches that {@link
+   * #emptyBatch} creates to fill gaps.
+   */
   public static boolean isPlaceholder(ByteBuffer buffer, int at) {
     return buffer.getInt(at + COUNT) == 0 && buffer.getLong(at + PRODUCER_ID) < 0;
   }

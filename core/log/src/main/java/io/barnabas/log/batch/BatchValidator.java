@@ -16,7 +16,10 @@ import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** Checks batches before they are appended; changes only a wrong greatest timestamp. */
+/**
+ * Validates batches before they are appended to a log. The only change that it makes is to correct
+ * a header's maximum timestamp and timestamp type.
+ */
 public final class BatchValidator {
   private static final int MAX_RECORD_ERRORS = 100;
 
@@ -44,9 +47,9 @@ public final class BatchValidator {
   }
 
   /**
-   * Checks all batches between a buffer's position and limit.
+   * Validates all batches between the buffer's position and limit.
    *
-   * @throws ApiException with the code for the client
+   * @throws ApiException with the error code for the client, if a batch is invalid
    */
   public void validate(ByteBuffer batches) {
     int at = batches.position();
@@ -135,8 +138,8 @@ public final class BatchValidator {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
       CodecLibraries.check(type, e);
-      // Decompressors throw exceptions of any type on bad input. The checksum is right, so sending
-      // the batch again cannot help.
+      // Decompressors throw exceptions of any type on bad input. The checksum is correct, so a
+      // retry by the producer cannot help.
       throw new InvalidRecordException(
           "A compressed batch for " + partition + " cannot be decompressed: " + e.getMessage());
     }
@@ -183,7 +186,10 @@ public final class BatchValidator {
     }
   }
 
-  /** Corrects the greatest timestamp and its type in the header if the records differ. */
+  /**
+   * Sets a batch header's timestamp type to CreateTime and its maximum timestamp to that of the
+   * records. Updates the checksum if either has changed.
+   */
   private static void setCreateTime(ByteBuffer buffer, int at, long maxTimestamp) {
     int attributes = BatchFormat.attributes(buffer, at);
     boolean stamped = (attributes & BatchFormat.LOG_APPEND_TIME) != 0;
@@ -233,13 +239,16 @@ public final class BatchValidator {
         : null;
   }
 
-  /** The first bad records of a batch. */
+  /** Collects the errors of a batch's invalid records for the produce response, up to a limit. */
   private static final class RecordErrors {
     private final List<RefusedRecordsException.RecordError> all = new ArrayList<>(0);
     private boolean onlyTimestamps = true;
     private String summary = "One or more records have been rejected";
 
-    /** Some clients show only the batch's message, so the check's sentence becomes that. */
+    /**
+     * Adds an error that a {@code RecordCheck} has found. Its text also becomes the batch's error
+     * message, because some clients show only that.
+     */
     void addOfCheck(int index, String problem) {
       add(Errors.INVALID_RECORD, index, problem);
       summary = problem;

@@ -12,17 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The native libraries of snappy and zstd, which kafka-clients unpacks into the temporary directory
- * when the first record needs them. In many containers that directory is read-only or mounted
- * noexec.
+ * Chooses where the native libraries of snappy and zstd are unpacked. By default they go to the
+ * temporary directory when the first record needs them, but in many containers that directory is
+ * read-only or mounted noexec.
  */
 public final class CodecLibraries {
   private static final Logger LOG = LoggerFactory.getLogger(CodecLibraries.class);
 
-  /** The libraries' folder in a data directory. */
+  /** The folder in a data directory into which the native libraries are unpacked. */
   private static final String FOLDER = ".libraries";
 
-  /** The system properties that name another directory to the two. */
+  /**
+   * The system properties that set the directory for unpacking snappy's and zstd's native library.
+   */
   private static final List<String> PROPERTIES =
       List.of("org.xerial.snappy.tempdir", "ZstdTempFolder");
 
@@ -33,10 +35,11 @@ public final class CodecLibraries {
   private CodecLibraries() {}
 
   /**
-   * Has the libraries unpacked into a data directory if the temporary directory takes none. Must
-   * run before the first record comes: a library that failed to load is never tried again.
+   * Directs the native libraries to a data directory if they cannot be loaded from the temporary
+   * directory. Must run before the first record arrives, because a library that failed to load is
+   * never tried again.
    *
-   * @param dataDirectories whose locks this process holds
+   * @param dataDirectories the data directories whose locks this process holds
    */
   public static void place(Disk disk, List<Path> dataDirectories) {
     List<String> unset =
@@ -60,7 +63,8 @@ public final class CodecLibraries {
   }
 
   /**
-   * The first directory that takes libraries. Removes libraries that a killed process left behind.
+   * Returns the first directory from which native libraries can be loaded, preferring the temporary
+   * directory. Also removes libraries that a killed process has left in the data directories.
    */
   static Optional<Path> find(Disk disk, Path usual, Collection<Path> dataDirectories) {
     Optional<Path> found = disk.takesLibraries(usual) ? Optional.of(usual) : Optional.empty();
@@ -83,16 +87,18 @@ public final class CodecLibraries {
   }
 
   /**
-   * Tells a library that does not load from unreadable records.
+   * Throws if a codec failed because its native library cannot be loaded, and returns if the
+   * records themselves are unreadable.
    *
-   * @param failure a codec's exception
-   * @throws KafkaStorageException if the library does not load. A producer then tries again: its
-   *     records are good, and a node with other JVM options takes them
+   * @param failure the exception that the codec threw
+   * @throws KafkaStorageException if the library cannot be loaded. The producer then retries: its
+   * records are valid, and a node with other JVM options accepts them
    */
   public static void check(CompressionType type, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LinkageError) {
-        // From the second time on the JVM throws NoClassDefFoundError.
+        // Only the first failure is logged. From the second on, the JVM throws
+        // NoClassDefFoundError.
         if (!(cause instanceof NoClassDefFoundError)) {
           LOG.error(
               "Records that are compressed with {} are refused, as its library does not load. {}",

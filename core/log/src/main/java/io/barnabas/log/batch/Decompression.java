@@ -6,14 +6,20 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Unpacks records that clients have compressed. They may be malformed on purpose. */
+/** Decompresses records from clients, with protection against data that is malformed on purpose. */
 public final class Decompression {
-  /** Java programs begin with this and two versions. Parts follow, each behind its length. */
+  /**
+   * The magic number of snappy-java's framing. Two version numbers follow it, and then blocks that
+   * are each preceded by their length.
+   */
   private static final long FRAMED = 0x82534e4150505900L;
 
   private static final int FRAME_HEAD_BYTES = 16;
 
-  /** Snappy's shortest way to repeat 64 bytes takes 3. */
+  /**
+   * The highest possible compression ratio of snappy, which needs at least 3 bytes to repeat 64
+   * bytes.
+   */
   private static final int MAX_RATIO = 22;
 
   private static final int MAX_VARINT_BYTES = 5;
@@ -21,10 +27,10 @@ public final class Decompression {
   private Decompression() {}
 
   /**
-   * The bytes that were compressed. The caller must not read all without a limit.
+   * Returns a stream of the decompressed bytes. The caller must limit how much it reads.
    *
-   * @throws RuntimeException or a LinkageError, of any type, if the bytes are malformed; reading
-   *     may throw the same
+   * @throws RuntimeException of any type, or a LinkageError, if the data is malformed. Reading the
+   * stream may throw the same
    */
   public static InputStream stream(CompressionType type, ByteBuffer packed) {
     if (type == CompressionType.SNAPPY) {
@@ -34,18 +40,19 @@ public final class Decompression {
   }
 
   /**
-   * The size of the largest block that {@link #stream} holds at once, if the data may choose it
-   * freely; otherwise 0.
+   * Returns the decompressed size of the largest snappy block, which {@link #stream} holds in
+   * memory at once. Returns 0 for other codecs, whose data cannot choose that size freely.
    */
   public static long largestBlockBytes(CompressionType type, ByteBuffer packed) {
     return type == CompressionType.SNAPPY ? checkSnappy(packed.slice()) : 0;
   }
 
   /**
-   * Snappy's library reserves the memory for all bytes that the data announces before it unpacks
-   * any. A few bytes could announce 2 GiB, and end the node for lack of memory.
+   * Checks that no snappy block declares an impossible decompressed size. The library allocates the
+   * declared size before it decompresses, so a few bytes could declare 2 GiB and exhaust the node's
+   * memory.
    *
-   * @return the most bytes that a block announces
+   * @return the largest size in bytes that a block declares
    */
   private static long checkSnappy(ByteBuffer data) {
     if (data.remaining() < FRAME_HEAD_BYTES || data.getLong(0) != FRAMED) {

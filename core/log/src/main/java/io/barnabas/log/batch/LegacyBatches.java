@@ -17,19 +17,20 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Converts batches of the formats v0 and v1. Each becomes one batch of v2 with the same offsets,
- * timestamps and codec, so the result does not depend on where a fetch begins or ends.
+ * Converts batches of Kafka's old formats v0 and v1. Each becomes one batch of format v2 with the
+ * same offsets, timestamps and codec, so the result does not depend on where a fetch begins or
+ * ends.
  */
 public final class LegacyBatches {
-  /** The most heap for one unpacked record, without its bytes. */
+  /** The maximum heap overhead of one decompressed record's objects, apart from its bytes. */
   private static final int RECORD_BYTES = 200;
 
   private LegacyBatches() {}
 
   /**
-   * The batch in format v2.
+   * Converts a batch of format v0 or v1 to format v2.
    *
-   * @throws InvalidRecordException if it is corrupt, or too large when it is unpacked
+   * @throws InvalidRecordException if the batch is corrupt, or too large after decompression
    */
   public static ByteBuffer convert(RecordBatch batch) {
     try {
@@ -46,7 +47,10 @@ public final class LegacyBatches {
     }
   }
 
-  /** Kafka's iterator holds all records of a batch at once, and believes the sizes they state. */
+  /**
+   * Checks that a compressed batch's records fit into the heap. Kafka's iterator holds all records
+   * of a batch at once, and trusts the sizes that they declare.
+   */
   private static void checkUnpackedSize(RecordBatch batch) throws IOException {
     ByteBuffer packed = ((Record) batch).value();
     long heapBytes = Decompression.largestBlockBytes(batch.compressionType(), packed);

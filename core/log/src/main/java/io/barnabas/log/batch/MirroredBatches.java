@@ -12,22 +12,28 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Checks the batches of another cluster for what a log does not check in those of its leader. */
+/**
+ * Validates and prepares batches that a mirror copies from another cluster. It makes the checks
+ * that a log omits for batches from its own leader.
+ */
 public final class MirroredBatches {
-  /** Each takes a segment. So many bridge two trillion offsets. */
+  /**
+   * The maximum number of empty batches that bridge gaps in one call. Each needs a segment, and
+   * together they span two trillion offsets.
+   */
   private static final int MAX_FILLERS = 1_024;
 
   private MirroredBatches() {}
 
   /**
-   * Prepares batches for an append with {@link Origin#FOLLOWER}. A batch without a leader epoch
-   * gets that of the batch before it, in place. A gap that is wider than a segment's 31 bits of
-   * offsets is bridged by empty batches, in a copy.
+   * Prepares mirrored batches for an append with {@link Origin#FOLLOWER}. A batch without a leader
+   * epoch gets the epoch of the batch before it, in place. If a gap exceeds a segment's 31 bits of
+   * offsets, the result is a copy in which empty batches bridge the gap.
    *
-   * @param lastEpoch of the log's last batch, or -1
-   * @param firstOwnEpoch the lowest leader epoch that stands for this cluster
-   * @throws LeaderNotAvailableException if a batch has such an epoch
-   * @throws InvalidRecordException if the log cannot hold a batch
+   * @param lastEpoch the leader epoch of the log's last batch, or -1
+   * @param firstOwnEpoch the lowest leader epoch that belongs to this cluster
+   * @throws LeaderNotAvailableException if a batch has an epoch that belongs to this cluster
+   * @throws InvalidRecordException if the log cannot store a batch
    */
   public static ByteBuffer prepare(
       ByteBuffer batches, long logEndOffset, int lastEpoch, int firstOwnEpoch) {
@@ -103,7 +109,10 @@ public final class MirroredBatches {
     }
   }
 
-  /** A batch that was damaged on its way may be fetched again. */
+  /**
+   * Creates the exception for an invalid batch. If the checksum is wrong, the exception is
+   * retriable, because the batch may have been damaged in transit.
+   */
   private static ApiException invalid(ByteBuffer batches, int at, String problem) {
     String batch = "The source's batch at offset " + BatchFormat.baseOffset(batches, at);
     return BatchFormat.crcHolds(batches, at)

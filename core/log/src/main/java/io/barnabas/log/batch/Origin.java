@@ -1,11 +1,22 @@
 package io.barnabas.log.batch;
 
-/** The source of appended batches. */
+/**
+ * The source of appended batches, which determines how they are validated and whether they get new
+ * offsets.
+ */
 public enum Origin {
-  /** A producer: everything is checked, offsets are assigned. */
+  /**
+   * The batches come from a producer. They are fully validated, and the log assigns their offsets.
+   */
   CLIENT,
-  /** The partition's leader: offsets, epochs and timestamps are kept as they are. */
+  /**
+   * The batches were fetched from the partition's leader. They keep their offsets, epochs and
+   * timestamps.
+   */
   FOLLOWER,
-  /** This node's coordinators: offsets are assigned, producer sequences are not checked. */
+  /**
+   * The batches come from a coordinator on this node. The log assigns their offsets, and does not
+   * check producer sequences.
+   */
   COORDINATOR
 }

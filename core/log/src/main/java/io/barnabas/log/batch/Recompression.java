@@ -14,13 +14,16 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /**
- * Compresses batches again if the topic's compression.type is not the producer's codec. The
- * records' bytes do not change: they go from one codec to the other, piece by piece.
+ * Recompresses batches if the topic's {@code compression.type} differs from the producer's codec.
+ * The records' bytes are streamed unchanged from one codec to the other.
  */
 public final class Recompression {
   private static final int CHUNK_BYTES = 8 * 1024;
 
-  /** zstd takes about 16 MiB beside the heap for each batch at this level, and 800 MiB at 22. */
+  /**
+   * The highest zstd level that is used. At this level zstd needs about 16 MiB outside the heap for
+   * each batch, and at level 22 it needs 800 MiB.
+   */
   private static final int MAX_ZSTD_LEVEL = 9;
 
   private final TopicPartition partition;
@@ -36,10 +39,11 @@ public final class Recompression {
   }
 
   /**
-   * The batches in the topic's codec; the same buffer if none has to change.
+   * Returns the batches compressed with the topic's codec, or the same buffer if no batch has to
+   * change.
    *
-   * @param batches that passed the {@link BatchValidator}
-   * @throws RecordTooLargeException if a batch in the new codec exceeds max.message.bytes
+   * @param batches batches that have passed the {@link BatchValidator}
+   * @throws RecordTooLargeException if a recompressed batch exceeds {@code max.message.bytes}
    */
   public static ByteBuffer apply(ByteBuffer batches, LogConfig config, TopicPartition partition)
       throws IOException {
@@ -52,7 +56,7 @@ public final class Recompression {
   }
 
   private static Compression codec(CompressionType type, OptionalInt level) {
-    // Nodes take gzip's level 0, which Kafka's codec refuses. For zstd, 0 is the default.
+    // Barnabas accepts gzip's level 0, which Kafka's codec refuses. For zstd, 0 is the default.
     int chosen = level.orElse(0);
     if (chosen == 0) {
       return Compression.of(type).build();
@@ -113,7 +117,8 @@ public final class Recompression {
         checkSize(out.position() - start);
       }
     } catch (RuntimeException | LinkageError e) {
-      // The producer's codec works here: the validator has unpacked the records with it.
+      // Only the topic's codec can have failed to load: the validator has already used the
+      // producer's.
       CodecLibraries.check(wanted, e);
       throw e;
     }
@@ -135,7 +140,7 @@ public final class Recompression {
         (BatchFormat.attributes(buffer, start) & ~BatchFormat.COMPRESSION_MASK) | wanted.id;
     buffer.putShort(start + BatchFormat.ATTRIBUTES, (short) attributes);
     buffer.putInt(start + BatchFormat.LENGTH, out.position() - start - BatchFormat.LOG_OVERHEAD);
-    // The checksum covers bytes behind the buffer's limit.
+    // The checksum covers bytes beyond the buffer's limit.
     ByteBuffer written = buffer.duplicate().clear();
     buffer.putInt(start + BatchFormat.CRC, BatchFormat.crc(written, start));
   }

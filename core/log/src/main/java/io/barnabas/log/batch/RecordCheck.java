@@ -4,35 +4,42 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A further check of one batch's records. It runs in the log's own pass over them, so a compressed
- * batch is unpacked once. No lock is held, so it may wait.
+ * An additional check of one batch's records, such as schema validation. It runs during the log's
+ * own pass over the records, so a compressed batch is decompressed only once. No lock is held, so
+ * the check may block.
  */
 public interface RecordCheck {
-  /** So many first bytes of a key or a value are its head: a number, big-endian and unsigned. */
+  /**
+   * The length of a key's or value's head: its first bytes, read as an unsigned big-endian number.
+   */
   int HEAD_BYTES = 5;
 
-  /** The head of a key or a value that is null. */
+  /** Stands for the head (the first five bytes) of a key or value that is null. */
   long NULL = -1;
 
-  /** The head of one that has too few bytes. */
+  /** Stands for the head of a key or value that is shorter than {@link #HEAD_BYTES}. */
   long SHORT = -2;
 
-  /** The bytes of the present header's name or value. */
+  /** Reads the bytes of the current record header's name or value. */
   interface Bytes {
     int next() throws IOException;
 
-    /** The next eight, big-endian. */
+    /** Reads the next eight bytes as a big-endian number. */
     long nextLong() throws IOException;
   }
 
-  /** Reads as much of a header's name as it needs, and at most so many bytes. */
+  /** Receives the name of a record header. The check may read up to {@code length} bytes of it. */
   void headerName(int length, Bytes bytes) throws IOException;
 
-  /** The same for the value of that header. The length of null is -1. */
+  /**
+   * Receives the value of the record header whose name was just passed. The check may read up to
+   * {@code length} bytes, and a length of -1 means null.
+   */
   void headerValue(int length, Bytes bytes) throws IOException;
 
   /**
-   * Why the record that has just been read is invalid, as a sentence for the producer.
+   * Is called at the end of each record. Returns a sentence that tells the producer why the record
+   * is invalid, or empty if it is valid.
    *
    * @throws org.apache.kafka.common.errors.ApiException to refuse the batch with another error
    */

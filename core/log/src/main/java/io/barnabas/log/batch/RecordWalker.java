@@ -11,7 +11,9 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a batch's records one after the other without keeping them. For one thread. */
+/**
+ * Parses a batch's records one after the other, without keeping them in memory. Not thread-safe.
+ */
 abstract class RecordWalker implements RecordCheck.Bytes {
   private static final int BITS_AFTER_HEAD = Byte.SIZE * (Long.BYTES - RecordCheck.HEAD_BYTES);
 
@@ -22,20 +24,22 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   private long timestampDelta;
   private int offsetDelta;
 
-  /** The next byte, or an InvalidRecordException. */
+  /** Reads the next byte, or throws an {@code InvalidRecordException} if the batch has ended. */
   protected abstract int nextByte() throws IOException;
 
   protected abstract void skipBytes(int count) throws IOException;
 
   abstract boolean atEnd() throws IOException;
 
-  /** Whether the next eight bytes are at hand. */
+  /**
+   * Returns whether the next eight bytes are already buffered, so that {@link #peek} can read them.
+   */
   protected abstract boolean canPeek();
 
-  /** Those bytes, which stay unread. */
+  /** Returns the next eight bytes as a big-endian number, without consuming them. */
   protected abstract long peek();
 
-  /** Shows the fields of all further records to a check. */
+  /** Sets a check that receives the headers, keys and values of all following records. */
   void showTo(RecordCheck reader) {
     check = reader;
   }
@@ -59,7 +63,10 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     return keyHead != RecordCheck.NULL;
   }
 
-  /** What a check says about the record that was read last. */
+  /**
+   * Returns why the record check refuses the last record that was read. Empty if it accepts the
+   * record, or if no check is set.
+   */
   Optional<String> problem() {
     return check == null ? Optional.empty() : check.endRecord(keyHead, valueHead);
   }
@@ -72,7 +79,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     return offsetDelta;
   }
 
-  /** Reads one record. */
+  /** Parses the next record, and throws if it is malformed. */
   void advance() throws IOException {
     int length = varint();
     if (length < 0) {
@@ -97,7 +104,10 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     }
   }
 
-  /** Returns the head of a key or a value. Without a check it only tells null from the others. */
+  /**
+   * Skips a key or a value, and returns its head as {@code RecordCheck} defines it. If no check is
+   * set, the result only shows whether the field is null.
+   */
   private long skipField(long end) throws IOException {
     int length = length(-1, end);
     if (length < 0) {
@@ -163,8 +173,9 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   }
 
   /**
-   * The bytes end this loop, not a counter. The JIT compiler would unroll a counted loop ten times
-   * at each place that reads a number, and need more time for this class than for any other.
+   * Reads an unsigned variable-length number. The loop deliberately ends on the data and not on a
+   * counter: the JIT compiler would unroll a counted loop ten times at each call, and spend more
+   * time on this class than on any other.
    */
   private long varlong(int maxShift) throws IOException {
     long value = 0;
@@ -228,7 +239,9 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     }
   }
 
-  /** The records of a compressed batch, unpacked piece by piece up to a limit. */
+  /**
+   * Parses the records of a compressed batch, which it decompresses in chunks up to a size limit.
+   */
   static final class OfStream extends RecordWalker {
     private static final VarHandle LONGS =
         MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

@@ -4,7 +4,10 @@ import java.util.List;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A produce request's batch that holds bad records; nothing of it was appended. */
+/**
+ * Thrown when a produced batch contains invalid records, with an error for each of them. Nothing of
+ * the batch was appended.
+ */
 public final class RefusedRecordsException extends ApiException {
   private final Errors error;
   private final transient List<RecordError> records;
@@ -24,9 +27,9 @@ public final class RefusedRecordsException extends ApiException {
   }
 
   /**
-   * One bad record.
+   * The error of one invalid record in a batch.
    *
-   * @param batchIndex the record's place in the batch, from 0
+   * @param batchIndex the record's index in the batch, counted from 0
    */
   public record RecordError(int batchIndex, String message) {}
 }

@@ -11,15 +11,15 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Removes the outdated records from the batches of a log, which come in order. The records that
- * stay of one batch are in memory at once; a batch with too many of them stays as it is. For one
- * thread.
+ * Filters a log's batches during compaction, in offset order, and drops their outdated records. The
+ * retained records of one batch are in memory at once, so a batch with too many of them is kept
+ * unchanged. Not thread-safe.
  */
 final class CleanedBatches extends MemoryRecords.RecordFilter {
-  /** The memory of a record's object beside its bytes. */
+  /** The heap overhead of a record's object, apart from the record's bytes. */
   private static final int OBJECT_BYTES = 200;
 
-  /** The records that stay of a batch exceed the memory for them. */
+  /** Signals that the retained records of a batch exceed the memory limit. */
   private static final class TooMuchException extends RuntimeException {
     TooMuchException() {
       super(null, null, false, false);
@@ -27,7 +27,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   }
 
   /**
-   * When tombstones and markers go.
+   * Decides when compaction may remove tombstones and transaction markers.
    *
    * @param byOthers the offset below which all other replicas are compacted
    * @param here the offset below which earlier passes have compacted this log
@@ -40,8 +40,9 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     }
 
     /**
-     * A tombstone does not go in the same pass as its key's records, even with a horizon that was
-     * copied from a leader. A new replica may be copying these records during the pass.
+     * Returns whether the tombstones in a batch may be removed. A tombstone is never removed in the
+     * same pass as its key's older records, even if its delete horizon was copied from a leader,
+     * because a new replica may be copying those records during the pass.
      */
     boolean isReachedByTombstone(RecordBatch batch) {
       return isReached(batch) && batch.lastOffset() < here;
@@ -60,10 +61,10 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   private boolean endedBatches;
 
   /**
-   * Begins at the log's start.
+   * Creates a filter that begins at the log's first segment.
    *
    * @param newest the offset of each key's newest record
-   * @param mostBytes the most memory for the records of one batch
+   * @param mostBytes the memory limit for the retained records of one batch
    */
   CleanedBatches(
       OffsetMap newest, CleanedTransactions transactions, Expiry expiry, long mostBytes) {
@@ -75,9 +76,10 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   }
 
   /**
-   * Begins a segment.
+   * Prepares for the batches of the next segment.
    *
-   * @param last the end of each producer's records. Its last batch stays, even without records
+   * @param last the position of each producer's last batch, which is kept even if it has no records
+   * left
    */
   void begin(Segment segment, Map<Long, ProducerStates.Last> last) {
     transactions.begin(segment);
@@ -85,31 +87,32 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   }
 
   /**
-   * Appends the rest of a batch to a buffer.
+   * Appends a batch to a buffer, without the records that compaction removes.
    *
-   * @param keepPlace whether an empty batch stays if all records go
-   * @return the buffer, or a larger copy of it
+   * @param keepPlace whether to keep an empty batch if all of its records are removed
+   * @return the target buffer, or a larger copy of it
    */
   ByteBuffer clean(ByteBuffer batch, boolean keepPlace, ByteBuffer target) {
     keepsPlace = keepPlace;
     keptBytes = 0;
     try {
-      // Without validation: the topic's settings may have changed since the batch was appended.
+      // The batch is not validated, because the topic's settings may have changed since it was
+      // appended.
       return MemoryRecords.readableRecords(batch)
           .filterTo(this, target, buffers, Integer.MAX_VALUE)
           .outputBuffer();
     } catch (TooMuchException e) {
-      // The target has nothing of this batch yet.
+      // The target buffer contains nothing of this batch yet.
       return copied(batch, target);
     }
   }
 
   /**
-   * Whether the last batch was the marker of a transaction that had batches before this pass.
-   * Exactly these markers keep their entries in the transaction index. The old files need such an
-   * entry until they are replaced. Any other marker may be emptied, and its entry would then hide
-   * the producer's later records. The delete horizon does not tell the two kinds apart, because a
-   * follower copies it from its leader.
+   * Returns whether the last batch was the marker of a transaction that still had batches before
+   * this pass. Exactly these markers keep their entries in the transaction index, which the old
+   * segments need until they are replaced. Any other marker may be emptied, and its entry would
+   * then hide the producer's later records. The delete horizon cannot distinguish the two kinds,
+   * because a follower copies it from its leader.
    */
   boolean endedBatches() {
     return endedBatches;
@@ -129,7 +132,8 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     boolean control = batch.isControlBatch();
     boolean discardable = control ? transactions.endsNothing(batch) : transactions.isAborted(batch);
     endedBatches = control && !discardable;
-    // A marker without records stays for a while, for consumers that have read its records.
+    // A marker whose transaction has no records left stays until its delete horizon, for consumers
+    // that have already read those records.
     discardsRecords = control ? discardable && expiry.isReached(batch) : discardable;
     BatchRetention retention = BatchRetention.DELETE_EMPTY;
     if (keepsPlace || isLastOfProducer(batch)) {

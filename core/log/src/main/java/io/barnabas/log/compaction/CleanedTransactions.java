@@ -11,16 +11,19 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Tells which batches of a log belong to aborted transactions, and which markers have no records
- * left. It must see all batches of a segment, in order. For one thread.
+ * Tracks transactions during compaction, to tell which batches were aborted and which markers have
+ * no records left. It must be given all batches of a segment, in order. Not thread-safe.
  */
 final class CleanedTransactions {
   private final TransactionOutcomes outcomes;
 
-  /** The numbers of the open transactions with batches in this segment, by their producers. */
+  /**
+   * For each producer with an open transaction, that transaction's number within the current
+   * segment, as {@code TransactionOutcomes} counts them.
+   */
   private final Map<Long, Integer> numbers = new HashMap<>();
 
-  /** Producers whose open transaction has a batch. */
+  /** The IDs of the producers whose open transaction has had a batch so far. */
   private final Set<Long> seen = new HashSet<>();
 
   private long baseOffset;
@@ -30,14 +33,16 @@ final class CleanedTransactions {
     this.outcomes = outcomes;
   }
 
-  /** Before the first batch of each segment. */
+  /**
+   * Resets the numbering of transactions. Must be called before the first batch of each segment.
+   */
   void begin(Segment segment) {
     baseOffset = segment.baseOffset;
     numbers.clear();
     nextNumber = 0;
   }
 
-  /** Whether a batch with records belongs to an aborted transaction. */
+  /** Registers a data batch, and returns whether it belongs to an aborted transaction. */
   boolean isAborted(RecordBatch batch) {
     if (!batch.isTransactional()) {
       return false;
@@ -47,7 +52,10 @@ final class CleanedTransactions {
     return outcomes.isAborted(baseOffset, number);
   }
 
-  /** Whether the transaction that a control batch ends has no batches left. */
+  /**
+   * Registers a control batch, and returns whether the transaction that it ends has no data batches
+   * left.
+   */
   boolean endsNothing(RecordBatch control) {
     if (control.isTransactional()) {
       numbers.remove(control.producerId());

@@ -27,13 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of a directory in turn, the dirtiest first. It has a platform thread of its
- * own, because one log may take long and deletions must not wait for that.
+ * Compacts the logs of a data directory in turn, the dirtiest first. It has its own platform
+ * thread, because compacting one log may take long and must not delay deletions.
  */
 public final class Cleaner {
   private static final Logger LOG = LoggerFactory.getLogger(Cleaner.class);
 
-  /** A longer pause means never, and adding it to the time would overflow. */
+  /**
+   * The cap on the cleaner's backoff. A longer backoff means never, and would overflow when added
+   * to the current time.
+   */
   private static final long LONGEST_PAUSE_MS = TimeUnit.DAYS.toMillis(365);
 
   private record Candidate(LogParts log, CleanableRange cleanable) {}
@@ -45,16 +48,16 @@ public final class Cleaner {
   private final CleanerThrottle pace;
   private final WorldThread thread;
 
-  /** The logs that could not be compacted, with the options at that time. */
+  /** The uncleanable logs, each with the cleaner options under which its compaction failed. */
   private final Map<LogParts, CleanerOptions> aside = new ConcurrentHashMap<>();
 
-  // Used by the cleaner's thread only.
-  /** The logs that were tried in this round, so that none is tried again and again. */
+  // Only the cleaner's thread uses the following fields.
+  /** The logs that were already tried in the current round, so that no log is retried endlessly. */
   private final Set<LogParts> tried = new HashSet<>();
 
   private long roundBeganNanos;
 
-  /** Why the last attempt at a log has failed. */
+  /** The error message of each log whose last compaction attempt failed. */
   private final Map<LogParts, String> failures = new LinkedHashMap<>();
 
   public Cleaner(World world, CleanerOptions options, Path directory, Iterable<LogParts> logs) {
@@ -80,7 +83,11 @@ public final class Cleaner {
     }
   }
 
-  /** A log that is still due was tried again in this round, unless it is set aside. */
+  /**
+   * Reports the current compaction failures as the status of the background task. A failure is
+   * dropped if its log was neither retried in this round nor is uncleanable, because that log is no
+   * longer due.
+   */
   private void report() {
     failures.keySet().removeIf(log -> !tried.contains(log) && !isAside(log));
     failures.keySet().removeIf(log -> !isCompacted(log));
@@ -115,13 +122,16 @@ public final class Cleaner {
     return TimeUnit.MILLISECONDS.toNanos(Math.min(options.backoffMs(), LONGEST_PAUSE_MS));
   }
 
-  /** Uses other options from the next log on. Any thread may call this. */
+  /** Applies changed cleaner options, beginning with the next log. Any thread may call this. */
   public void change(CleanerOptions changed) {
     options = changed;
     pace.change(changed.ioMaxBytesPerSecond());
   }
 
-  /** The dirtiest log that is due; empty if there is none, or the cleaner stops. */
+  /**
+   * Returns the log with the highest dirty ratio among those that are due for compaction. Empty if
+   * there is none, or if the cleaner is stopping.
+   */
   private Optional<Candidate> dirtiest() {
     Optional<Candidate> found = Optional.empty();
     if (!pace.isRunning()) {
@@ -161,7 +171,10 @@ public final class Cleaner {
     }
   }
 
-  /** Whether a log that failed is still left out. A changed buffer may have space for its keys. */
+  /**
+   * Returns whether a log is excluded from compaction because an attempt failed. A change of the
+   * dedupe buffer's capacity lifts the exclusion, because the log's keys may then fit.
+   */
   public boolean isAside(LogParts log) {
     @Nullable CleanerOptions before = aside.get(log);
     return before != null && before.hasCapacityOf(options);
@@ -172,9 +185,10 @@ public final class Cleaner {
     failures.remove(log);
     try {
       if (CleaningPass.run(log, now, pace)) {
-        // More may be left if not all keys had space.
+        // The log may need another pass, if not all of its keys fitted into the offset map.
         tried.remove(log);
-        // A busy log may never let the cleaner pause. The others must get their turn anyway.
+        // A busy log may keep the round from ever ending, but logs that have failed must still be
+        // retried.
         if (world.clock().nanoTime() - roundBeganNanos >= pauseNanos()) {
           report();
           beginRound();
@@ -197,7 +211,7 @@ public final class Cleaner {
     } catch (IOException e) {
       failed(log, e);
     } catch (OutOfMemoryError e) {
-      // This is memory outside the heap: the JVM ends if its heap is full.
+      // Memory outside the heap has run out. A full heap would have ended the JVM.
       postpone(log, e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // The records of a log may provoke such an error on every replica.
@@ -215,14 +229,17 @@ public final class Cleaner {
     failures.put(log, String.valueOf(reason.getMessage()));
   }
 
-  /** Reports an I/O error, unless the log was closed meanwhile and its files may be gone. */
+  /**
+   * Passes an I/O error of compaction to the log, which fails its data directory or marks itself as
+   * corrupt. The error is ignored if the log was closed meanwhile, because its files may be gone.
+   */
   private void failed(LogParts log, IOException e) {
     if (log.lifecycle().isUsable()) {
       log.lifecycle().fail(e);
     }
   }
 
-  /** Ends the compaction that is under way, and waits for that. */
+  /** Aborts the running compaction, and waits until the cleaner's thread has ended. */
   public void stop() {
     pace.stop();
     thread.join();

@@ -5,26 +5,29 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 
 /**
- * Limits the bytes that a cleaner reads and writes in a second, and stops it. One thread waits; any
- * thread may change the pace.
+ * Limits the bytes per second that the cleaner reads and writes, and signals it to stop. Only the
+ * cleaner's thread waits here, but any thread may change the rate.
  */
 public final class CleanerThrottle {
   private static final double NANOS = 1e9;
 
-  /** Shorter waits are put off until they add up. */
+  /** The shortest wait that the throttle makes. Shorter delays accumulate until they reach it. */
   private static final long LEAST_WAIT_NANOS = 1_000_000;
 
   private final World world;
   private final Monitor monitor;
   private volatile double bytesPerSecond;
 
-  /** Written under the monitor. */
+  /** Whether the cleaner has been told to stop. Written under the monitor. */
   private volatile boolean stopped;
 
-  /** Whether the pace has changed since the last wait; under the monitor. */
+  /** Whether the rate limit has changed since the last wait. Guarded by the monitor. */
   private boolean hasChanged;
 
-  /** The time up to which the pace allows the bytes so far; used by the cleaner's thread only. */
+  /**
+   * The monotonic time at which the bytes processed so far are within the rate limit. Only the
+   * cleaner's thread uses it.
+   */
   private long paidNanos;
 
   public CleanerThrottle(World world, double bytesPerSecond) {
@@ -34,7 +37,10 @@ public final class CleanerThrottle {
     paidNanos = world.clock().nanoTime();
   }
 
-  /** Waits as long as the pace asks after so many bytes. */
+  /**
+   * Accounts for bytes that the cleaner reads or writes, and sleeps as long as the rate limit
+   * requires. Throws if the cleaner has been stopped.
+   */
   void took(long bytes) throws CleaningAbortedException {
     long now = world.clock().nanoTime();
     paidNanos = Math.max(paidNanos, now) + (long) (bytes * NANOS / bytesPerSecond);
@@ -51,7 +57,10 @@ public final class CleanerThrottle {
     return !stopped;
   }
 
-  /** Waits until a time or a change of the pace; false as soon as the cleaner is stopped. */
+  /**
+   * Waits until a monotonic time, or until the rate limit changes. Returns false as soon as the
+   * cleaner is stopped.
+   */
   boolean await(long untilNanos) {
     monitor.lock();
     try {

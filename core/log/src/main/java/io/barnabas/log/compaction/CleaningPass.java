@@ -26,14 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts a log once. First reads the dirty records and notes the newest one of each key, as far
- * as there is space for keys. Then rewrites all segments up to there without the records that have
- * newer ones.
+ * One compaction pass over a log. It first maps each key in the dirty segments to its newest
+ * offset, until the map is full. It then rewrites all segments up to that point without the records
+ * that have newer ones.
  */
 public final class CleaningPass {
   private static final Logger LOG = LoggerFactory.getLogger(CleaningPass.class);
 
-  /** The least memory for the records of one batch, however small the buffer for keys is. */
+  /**
+   * The minimum memory limit for the retained records of one batch, however small the dedupe buffer
+   * is.
+   */
   private static final long LEAST_BATCH_BYTES = 16 << 20;
 
   private final LogParts log;
@@ -54,7 +57,8 @@ public final class CleaningPass {
   }
 
   /**
-   * Removes the records of a log that have newer ones of the same key; on a platform thread.
+   * Compacts a log once, which removes the records whose key has a newer record. Must run on a
+   * platform thread.
    *
    * @return whether there was anything to compact
    */
@@ -67,7 +71,7 @@ public final class CleaningPass {
     CleanableRange cleanable = compaction.cleanable();
     long durable = compaction.makeDurable();
     LogState state = log.segments().state();
-    // A crash or a new leader can still remove later markers.
+    // A crash or a new leader can still remove transaction markers above this offset.
     long kept = Math.min(durable, log.segments().replicatedEnd());
     TransactionOutcomes transactions =
         TransactionOutcomes.read(reader, state.segments(), cleanable.firstDirty(), kept);
@@ -104,7 +108,10 @@ public final class CleaningPass {
     return true;
   }
 
-  /** Notes the newest record of each key between two offsets. */
+  /**
+   * Fills the offset map with the newest offset of each key between two offsets, and stops early if
+   * the map is full.
+   */
   private void readKeys(
       LogState state, long from, long upTo, TransactionOutcomes transactions, OffsetMap map)
       throws IOException, CleaningAbortedException, UncleanableException {
@@ -127,7 +134,10 @@ public final class CleaningPass {
     }
   }
 
-  /** Adds a batch's keys to the map; whether they had space. */
+  /**
+   * Adds a batch's keys to the offset map, unless it is aborted or a control batch. Returns false
+   * if the map is full.
+   */
   private boolean takeKeys(
       Segment segment, ByteBuffer batch, long from, OffsetMap map, CleanedTransactions seen)
       throws UncleanableException {
@@ -203,8 +213,8 @@ public final class CleaningPass {
   }
 
   /**
-   * Groups the segments below an offset. Each group fits into one segment by its size, the size of
-   * its indexes and its range of offsets.
+   * Divides the segments below an offset into groups that are each merged into one segment. A group
+   * respects the limits on a segment's size, index size and offset range.
    */
   private List<List<Segment>> groups(LogState state, long end) {
     List<List<Segment>> groups = new ArrayList<>();

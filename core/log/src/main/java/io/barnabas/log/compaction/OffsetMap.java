@@ -6,9 +6,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The offset of each key's newest record, in a table of bounded size. The table has half of the
- * SHA-256 of each key. With two keys of one digest a client could remove the records of one by
- * writing the other, so the digest must be one without known collisions. For one thread.
+ * Maps each key to the offset of its newest record, in a hash table of bounded size. Keys are
+ * represented by half of their SHA-256 digest. The digest must have no known collisions, or a
+ * client could remove one key's records by writing another key. Not thread-safe.
  */
 final class OffsetMap {
   static final int ENTRY_BYTES = 24;
@@ -17,7 +17,8 @@ final class OffsetMap {
   private static final int MOST_SLOTS = (Integer.MAX_VALUE - 8) / LONGS;
 
   /**
-   * Each slot has two numbers of the digest, and the offset plus 1. The last is 0 in a free slot.
+   * The hash table, with three longs for each slot: two of the key's digest, and the offset plus 1.
+   * The third is 0 in a free slot.
    */
   private final long[] table;
 
@@ -42,10 +43,10 @@ final class OffsetMap {
   }
 
   /**
-   * Makes a map that is as small as possible.
+   * Creates a map that is no larger than the number of offsets requires.
    *
-   * @param mostBytes of the table
-   * @param loadFactor the part of the table that may be used, above 0 and not above 1
+   * @param mostBytes the maximum size of the table
+   * @param loadFactor the fraction of the table that may be used, above 0 and at most 1
    * @param offsets the number of offsets to read, which bounds the number of keys
    * @param firstOffset the first of these offsets
    */
@@ -55,7 +56,7 @@ final class OffsetMap {
     return new OffsetMap(Math.max(2, slots), Math.max(1, most), firstOffset - 1);
   }
 
-  /** The heap that {@link #of} takes with these arguments. */
+  /** Returns the heap size in bytes of the map that {@link #of} creates for these arguments. */
   static long bytes(long mostBytes, double loadFactor, long offsets) {
     return (long) ENTRY_BYTES * slots(mostBytes, loadFactor, offsets);
   }
@@ -66,7 +67,7 @@ final class OffsetMap {
     return (int) Math.min((double) bySize, byKeys);
   }
 
-  /** The offset up to which all records are in the map. */
+  /** Returns the highest offset up to which all records have been added to the map. */
   long latestOffset() {
     return latestOffset;
   }
@@ -75,7 +76,10 @@ final class OffsetMap {
     latestOffset = Math.max(latestOffset, offset);
   }
 
-  /** Notes a newer record of a key; false if the map is full, also for a key that it has. */
+  /**
+   * Stores the offset of a key's newest record. Returns false if the map is full, even if it
+   * already contains the key.
+   */
   boolean put(ByteBuffer key, long offset) {
     if (size >= mostKeys) {
       return false;
@@ -90,12 +94,12 @@ final class OffsetMap {
     return true;
   }
 
-  /** The offset of a key's newest record; -1 if the map has no such key. */
+  /** Returns the offset of a key's newest record, or -1 if the map does not contain the key. */
   long get(ByteBuffer key) {
     return table[find(key) + 2] - 1;
   }
 
-  /** The place of a key in the table, or the free place for it. */
+  /** Returns the table index of a key's slot, or of the free slot in which the key belongs. */
   private int find(ByteBuffer key) {
     digest.update(key.duplicate());
     try {

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a log's segments for the cleaner, at its pace. Takes no lock: the log checks for truncated
- * or removed segments before it takes the result.
+ * Reads a log's segments for the cleaner, within its rate limit. It takes no lock: the log checks
+ * for truncated or removed segments before it accepts the compaction's result.
  */
 final class SegmentReader {
 
@@ -23,18 +23,18 @@ final class SegmentReader {
     this.pace = pace;
   }
 
-  /** Takes a batch with only its header in memory. */
+  /** A callback for each batch of a segment, of which only the header has been read. */
   interface Headers {
     void take(BatchCursor batch) throws IOException, UncleanableException;
   }
 
-  /** Takes a batch that matches its checksum. */
+  /** A callback for each complete batch of a segment, whose checksum has been verified. */
   interface Batches {
     /**
-     * Takes the next batch.
+     * Processes the next batch of a segment.
      *
-     * @param last whether it is the last one of its segment
-     * @return whether to go on
+     * @param last whether this is the segment's last batch
+     * @return whether to continue with the next batch
      */
     boolean take(ByteBuffer batch, boolean last)
         throws IOException, CleaningAbortedException, UncleanableException;
@@ -45,7 +45,7 @@ final class SegmentReader {
         throws IOException, CleaningAbortedException, UncleanableException;
   }
 
-  /** Reads the headers of all batches that a segment has now. */
+  /** Passes the header of each batch that a segment currently has to a callback. */
   void headers(Segment segment, Headers headers)
       throws IOException, CleaningAbortedException, UncleanableException {
     int size = segment.size();
@@ -60,7 +60,7 @@ final class SegmentReader {
         });
   }
 
-  /** Reads all batches of a full segment. */
+  /** Passes each batch of a rolled segment to a callback, after verifying its checksum. */
   void batches(Segment segment, Batches batches)
       throws IOException, CleaningAbortedException, UncleanableException {
     int size = segment.size();
@@ -119,7 +119,10 @@ final class SegmentReader {
     }
   }
 
-  /** Waits as long as the pace asks for these bytes. */
+  /**
+   * Sleeps as long as the cleaner's rate limit requires for these bytes. Aborts the compaction if
+   * the log has been closed.
+   */
   void pay(long bytes) throws CleaningAbortedException {
     pace.took(bytes);
     if (!log.lifecycle().isUsable()) {
@@ -128,7 +131,8 @@ final class SegmentReader {
   }
 
   /**
-   * Has the log verify a batch that this reader could not read.
+   * Asks the log to verify a batch that could not be read. If the log finds no corruption, returns
+   * the exception that marks it as uncleanable.
    *
    * @throws CorruptLogException if the log is corrupt
    */

@@ -15,14 +15,17 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records that stay of some segments into a new one. */
+/** Writes the records that survive compaction from a group of segments into one new segment. */
 final class SegmentRewriter {
   private static final int WRITE_BYTES = 256 * 1024;
 
-  /** A batch of a few records can grow a little, because its base timestamp changes. */
+  /**
+   * Extra space in the write buffer. A batch with few records can grow slightly, because its base
+   * timestamp changes.
+   */
   private static final int SPARE_BYTES = 16 * 1024;
 
-  /** So many entries of a transaction index are read at a time. */
+  /** The number of transaction index entries that are read at a time. */
   private static final int READ_ENTRIES = 256;
 
   private final LogParts log;
@@ -30,7 +33,7 @@ final class SegmentRewriter {
   private final CleanedBatches batches;
   private final Segment target;
 
-  /** The next entries of the old segments' transaction indexes. */
+  /** The entries of the old segments' transaction indexes that were read ahead. */
   private final Deque<AbortedTransaction> ahead = new ArrayDeque<>();
 
   private ByteBuffer collected = ByteBuffer.allocate(WRITE_BYTES + SPARE_BYTES);
@@ -44,10 +47,11 @@ final class SegmentRewriter {
   }
 
   /**
-   * Writes and fsyncs the new segment. The caller must replace the old ones by it or discard it.
+   * Writes and fsyncs the compacted segment for a group of old segments. The caller must swap it in
+   * or discard it.
    *
-   * @param group the old segments, without a gap
-   * @throws NotWrittenException if the disk has no space for the new segment, which is removed
+   * @param group consecutive old segments
+   * @throws NotWrittenException if the disk has no space for the new segment, which is then removed
    */
   static Segment rewrite(
       LogParts log, SegmentReader reader, CleanedBatches batches, List<Segment> group)
@@ -102,7 +106,10 @@ final class SegmentRewriter {
     }
   }
 
-  /** The entry of a marker in its segment's transaction index; null if it has none. */
+  /**
+   * Returns the transaction index entry of the marker at an offset, or null if the segment's index
+   * has no entry for that marker.
+   */
   private @Nullable AbortedTransaction entryOf(Segment segment, long marker)
       throws IOException, CleaningAbortedException {
     while (!ahead.isEmpty() && ahead.element().lastOffset() < marker) {

@@ -17,18 +17,22 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of the transactions of a log, read from its batches. The transactions with batches in
- * a segment are numbered in the order of their first batches there, so each takes one bit.
+ * Records which transactions of a log were aborted, by reading its batches before a compaction. The
+ * transactions in a segment are numbered in the order of their first batches there, so each needs
+ * only one bit.
  */
 final class TransactionOutcomes {
-  /** A pass takes no further segment once the bits of its dirty segments take so many bytes. */
+  /**
+   * The memory limit for the bit sets of dirty segments. Once it is reached, the pass includes no
+   * further segment.
+   */
   private static final int ENOUGH_BYTES = 2 << 20;
 
   /**
-   * A transaction's batches in one segment.
+   * The part of a transaction that lies in one segment.
    *
-   * @param firstOffset of the whole transaction
-   * @param before its batches in earlier segments
+   * @param firstOffset the first offset of the whole transaction
+   * @param before the transaction's part in an earlier segment, or null
    */
   private record Part(long firstOffset, long baseOffset, int number, @Nullable Part before) {}
 
@@ -40,7 +44,10 @@ final class TransactionOutcomes {
   private long dirtyBits;
   private int nextNumber;
 
-  /** The transactions from this offset on are not noted. */
+  /**
+   * The offset from which on new transactions are not recorded, because the memory limit was
+   * reached.
+   */
   private long endOffset = Long.MAX_VALUE;
 
   private TransactionOutcomes(long firstDirty) {
@@ -48,9 +55,10 @@ final class TransactionOutcomes {
   }
 
   /**
-   * Reads the headers of all batches.
+   * Reads the batch headers and transaction markers of the segments to find the outcome of each
+   * transaction.
    *
-   * @param below markers from this offset on do not count, because they may be truncated
+   * @param below the offset from which on markers are ignored, because they may still be truncated
    */
   static TransactionOutcomes read(
       SegmentReader reader, List<Segment> segments, long firstDirty, long below)
@@ -75,12 +83,15 @@ final class TransactionOutcomes {
     return all;
   }
 
-  /** The offset below which the outcome of each transaction is known. */
+  /** Returns the offset below which the outcome of every transaction is known. */
   long firstUndecided() {
     return open.values().stream().mapToLong(Part::firstOffset).reduce(endOffset, Math::min);
   }
 
-  /** Whether the transaction with this number in a segment was aborted. */
+  /**
+   * Returns whether the transaction with this number in the segment at {@code baseOffset} was
+   * aborted.
+   */
   boolean isAborted(long baseOffset, int number) {
     BitSet numbers = aborted.get(baseOffset);
     return numbers != null && numbers.get(number);

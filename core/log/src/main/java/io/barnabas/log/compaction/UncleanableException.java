@@ -2,7 +2,7 @@ package io.barnabas.log.compaction;
 
 import org.jspecify.annotations.Nullable;
 
-/** A log that cannot be compacted, now or later. */
+/** Thrown when a log cannot be compacted, and a retry with the same options would fail too. */
 public final class UncleanableException extends Exception {
   UncleanableException(String message, @Nullable Throwable cause) {
     super(message, cause);

@@ -17,28 +17,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The broker epochs of a directory. One file has the epoch in which the directory was last used.
- * Kafka's file exists only after a clean stop and has the epoch of that stop. The epochs reveal a
- * copy from before the broker's newest registration, but no later copy. A broker can die before it
- * hears that the cluster has registered it, so the begun registrations are in the first file, too.
+ * The broker epochs that are recorded in a data directory. The file {@code broker.epoch} has the
+ * epoch under which the directory was last used. Kafka's clean shutdown marker exists only after a
+ * clean shutdown, and has the epoch at that time.
+ *
+ * <p>These epochs reveal a copy of the directory from before the broker's newest registration, but
+ * not a later copy. A broker can die before it learns that it was registered, so {@code
+ * broker.epoch} also lists the registrations that were begun.
  */
 public final class BrokerEpochs {
   static final long NONE = -1;
 
-  /** Marks an older copy of a directory. No registration has this epoch. */
+  /**
+   * The broker epoch that marks a data directory as an older copy. No registration has this epoch.
+   */
   private static final long OF_COPY = 0;
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochs.class);
   private static final String LEFT = ".kafka_cleanshutdown";
   private static final String USED = "broker.epoch";
 
-  /** Takes digits of any script: the first release wrote those of the machine's language. */
+  /**
+   * Matches the broker epoch in a file. It accepts digits of any script, because the first release
+   * wrote those of the machine's locale.
+   */
   private static final Pattern EPOCH =
       Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\p{Nd}{1,18})(?!\\p{Nd})");
 
   private static final Pattern BEGUN = Pattern.compile("\"begun:([A-Za-z0-9_-]{22})\"");
 
-  /** A broker that dies again and again keeps this many begun registrations, the newest. */
+  /**
+   * The maximum number of unconfirmed registrations that are kept for a broker that crashes
+   * repeatedly. The oldest are dropped.
+   */
   private static final int MOST_BEGUN = 64;
 
   private final Disk disk;
@@ -48,10 +59,10 @@ public final class BrokerEpochs {
   private volatile long used;
   private volatile List<Uuid> begun;
 
-  /** The epoch that a clean stop writes now. */
+  /** The broker epoch that a clean shutdown would write into its marker file now. */
   private volatile long leaving;
 
-  /** Reads a directory's files, and removes the one of a clean stop. */
+  /** Reads the broker epochs of a data directory, and deletes its clean shutdown marker. */
   public BrokerEpochs(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     this.directory = directory;
@@ -66,23 +77,34 @@ public final class BrokerEpochs {
     }
   }
 
-  /** As {@link #isLeft}, before the files are read. */
+  /**
+   * Returns whether a data directory has a clean shutdown marker, without reading or deleting it.
+   */
   public static boolean isLeftIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(LEFT));
   }
 
-  /** Removes the file of a clean stop that may be left from another copy of the directory. */
+  /**
+   * Durably deletes a clean shutdown marker that may be left from another copy of the data
+   * directory.
+   */
   public static void forgetCleanStop(Disk disk, Path directory) throws IOException {
     disk.delete(directory.resolve(LEFT));
     disk.fsyncDirectory(directory);
   }
 
-  /** Whether a broker has registered with these files. A standalone node notes no registration. */
+  /**
+   * Returns whether a broker has recorded a registration in a data directory. A standalone node
+   * records none.
+   */
   public static boolean areIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(USED));
   }
 
-  /** The epoch in a file; empty if there is no file, {@link #NONE} if the file names none. */
+  /**
+   * Reads the broker epoch from a file. Returns empty if the file is missing, and {@link #NONE} if
+   * it has no valid epoch.
+   */
   private OptionalLong read(String name) throws IOException {
     Path file = directory.resolve(name);
     if (!disk.exists(file)) {
@@ -118,34 +140,42 @@ public final class BrokerEpochs {
   }
 
   /**
-   * Whether the directory is marked as restored from a backup. A backup of a running node can have
-   * torn logs, and no other replica need have the records behind a torn end.
+   * Returns whether the directory is marked as restored from a backup. A backup of a running node
+   * can have torn logs, and it is possible that no other replica has the records after a torn tail.
    */
   public boolean isRestoredCopy() {
     return restoredCopy;
   }
 
-  /** Whether the last stop was clean. */
+  /** Returns whether the last shutdown was clean. */
   public boolean isLeft() {
     return left.isPresent();
   }
 
-  /** The epoch of the last clean stop; {@link #NONE} if the last stop was not clean. */
+  /**
+   * Returns the broker epoch at the last shutdown, or {@link #NONE} if that shutdown was not clean.
+   */
   public long left() {
     return left.orElse(NONE);
   }
 
-  /** The epoch in which the directory was last used; {@link #NONE} if there was none. */
+  /**
+   * Returns the broker epoch under which the directory was last used, or {@link #NONE} if there was
+   * none.
+   */
   public long used() {
     return used;
   }
 
-  /** The broker's starts since the last use whose registrations have no known outcome. */
+  /**
+   * Returns the incarnation IDs of the registrations that were begun after the last recorded broker
+   * epoch, and whose outcome is unknown.
+   */
   public Set<Uuid> begun() {
     return Set.copyOf(begun);
   }
 
-  /** Notes durably that a registration of this start of the broker begins. */
+  /** Durably records that this incarnation of the broker is about to register. */
   public void begin(Uuid incarnation) throws IOException {
     if (!begun.contains(incarnation)) {
       List<Uuid> more = new ArrayList<>(begun);
@@ -156,7 +186,10 @@ public final class BrokerEpochs {
     }
   }
 
-  /** Notes durably that the directory is used in an epoch. */
+  /**
+   * Durably records the broker epoch under which the directory is now used, and clears the
+   * unconfirmed registrations.
+   */
   public void use(long epoch) throws IOException {
     if (epoch != used || !begun.isEmpty()) {
       write(USED, epoch, List.of());
@@ -167,8 +200,8 @@ public final class BrokerEpochs {
   }
 
   /**
-   * Notes a clean stop. After a crash this needs a broker that has used the directory since: a
-   * start that ended early has not checked the logs.
+   * Writes the clean shutdown marker. After a crash it is written only if the broker has registered
+   * since, because an aborted startup has not checked the logs.
    */
   public void leave() throws IOException {
     boolean isAsAfterCrash = left.isEmpty() && leaving == NONE && used != NONE;
@@ -177,7 +210,10 @@ public final class BrokerEpochs {
     }
   }
 
-  /** Marks the directory as an older copy. A clean stop stays a clean stop. */
+  /**
+   * Marks the data directory as an older copy by overwriting its broker epochs. A clean shutdown
+   * marker is preserved.
+   */
   void becomeCopy() throws IOException {
     write(USED, OF_COPY, List.of());
     if (left.isPresent()) {

@@ -3,18 +3,21 @@ package io.barnabas.log.directory;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** A log as the checkpoint files of its directory need it. */
+/** The offsets of an open log that its data directory writes to the checkpoint files. */
 public interface CheckpointedLog {
   TopicIdPartition id();
 
   long startOffset();
 
-  /** The offset from which on recovery checks the log. */
+  /** Returns the offset from which on recovery has to check the log after a crash. */
   long recoveryPoint();
 
-  /** Never above the durable records of a topic that fsyncs. Empty while it is not known. */
+  /**
+   * Returns the high watermark to checkpoint, or empty while it is unknown. For a topic that
+   * flushes every record, it never exceeds the durable records.
+   */
   OptionalLong highWatermark();
 
-  /** Notes that the checkpoint file on disk has this start of the log. */
+  /** Notifies the log that this log start offset is now durable in the checkpoint file. */
   void startCheckpointed(long offset);
 }

@@ -8,11 +8,12 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The offset below which each log of a directory is compacted, in Kafka's file. A value that is too
- * low costs another compaction. A value must never be too high. Thread-safe.
+ * Kafka's {@code cleaner-offset-checkpoint}: the offset below which each log of a data directory is
+ * compacted. A value that is too low only causes another compaction, but a value must never be too
+ * high. Thread-safe.
  */
 public final class CleanerCheckpoint extends PartitionOffsetsFile {
-  /** Reads a directory's file. A corrupt one counts as empty. */
+  /** Reads a data directory's cleaner checkpoint. A corrupt file counts as empty. */
   public CleanerCheckpoint(Disk disk, Path directory) throws IOException {
     super(
         disk,
@@ -20,16 +21,19 @@ public final class CleanerCheckpoint extends PartitionOffsetsFile {
         "All compacted logs are compacted from their starts");
   }
 
-  /** The first offset that is not compacted; empty if the log never was. */
+  /**
+   * Returns a log's first offset that has not been compacted, or empty if the log was never
+   * compacted.
+   */
   public OptionalLong firstDirty(TopicPartition partition) {
     Long offset = known.get(partition);
     return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
   }
 
   /**
-   * Notes that a log is compacted below an offset.
+   * Durably records that a log is compacted below an offset.
    *
-   * @throws NotWrittenException if the disk is full; the file keeps the lower value
+   * @throws NotWrittenException if the disk is full, in which case the file keeps the lower value
    */
   public void set(TopicPartition partition, long offset) throws IOException {
     lock.lock();

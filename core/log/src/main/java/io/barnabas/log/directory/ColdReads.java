@@ -17,18 +17,21 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads old records from the disk on a few platform threads. A virtual thread that waits for the
- * disk blocks its carrier thread, and there is only one per processor: a few readers of old records
- * would stop all other requests. Thread-safe.
+ * Performs reads of records that are not in the page cache on a few platform threads. A virtual
+ * thread that waits for the disk blocks its carrier thread, of which there is one per processor, so
+ * a few readers of old records would otherwise stall all requests. Thread-safe.
  */
 public final class ColdReads {
-  /** Enough to keep a small machine's disk busy and leave it time for writes. */
+  /**
+   * The lowest limit on the number of reader threads. That many keep a small machine's disk busy
+   * and still leave it time for writes.
+   */
   private static final int LEAST_THREAD_LIMIT = 4;
 
   private static final int MOST_THREADS = 32;
   private static final int BUFFER_BYTES = 128 * 1024;
 
-  /** Finds the batches to read. May wait for the disk. */
+  /** A search for the batches that a read returns. It may wait for the disk. */
   public interface Search {
     LogSlice run() throws IOException;
   }
@@ -39,7 +42,7 @@ public final class ColdReads {
   private final int threadLimit;
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private final Deque<Task> waiting = new ArrayDeque<>();
   private final List<WorldThread> threads = new ArrayList<>();
   private int idle;
@@ -52,17 +55,20 @@ public final class ColdReads {
   }
 
   /**
-   * Finds batches, and reads them into the page cache if they are not there.
+   * Runs a search for batches. Unless they are in the page cache, a reader thread runs the search
+   * and loads them, while the caller waits.
    *
-   * @param inMemory whether they seem to be there; the search then runs on the caller's thread
-   * @throws KafkaStorageException if the JVM is out of memory outside the heap
+   * @param inMemory whether the batches seem to be in the page cache, so that the search runs on
+   * the caller's thread
+   * @throws KafkaStorageException if the JVM has run out of memory outside the heap
    */
   public LogSlice read(Search search, boolean inMemory) throws IOException {
     try {
       return inMemory ? search.run() : readElsewhere(search);
     } catch (OutOfMemoryError e) {
-      // A full heap ends the process, so this is memory outside the heap, which may be free again
-      // soon. An IOException would make the caller look for corruption, which needs memory, too.
+      // A full heap ends the process, so memory outside the heap has run out, which may be
+      // temporary. An IOException would make the caller check for corruption, which needs memory
+      // too.
       throw new KafkaStorageException("There is no memory to read the records", e);
     }
   }
@@ -90,7 +96,7 @@ public final class ColdReads {
       if (stopped) {
         return false;
       }
-      // The queue is bounded: each task has a thread that waits for it, and their number is
+      // The queue is bounded, because each task has a waiting thread and the number of those is
       // bounded.
       waiting.add(task);
       if (waiting.size() > idle && threads.size() < threadLimit) {
@@ -112,7 +118,8 @@ public final class ColdReads {
         buffer = buffer == null ? ByteBuffer.allocateDirect(BUFFER_BYTES) : buffer;
         task.result.complete(load(task.search.run(), buffer));
       } catch (Throwable e) {
-        // Errors, too: the caller waits for the result, and later tasks need this thread.
+        // Errors are caught too, because the caller waits for the result and later tasks need this
+        // thread.
         task.result.completeExceptionally(e);
       }
     }
@@ -151,7 +158,10 @@ public final class ColdReads {
     }
   }
 
-  /** Ends the threads after the waiting tasks. Later reads run on their callers' threads. */
+  /**
+   * Stops the reader threads after they have finished the waiting tasks. Later reads run on their
+   * callers' threads.
+   */
   void stop() {
     List<WorldThread> all;
     monitor.lock();

@@ -3,9 +3,9 @@ package io.barnabas.log.directory;
 import io.barnabas.log.segment.CorruptLogException;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** Called when an open log is found corrupt. Must not block. */
+/** A callback that is notified when an open log is found corrupt. It must not block. */
 @FunctionalInterface
 public interface CorruptionListener {
-  /** The log is out of use. */
+  /** Is called after a partition's log was found corrupt and taken out of use. */
   void corrupt(TopicIdPartition id, CorruptLogException corruption);
 }

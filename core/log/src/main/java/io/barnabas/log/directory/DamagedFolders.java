@@ -35,23 +35,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folders of a data directory with files that recovery or a truncation has set aside. They stay
- * until the operator removes them or their topic is deleted. If they take more than a tenth of the
- * disk, or a third in their first week, the oldest go first, but never the newest. A folder with an
- * unaccepted loss then loses only its records, so that the loss is still reported.
+ * Manages the folders of a data directory into which recovery or a truncation has set files aside.
+ * They stay until the operator removes them or their topic is deleted. If they use more than a
+ * tenth of the disk, or a third in their first week, the oldest are removed, but never the newest.
+ * A folder with an unaccepted loss then loses only its records, so that the loss is still reported.
  *
- * <p>Only the housekeeper's thread may tidy, accept and remove; the rest is thread-safe.
+ * <p>Only the housekeeper's thread may tidy, accept losses and remove folders. The other methods
+ * are thread-safe.
  */
 public final class DamagedFolders {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedFolders.class);
   private static final int DISK_PARTS = 10;
 
-  /** One event may set much aside at once, and the operator needs time to look at it. */
+  /**
+   * Set-aside folders may use one third of the disk in their first week. One event may set much
+   * aside at once, and the operator needs time to inspect it.
+   */
   private static final int YOUNG_DISK_PARTS = 3;
 
   private static final long YOUNG_MS = TimeUnit.DAYS.toMillis(7);
 
-  /** With their reasons, so many take less than 16 MiB of heap. */
+  /**
+   * The maximum number of set-aside folders. With their reasons, that many need less than 16 MiB of
+   * heap.
+   */
   private static final int MOST_FOLDERS = 10_000;
 
   private static final int MOST_REASON_BYTES = 500;
@@ -59,15 +66,17 @@ public final class DamagedFolders {
   private static final String WITHOUT_REASON = "The replica was corrupt.";
 
   /**
-   * One such folder.
+   * The description of one folder with set-aside files.
    *
-   * @param partition empty for a journal. A very long name of a topic lacks its end
-   * @param reason sentences for the operator
-   * @param isUnacceptedLoss whether it stands for acknowledged records that the partition no longer
-   *     serves, and no operator has accepted that yet
-   * @param topicId of an unaccepted loss; empty for other folders, and if the marker is corrupt
-   * @param hasRecords whether it has a segment
-   * @param unreadable the offsets that consumers cannot pass while the loss is not accepted
+   * @param partition the partition of the files, or empty for a journal. A very long topic name is
+   * truncated
+   * @param reason sentences that tell the operator why the files were set aside
+   * @param isUnacceptedLoss whether the folder stands for acknowledged records that the partition
+   * no longer serves, and no operator has accepted that yet
+   * @param topicId the topic of an unaccepted loss. Empty for other folders, and if the marker file
+   * is corrupt
+   * @param hasRecords whether the folder contains a segment
+   * @param unreadable the lost offsets that consumers cannot pass until the loss is accepted
    */
   public record Damaged(
       Path folder,
@@ -79,7 +88,7 @@ public final class DamagedFolders {
       Optional<Uuid> topicId,
       boolean hasRecords,
       List<OffsetRange> unreadable) {
-    /** Whether the topic's name may lack its end. */
+    /** Returns whether the topic's name may have been truncated to fit into the folder's name. */
     public boolean isNameCut() {
       return PartitionFolders.isCut(folder);
     }
@@ -93,7 +102,8 @@ public final class DamagedFolders {
   private final Map<Path, Damaged> known = new ConcurrentHashMap<>();
 
   /**
-   * The folders with unreadable offsets. Every fetch of a consumer looks here, so it is an index.
+   * The set-aside folders with unreadable offsets, by partition. This index exists because every
+   * consumer fetch consults it.
    */
   private final Map<PartitionId, Set<Path>> withUnreadable = new ConcurrentHashMap<>();
 
@@ -101,7 +111,9 @@ public final class DamagedFolders {
 
   private boolean isSearched;
 
-  /** Reads nothing yet. */
+  /**
+   * Creates an empty list of set-aside folders. The first {@link #tidy} reads them from the disk.
+   */
   public DamagedFolders(World world, Disk disk, Path directory, ReservedSpace reserve) {
     this.world = world;
     this.disk = disk;
@@ -110,14 +122,17 @@ public final class DamagedFolders {
     folders = new PartitionFolders(disk, directory);
   }
 
-  /** The newest first. Never waits. */
+  /** Returns all known set-aside folders, the newest first. Never blocks. */
   public List<Damaged> all() {
     return known.values().stream()
         .sorted(comparingLong(Damaged::timeMs).thenComparing(Damaged::folder).reversed())
         .toList();
   }
 
-  /** The newest folder that was the whole log of a partition, if one is left. */
+  /**
+   * Returns the newest set-aside folder that held a partition's whole log, or empty if there is
+   * none.
+   */
   public Optional<Path> newestLogOf(TopicIdPartition id) throws IOException {
     for (Damaged each : all()) {
       if (each.partition().filter(named -> named.partition() == id.partition()).isPresent()
@@ -128,7 +143,7 @@ public final class DamagedFolders {
     return Optional.empty();
   }
 
-  /** A folder for a partition's files that does not exist yet. */
+  /** Returns an unused path for a folder into which a partition's files can be set aside. */
   public Path nextFolder(TopicIdPartition id) throws IOException {
     Path first = folders.damaged(id, id.topicId());
     return disk.exists(first) ? folders.damaged(id, unique()) : first;
@@ -138,28 +153,34 @@ public final class DamagedFolders {
     return new Uuid(world.randomness().nextLong(), world.randomness().nextLong());
   }
 
-  /** Prepares to set some files of a partition aside. */
+  /**
+   * Returns a writer for a new folder into which some of a partition's files will be set aside,
+   * without reporting a loss.
+   */
   public SetAsideFiles forPartition(TopicIdPartition id, String reason) throws IOException {
     return new SetAsideFiles(disk, reserve, nextFolder(id), reason, this::note);
   }
 
   /**
-   * Like {@link #forPartition}, for acknowledged records that the partition will no longer serve.
-   * The cluster's status reports the folder from {@link SetAsideFiles#finish} until an operator
-   * accepts the loss. The folder need not get any records.
+   * Returns a writer for a new set-aside folder that stands for acknowledged records which the
+   * partition will no longer serve. The cluster's status reports the loss from {@link
+   * SetAsideFiles#finish} until an operator accepts it. The folder need not receive any records.
    *
-   * @param reason sentences for the operator, which name the offsets
+   * @param reason sentences for the operator, which name the lost offsets
    */
   public SetAsideFiles forLoss(TopicIdPartition id, String reason) throws IOException {
     return forPartition(id, reason).asLossOf(id.topicId());
   }
 
-  /** Prepares to set the files of a journal aside. */
+  /** Returns a writer for a new folder into which the journal's files will be set aside. */
   public SetAsideFiles forJournal(String reason) {
     return new SetAsideFiles(disk, reserve, folders.damagedJournal(unique()), reason, this::note);
   }
 
-  /** Notes that a partition's whole folder has been renamed to {@link #nextFolder}. */
+  /**
+   * Registers a partition's whole folder after it was renamed to {@link #nextFolder}, and writes
+   * the reason into it.
+   */
   public void renamed(Path folder, String reason) throws IOException {
     try {
       AtomicFiles.replace(disk, folder.resolve(SetAsideFiles.REASON), reason + "\n");
@@ -170,8 +191,8 @@ public final class DamagedFolders {
   }
 
   /**
-   * The first skipped offsets from an offset on that consumers must not pass, because their loss is
-   * not accepted. Never waits.
+   * Returns the first range of lost offsets that ends above the given offset and whose loss is not
+   * accepted yet. Consumers must not read past such a range. Never blocks.
    */
   public Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset) {
     if (withUnreadable.isEmpty()) {
@@ -249,7 +270,8 @@ public final class DamagedFolders {
   }
 
   private Optional<Uuid> topicIdIn(Path marker) throws IOException {
-    // The ID is there twice, so that a flipped bit cannot make it that of a deleted topic.
+    // The file has the ID twice, so that a flipped bit cannot make the loss look like that of a
+    // deleted topic.
     List<String> copies = textIn(marker).lines().toList();
     if (copies.size() == 2
         && copies.getFirst().equals(copies.getLast())
@@ -268,7 +290,10 @@ public final class DamagedFolders {
     }
   }
 
-  /** Durably removes the marker of an unaccepted loss, if there is one. The other files stay. */
+  /**
+   * Durably removes a folder's marker file for an unaccepted loss, if it has one. The other files
+   * stay.
+   */
   public void acceptLoss(Path folder) throws IOException {
     try {
       disk.delete(folder.resolve(SetAsideFiles.UNACCEPTED_LOSS));
@@ -284,7 +309,8 @@ public final class DamagedFolders {
       Optional<TopicIdPartition> id =
           each.partition()
               .map(named -> new TopicIdPartition(Uuid.ZERO_UUID, named.partition(), topic));
-      // By the name that the topic's folder would have, because a long one is cut.
+      // Compares with the name that the topic's folder would have, because a long topic name is
+      // truncated there.
       if (id.isPresent()
           && each.partition()
               .equals(
@@ -299,7 +325,10 @@ public final class DamagedFolders {
     known.remove(folder);
   }
 
-  /** Forgets the folders that the operator has removed, and keeps the others within their bound. */
+  /**
+   * Finds the set-aside folders on the first call, forgets those that the operator has removed, and
+   * enforces the limits on their number and size.
+   */
   public void tidy() throws IOException {
     withUnreadable.values().removeIf(some -> some.stream().noneMatch(this::hasUnreadable));
     if (isSearched && known.isEmpty()) {
@@ -323,8 +352,8 @@ public final class DamagedFolders {
   }
 
   /**
-   * Removes the oldest folders beyond the limit, and those with an unaccepted loss last. Each
-   * partition keeps its newest loss, so their number is bounded by that of the partitions.
+   * Removes the oldest set-aside folders beyond the limit on their number, those with an unaccepted
+   * loss last. Each partition keeps its newest loss, so the number of partitions bounds the excess.
    */
   private void limitFolders(List<Damaged> newestFirst) throws IOException {
     if (newestFirst.size() <= MOST_FOLDERS) {
@@ -379,7 +408,7 @@ public final class DamagedFolders {
     }
   }
 
-  /** Leaves only the files that describe the loss in a folder. */
+  /** Deletes the records in a set-aside folder, and keeps only the files that describe the loss. */
   private void removeRecords(Path folder) throws IOException {
     try {
       for (Path name : disk.list(folder)) {

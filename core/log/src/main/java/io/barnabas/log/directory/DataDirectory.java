@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** The data directory of a log, as the log and its users need it. */
+/** The view of a data directory that its logs and their users need. */
 public interface DataDirectory {
   Path path();
 
-  /** The error that took the directory out of use; empty while it works. */
+  /** Returns the I/O error that made the data directory fail, or empty while it works. */
   Optional<IOException> failure();
 
-  /** As {@link DamagedFolders#unreadableFrom}. */
+  /**
+   * Returns the first range of a partition's lost offsets that ends above the given offset and
+   * whose loss no operator has accepted. Consumers must not read past such a range.
+   */
   Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset);
 }

@@ -19,12 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topics that may lose acknowledged records in a crash, because their flush.messages is not 1,
- * or was not at some time since the last clean stop. A topic is in the file before its first such
- * acknowledgement. Thread-safe.
+ * A file that lists the topics which may lose acknowledged records in a crash, because their {@code
+ * flush.messages} is not 1, or was not at some time since the last clean shutdown. A topic is added
+ * before its first such acknowledgement. Thread-safe.
  */
 public final class DeferredFsyncTopics {
-  /** Above this number the file has an entry for all topics instead. */
+  /**
+   * The maximum number of topics that the file lists. Beyond that it has one entry that stands for
+   * all topics.
+   */
   public static final int MOST = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(DeferredFsyncTopics.class);
@@ -32,8 +35,8 @@ public final class DeferredFsyncTopics {
   private static final String ALL = "*";
 
   /**
-   * Follows {@link #ALL} if only a corrupt journal is the reason for that, so that the other
-   * entries are still complete. Earlier versions take it for a topic.
+   * An entry that follows {@link #ALL} if a corrupt journal is the only reason for that, so that
+   * the list of topics is still complete. Earlier releases read it as a topic ID.
    */
   private static final Uuid COMPLETE = Uuid.ZERO_UUID;
 
@@ -41,11 +44,14 @@ public final class DeferredFsyncTopics {
   private final Path file;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The lock guards the following fields.
   private Set<Uuid> topics = new HashSet<>();
   private boolean all;
 
-  /** Whether {@link #topics} has every topic with deferred fsync, although all may lack records. */
+  /**
+   * Whether {@link #topics} lists every topic with deferred fsync, even though a corrupt journal
+   * means that any topic may lack records.
+   */
   private boolean isComplete;
 
   public DeferredFsyncTopics(Disk disk, Path directory) throws IOException {
@@ -74,7 +80,10 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  /** The topics; empty if it can be any. */
+  /**
+   * Returns the IDs of the topics that may lack acknowledged records after a crash. An empty
+   * Optional means that any topic may.
+   */
   public Optional<Set<Uuid>> known() {
     lock.lock();
     try {
@@ -84,7 +93,10 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  /** As {@link #mayLack}, but not for a corrupt journal alone. */
+  /**
+   * Returns whether a topic may have acknowledged records before they were durable. Unlike {@link
+   * #mayLack}, it ignores a corrupt journal.
+   */
   public boolean mayBeDeferred(Uuid topic) {
     lock.lock();
     try {
@@ -94,7 +106,10 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  /** Whether a topic may lose acknowledged records. */
+  /**
+   * Returns whether a topic may lack acknowledged records after a crash, because of deferred fsync
+   * or a corrupt journal.
+   */
   public boolean mayLack(Uuid topic) {
     lock.lock();
     try {
@@ -105,8 +120,8 @@ public final class DeferredFsyncTopics {
   }
 
   /**
-   * Adds a topic if its settings ask for that, before its log acknowledges records. On a platform
-   * thread.
+   * Durably adds a topic to the list if its {@code flush.messages} is not 1. Must be called on a
+   * platform thread, before the log acknowledges records with that setting.
    *
    * @throws NotWrittenException if the disk is full
    */
@@ -127,7 +142,7 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  /** Any topic may lack records. */
+  /** Durably records that any topic may lack acknowledged records, as after a corrupt journal. */
   public void noteAll() throws IOException {
     lock.lock();
     try {
@@ -140,9 +155,10 @@ public final class DeferredFsyncTopics {
   }
 
   /**
-   * Removes all other topics. Only while all of their acknowledged records are on disk.
+   * Removes all topics from the list except the given ones. All acknowledged records of the removed
+   * topics must be durable.
    *
-   * @throws NotWrittenException if the disk is full; the file keeps all topics
+   * @throws NotWrittenException if the disk is full, in which case the file keeps all topics
    */
   public void retain(Set<Uuid> unflushed) throws IOException {
     lock.lock();
@@ -159,7 +175,7 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  /** Removes a topic that has no logs here any more. */
+  /** Removes a topic from the list because it no longer has logs in this data directory. */
   public void forget(Uuid topic) throws IOException {
     lock.lock();
     try {

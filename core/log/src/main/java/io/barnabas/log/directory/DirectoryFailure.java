@@ -13,7 +13,10 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The failure of a data directory, which is final, and its listeners. Thread-safe. */
+/**
+ * Holds the first I/O error of a data directory, and notifies listeners of it. A failure lasts
+ * until the node restarts. Thread-safe.
+ */
 public final class DirectoryFailure {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryFailure.class);
 
@@ -27,9 +30,9 @@ public final class DirectoryFailure {
       new AtomicReference<>(Optional.empty());
 
   /**
-   * The directory works.
+   * Creates the state of a data directory that has not failed.
    *
-   * @param afterFailure runs once after a failure, on a thread of its own, and may wait for locks
+   * @param afterFailure runs once after a failure, on its own thread, and may wait for locks
    */
   public DirectoryFailure(World world, Path path, Runnable afterFailure) {
     this.world = world;
@@ -41,28 +44,35 @@ public final class DirectoryFailure {
     return failure.get();
   }
 
-  /** Calls a listener once; at once if the directory has failed already. */
+  /**
+   * Registers a listener that is called once when the directory fails, or at once if it has already
+   * failed.
+   */
   public void onFailure(Consumer<IOException> listener) {
     CompletableFuture<Void> _ = failed.thenAccept(listener);
   }
 
-  /** Notes a failure. The caller throws the result. */
+  /** Marks the data directory as failed, and returns the exception for the caller to throw. */
   public KafkaStorageException fail(IOException cause) {
     if (failure.compareAndSet(Optional.empty(), Optional.of(cause))) {
       LOG.error("The data directory {} has failed and accepts no more writes", path, cause);
       failed.complete(cause);
-      // The caller may hold locks, and the housekeeper may wait for the disk.
+      // This needs its own thread, because the caller may hold locks and the housekeeper may be
+      // waiting for the disk.
       thread.set(Optional.of(world.threads().startPlatform("barnabas-log-failed", afterFailure)));
     }
     return new KafkaStorageException("The data directory " + path + " has failed", cause);
   }
 
-  /** Waits until {@code afterFailure} has run, if there was a failure. */
+  /** Waits until the {@code afterFailure} action has finished, if the directory has failed. */
   public void awaitTold() {
     thread.get().ifPresent(WorldThread::join);
   }
 
-  /** Notes the failure of a call that only reads. Too many open files are no failure then. */
+  /**
+   * Handles the error of a read-only call, and returns the exception for the caller to throw. It
+   * fails the data directory, unless the cause is that too many files are open.
+   */
   public KafkaStorageException unseen(IOException cause) {
     return cause instanceof TooManyFilesException
         ? new KafkaStorageException("Too many files are open to read " + path, cause)

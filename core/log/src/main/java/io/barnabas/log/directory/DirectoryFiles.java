@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The files of a directory beside its logs.
+ * The checkpoints, marker files and folder names of a data directory.
  *
- * @param bounds the starts and recovery points of the logs
- * @param cleaned the offsets below which logs are compacted
+ * @param bounds the log start offsets and recovery points
+ * @param cleaned the offsets below which the logs are compacted
  * @param unflushed the topics that may have lost acknowledged records in a crash
- * @param failure whether the directory failed when it was last used
+ * @param failure the marker that shows whether the directory failed when it was last used
  */
 public record DirectoryFiles(
     Disk disk,

@@ -44,9 +44,9 @@ public final class DirectoryServices {
   private volatile Optional<CorruptionListener> corruptionListener = Optional.empty();
 
   /**
-   * Starts the threads.
+   * Creates the shared services of a data directory, and starts the housekeeper's thread.
    *
-   * @param open the logs that the checkpoint files are to describe, as they are when it is asked
+   * @param open a live view of the open logs, which the checkpoint files describe
    */
   public DirectoryServices(
       World world,
@@ -126,7 +126,7 @@ public final class DirectoryServices {
     return flusher;
   }
 
-  /** Fsyncs logs whose records are safe in the journal. */
+  /** Returns the flusher that fsyncs segments whose records are already durable in the journal. */
   public Flusher backgroundFlusher() {
     return backgroundFlusher;
   }
@@ -147,17 +147,22 @@ public final class DirectoryServices {
     housekeeper.later(delayMs, task);
   }
 
-  /** Why the directory takes nothing more, if so. */
+  /** Returns the I/O error that made the data directory fail, or empty while it works. */
   public Optional<IOException> failure() {
     return failure.get();
   }
 
-  /** Notes a failure for good; the result is for the caller to throw. */
+  /**
+   * Marks the data directory as failed until the next restart, and returns the exception for the
+   * caller to throw.
+   */
   public KafkaStorageException fail(IOException cause) {
     return failure.fail(cause);
   }
 
-  /** Has one listener hear of corruption that is found from now on. */
+  /**
+   * Sets the single listener that is notified when a log of this data directory is found corrupt.
+   */
   public void onCorruption(CorruptionListener listener) {
     corruptionListener = Optional.of(listener);
   }
@@ -166,16 +171,20 @@ public final class DirectoryServices {
     corruptionListener.ifPresent(listener -> listener.corrupt(id, corruption));
   }
 
-  /** Whether a partition's log in a folder is a copy that has not taken the partition's place. */
+  /**
+   * Returns whether a folder holds the partition's future log: the copy that an unfinished move
+   * between data directories writes.
+   */
   public boolean isFuture(TopicIdPartition id, Path folder) {
     return files.folders().isFuture(id, folder);
   }
 
   /**
-   * Before a log takes these settings.
+   * Durably records whether a topic defers its fsyncs, which recovery must know. Must be called
+   * before a log uses these settings.
    *
-   * @throws KafkaStorageException if the log must not take them, because recovery would not know of
-   *     them
+   * @throws KafkaStorageException if that cannot be recorded, so that the log must not use the
+   * settings
    */
   public void noteSettings(TopicIdPartition id, LogConfig config) {
     try {
@@ -188,7 +197,7 @@ public final class DirectoryServices {
   }
 
   /**
-   * Writes how far each log is on disk and where it starts.
+   * Durably writes the recovery point and the log start offset of every log.
    *
    * @throws NotWrittenException if the disk is full
    */
@@ -197,7 +206,10 @@ public final class DirectoryServices {
     reserve.write(() -> files.bounds().write(open));
   }
 
-  /** Has the housekeeper {@link #checkpoint}, once for all calls until it begins. */
+  /**
+   * Asks the housekeeper to checkpoint the recovery points and log start offsets now. Requests that
+   * arrive before it begins share one checkpoint.
+   */
   public void checkpointSoon() {
     if (isCheckpointDue.compareAndSet(false, true)) {
       later(
@@ -209,7 +221,10 @@ public final class DirectoryServices {
     }
   }
 
-  /** Has the housekeeper {@link #checkpoint} after a delay, once for all new logs until then. */
+  /**
+   * Asks the housekeeper to write a checkpoint after a delay. All logs that are created during the
+   * delay share that checkpoint.
+   */
   public void checkpointNewLogs(long delayMs) {
     if (hasNewLogs.compareAndSet(false, true)) {
       later(
@@ -222,7 +237,8 @@ public final class DirectoryServices {
   }
 
   /**
-   * Makes the starts of these logs survive a crash, in one go; does nothing if they already do.
+   * Makes the log start offsets of these logs durable with one checkpoint. Does nothing if they
+   * already are.
    *
    * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
@@ -244,7 +260,9 @@ public final class DirectoryServices {
     }
   }
 
-  /** Fsyncs the waiting logs, and ends the threads. */
+  /**
+   * Stops the data directory's threads, after the flushers have fsynced the logs that are waiting.
+   */
   public void stop() {
     housekeeper.stop();
     journal.stop();

@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An empty file that gets a new random name at each start, at each periodic checkpoint and at each
- * clean stop. A directory with two stamps has therefore been copied over another state of itself,
- * and the copy has not deleted the files that only that state had. For one thread at a time.
+ * An empty file that gets a new random name at each startup, periodic checkpoint and clean
+ * shutdown. A data directory with two stamps has therefore been copied over another state of
+ * itself, without deleting the files that only that state had. Only one thread at a time may use
+ * it.
  */
 public final class DirectoryStamp {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryStamp.class);
@@ -32,12 +33,15 @@ public final class DirectoryStamp {
     this.directory = directory;
   }
 
-  /** Whether a file in a data directory is a stamp. */
+  /** Returns whether a file name in a data directory is that of a stamp file. */
   public static boolean isStamp(Path name) {
     return NAME.matcher(name.toString()).matches();
   }
 
-  /** Whether the directory has files of two copies. */
+  /**
+   * Returns whether the data directory has more than one stamp, which means that it contains files
+   * of two copies.
+   */
   public boolean isMixed() throws IOException {
     return all().size() > 1;
   }
@@ -50,8 +54,9 @@ public final class DirectoryStamp {
   }
 
   /**
-   * Leaves one stamp, with a new name. The next checkpoint fsyncs that name. No record depends on
-   * it, and a node must start and stop on a full disk, so a lack of space is only logged.
+   * Leaves exactly one stamp file, with a new random name, which the next checkpoint fsyncs. A lack
+   * of space is only logged, because no record depends on the stamp and a node must start and stop
+   * on a full disk.
    */
   public void renew() throws IOException {
     Path next =

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A file that exists from a failure of the directory until its next clean stop. After a failed
- * fsync the bytes are readable in the page cache, but the system may never write them to disk. A
- * recovery that finds the file therefore rewrites the end of each log first.
+ * A marker file that exists from a failure of the data directory until its next clean shutdown.
+ * After a failed fsync, bytes are readable in the page cache although they may never reach the
+ * disk. A recovery that finds the marker therefore first rewrites the tail of each log.
  *
- * <p>The file is not fsynced: a power loss that takes it takes the page cache, too.
+ * <p>The marker is not fsynced, because a power failure that loses it also empties the page cache.
  */
 public final class FailureMarker {
   private final Disk disk;
@@ -22,7 +22,7 @@ public final class FailureMarker {
     found = disk.exists(file);
   }
 
-  /** Whether the file existed at the start. */
+  /** Returns whether the failure marker existed when the data directory was opened. */
   public boolean isFound() {
     return found;
   }
@@ -31,7 +31,7 @@ public final class FailureMarker {
     disk.openForAppend(file).close();
   }
 
-  /** Removes the file, once all logs are on disk. */
+  /** Deletes the failure marker. All logs must have been fsynced. */
   public void clear() throws IOException {
     disk.delete(file);
   }

@@ -6,7 +6,10 @@ import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 
-/** The heap that the logs of a data directory share, as in {@link HeapLimits}. */
+/**
+ * The heap budgets that the logs of a data directory share, one for each kind of data. See {@link
+ * HeapLimits}.
+ */
 public record HeapBudgets(
     HeapBudget producers,
     HeapBudget segments,

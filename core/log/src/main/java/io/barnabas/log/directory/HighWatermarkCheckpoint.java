@@ -7,12 +7,13 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The high watermarks of a directory's logs, in Kafka's file. After a restart consumers can read
- * the records that they could read before. The file may be behind, but never ahead of the log. So
- * recovery takes a log that ends below it for one that has lost records. Thread-safe.
+ * Kafka's {@code replication-offset-checkpoint}: the high watermarks of a data directory's logs,
+ * which let consumers read the same records after a restart as before. A value may lag, but is
+ * never above its log's end, so recovery treats a log that ends below it as having lost records.
+ * Thread-safe.
  */
 public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
-  /** Reads a directory's file. A corrupt one counts as empty. */
+  /** Reads a data directory's high watermark checkpoint. A corrupt file counts as empty. */
   public HighWatermarkCheckpoint(Disk disk, Path directory) throws IOException {
     super(
         disk,
@@ -20,12 +21,12 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
         "The checkpoint is ignored and rewritten");
   }
 
-  /** The checkpointed high watermark of a log; 0 if there is none. */
+  /** Returns the checkpointed high watermark of a log, or 0 if there is none. */
   public long of(TopicIdPartition id) {
     return known.getOrDefault(id.topicPartition(), 0L);
   }
 
-  /** Sets the high watermark of a log that is not open, for the next write. */
+  /** Sets the high watermark of a log that is not open. The next write of the file stores it. */
   public void put(TopicIdPartition id, long highWatermark) {
     lock.lock();
     try {
@@ -35,7 +36,10 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
     }
   }
 
-  /** The high watermark of a log that is opened, between its bounds. */
+  /**
+   * Returns the checkpointed high watermark of a log that is being opened, limited to its start and
+   * end offsets. A stored value above the end offset is lowered.
+   */
   public long recover(TopicPartition partition, long start, long end) {
     lock.lock();
     try {
@@ -60,7 +64,10 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
     }
   }
 
-  /** Removes a forgotten log from the file, before a new log gets its name. */
+  /**
+   * Rewrites the checkpoint file if it still has an entry for a removed log. Must be called before
+   * a new log gets the same name.
+   */
   public void writeForgotten(TopicPartition partition) throws IOException {
     lock.lock();
     try {

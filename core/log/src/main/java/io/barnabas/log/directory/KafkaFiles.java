@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The files that Apache Kafka had in a data directory before it was taken over. A node never opens
- * them. Its segments are hard links to them, so deleting those frees no space while they are kept.
+ * The folder that keeps Apache Kafka's original files after a takeover of a data directory. A node
+ * never opens them. Its segments are hard links to them, so deleting segments frees no space while
+ * the folder exists.
  */
 public final class KafkaFiles {
   public static final String FOLDER = ".kafka";

@@ -21,18 +21,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a new data directory from one whose disk is not mounted. Both are empty, but the second is
- * on the file system that has the mount point, which the node would fill with its replicas.
+ * Distinguishes a new data directory from one whose disk is not mounted. Both are empty, but the
+ * second is on the parent file system, which the node would fill with its replicas.
  *
- * <p>The evidence cannot be on the missing disk. So each directory notes the mount points of all,
- * and {@code /etc/fstab} covers a node with one directory. A replaced disk or volume has the same
- * mount point as the old one, and is accepted. For one thread.
+ * <p>The evidence cannot be on the missing disk. Each data directory therefore records the mount
+ * points of all directories, and {@code /etc/fstab} covers a node with only one. A replaced disk or
+ * volume has the same mount point as its predecessor, and is accepted. Not thread-safe.
  */
 public final class MountPoints {
-  /** Has a line for each directory on a mounted disk: its path, a tab, and the mount point. */
+  /**
+   * The name of the file with one line for each data directory on a mounted disk: its path, a tab,
+   * and its mount point.
+   */
   private static final String NOTE = "mount-points";
 
-  /** The operator creates this file in an empty directory that is to be used where it is. */
+  /**
+   * The name of the file that an operator creates in an empty data directory to allow its use on
+   * the current file system.
+   */
   private static final String ACCEPTANCE = "accept-file-system";
 
   private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);
@@ -43,14 +49,14 @@ public final class MountPoints {
   private final Disk disk;
   private final Collection<Path> directories;
 
-  /** The mount points by the absolute paths of their directories. */
+  /** The recorded mount points, by the absolute paths of their data directories. */
   private final Map<Path, Path> noted = new TreeMap<>();
 
   /**
-   * Reads the notes, and changes nothing.
+   * Reads the recorded mount points, without changing any file.
    *
-   * @param directories all of the node's, whether they can be used or not
-   * @param used those of them that can be read, and that a node has used before
+   * @param directories all data directories of the node, usable or not
+   * @param used the readable data directories that a node has used before
    */
   public MountPoints(Disk disk, Collection<Path> directories, Collection<Path> used) {
     this.disk = disk;
@@ -67,9 +73,10 @@ public final class MountPoints {
   }
 
   /**
-   * Checks a directory that no node has used.
+   * Checks that a data directory which no node has used is not empty merely because its disk is not
+   * mounted.
    *
-   * @throws IOException if its disk is not mounted; the message is for the operator
+   * @throws IOException if the disk is not mounted, with a message for the operator
    */
   public void checkNew(Path directory) throws IOException {
     if (disk.exists(directory.resolve(ACCEPTANCE))) {
@@ -91,7 +98,10 @@ public final class MountPoints {
     }
   }
 
-  /** Leaves out tmpfs, which is no disk, and bind mounts, which may be on their parent's device. */
+  /**
+   * Returns the mount points in {@code /etc/fstab}. It omits tmpfs, which is not a disk, and bind
+   * mounts, which may be on their parent's device.
+   */
   private List<Path> inFstab() {
     return lines(FSTAB).stream()
         .map(line -> line.strip().split("\\s+", -1))
@@ -122,7 +132,10 @@ public final class MountPoints {
     return directory.toAbsolutePath().normalize();
   }
 
-  /** The lines of a small file; none if it is missing or unreadable, which proves nothing. */
+  /**
+   * Returns the lines of a small file, or an empty list if the file is missing, unreadable or too
+   * large.
+   */
   private List<String> lines(Path file) {
     try {
       return disk.exists(file) && disk.size(file) <= MAX_FILE_BYTES
@@ -138,9 +151,9 @@ public final class MountPoints {
   }
 
   /**
-   * Notes the present mount points in the directories that are in use, and removes the operator's
-   * acceptance, which counts once. A directory that is not in use keeps its entry. A failure is
-   * only logged, because a node must start on a full disk.
+   * Records the current mount points in each data directory that is in use, and deletes the
+   * operator's acceptance file, which counts only once. A directory that is not in use keeps its
+   * entry. An error is only logged, because a node must start on a full disk.
    */
   public void note(Collection<Path> inUse) {
     for (Path directory : inUse) {

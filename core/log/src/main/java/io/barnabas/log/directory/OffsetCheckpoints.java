@@ -24,21 +24,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recovery point and the start of each log in a directory, in Kafka's two files.
+ * The recovery point and the log start offset of each log in a data directory, stored in Kafka's
+ * two checkpoint files. Thread-safe.
  *
- * <p>Kafka's entries have only a topic's name, so they may be left from a deleted topic. The file
- * of the recovery points therefore has a second entry for each log, with its topic's id in the
- * place of the name, and its start. Kafka and earlier versions skip these entries. Thread-safe.
+ * <p>Kafka's entries have only a topic name, so they may be left from a deleted topic. The recovery
+ * point file therefore has a second entry for each log, with the topic ID in place of the name and
+ * the log start offset as its value. Kafka and earlier releases skip these entries.
  */
 public final class OffsetCheckpoints {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoints.class);
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   private static final String LOG_STARTS = "log-start-offset-checkpoint";
 
-  /** A second copy, because no other file tells which records were deleted. */
+  /**
+   * The name of a second copy of the log start offset checkpoint. It exists because no other file
+   * shows which records were deleted.
+   */
   private static final String LOG_STARTS_COPY = LOG_STARTS + ".copy";
 
-  /** Marks a file as having ids while no log has an entry by id. */
+  /**
+   * The key of a placeholder entry which shows that the file uses topic IDs, even while no log has
+   * an entry by ID.
+   */
   private static final TopicPartition HAS_IDS = byId(new TopicIdPartition(Uuid.ZERO_UUID, 0, ""));
 
   private final Disk disk;
@@ -46,33 +53,45 @@ public final class OffsetCheckpoints {
   private final boolean wasCleanlyClosed;
   private final Mutex lock = new Mutex();
 
-  // Under the lock.
+  // The lock guards the following fields.
   private final Map<TopicPartition, Long> recoveryPoints = new HashMap<>();
 
-  /** In place of lost recovery points. They are written only where a crash came before. */
+  /**
+   * Substitutes for the recovery points if their file is lost: the base offset of each log's last
+   * segment. They are written to the file only after a crash.
+   */
   private final Map<TopicPartition, Long> assumedPoints = new HashMap<>();
 
   private final Map<TopicPartition, Long> starts = new HashMap<>();
 
-  /** The lower of two starts, where the two files differ. */
+  /**
+   * The lower log start offset of each partition for which the checkpoint file and its copy differ.
+   */
   private final Map<TopicPartition, Long> lowerStarts = new HashMap<>();
 
-  /** The starts of a file that was edited by hand. They overrule all others. */
+  /**
+   * The log start offsets from a checkpoint file that was edited by hand. They override all other
+   * sources.
+   */
   private final Map<TopicPartition, Long> editedStarts = new HashMap<>();
 
-  /** The starts under the keys of {@link #byId}. */
+  /** The log start offsets by topic ID and partition, under the keys that {@link #byId} creates. */
   private final Map<TopicPartition, Long> startsById = new HashMap<>();
 
-  /** The logs that the files had at the start, if they had no ids. */
+  /**
+   * The partitions that the checkpoint files listed at startup, if those files had no topic IDs
+   * yet.
+   */
   private final Set<TopicPartition> withoutIds = new HashSet<>();
 
-  /** Whether the files may differ from the maps. */
+  /** Whether the checkpoint files may differ from the maps in memory. */
   private boolean outdated;
 
   /**
-   * Reads the files.
+   * Reads the recovery points and log start offsets of a data directory.
    *
-   * @param wasCleanlyClosed whether the directory was, so that a log without an entry is not torn
+   * @param wasCleanlyClosed whether the last shutdown was clean, so that a log without an entry
+   * cannot be torn
    */
   public OffsetCheckpoints(
       Disk disk, Path directory, PartitionFolders folders, boolean wasCleanlyClosed)
@@ -103,7 +122,7 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** Empty if the file is missing or corrupt. */
+  /** Reads the entries of a checkpoint file, or returns empty if the file is missing or corrupt. */
   private Optional<Map<TopicPartition, Long>> read(String name) throws IOException {
     Path file = directory.resolve(name);
     try {
@@ -125,8 +144,9 @@ public final class OffsetCheckpoints {
   }
 
   /**
-   * Stands for a lost recovery point, because only the last segment can be torn: corruption in an
-   * earlier one must not pass for a torn end.
+   * Returns the base offset of a log's last segment, as a substitute for a lost recovery point.
+   * Only the last segment can be torn, and corruption in an earlier segment must not be mistaken
+   * for a torn tail.
    */
   private long lastBaseOffset(StoredPartition stored) throws IOException {
     long last = 0;
@@ -142,7 +162,10 @@ public final class OffsetCheckpoints {
     return new TopicPartition(AtomicFiles.IN_NO_TOPIC + id.topicId().toString(), id.partition());
   }
 
-  /** What the files say of a log, together with its checkpointed high watermark. */
+  /**
+   * Returns a log's checkpointed start offset and recovery point, combined with the given high
+   * watermark.
+   */
   public CheckpointedOffsets of(TopicIdPartition id, long highWatermark) {
     TopicPartition name = id.topicPartition();
     lock.lock();
@@ -150,7 +173,8 @@ public final class OffsetCheckpoints {
       Long ownStart = startsById.get(byId(id));
       long start = starts.getOrDefault(name, 0L);
       if (ownStart != null) {
-        // One file alone does not overrule the id: it may be an old copy, with an earlier topic's.
+        // One file alone does not override the entry by ID, because it may be an old copy with an
+        // earlier topic's offset.
         start = Math.max(ownStart, lowerStarts.getOrDefault(name, start));
       }
       Long point = recoveryPoints.get(name);
@@ -171,14 +195,14 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** Whether the files name this log by its topic's id. */
+  /** Returns whether the checkpoints have an entry for this log under its topic ID. */
   public boolean has(TopicIdPartition id) {
     return lock.locked(() -> startsById.containsKey(byId(id)));
   }
 
   /**
-   * Takes an entry that files without ids have under a log's name for that log's. Only for a log
-   * from before this start: a new one may have the name of a stray.
+   * Attributes an old checkpoint entry without a topic ID to this log. Call this only for a log
+   * that existed before this startup, because a new log may have the name of a stray.
    */
   public void claim(TopicIdPartition id) {
     lock.lock();
@@ -191,12 +215,15 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** The partitions in the files, also those without a log. */
+  /** Returns the partitions that have a recovery point, including those whose log is gone. */
   public Set<TopicPartition> partitions() {
     return lock.locked(() -> Set.copyOf(recoveryPoints.keySet()));
   }
 
-  /** Replaces the entries of another log that had the same name. */
+  /**
+   * Durably replaces the checkpoint entries of an earlier log with the same name by a recovery
+   * point for this folder.
+   */
   public void replace(StoredPartition stored) throws IOException {
     lock.lock();
     try {
@@ -208,7 +235,10 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** Sets the entries of a log that is not open, for the next write. */
+  /**
+   * Sets a log's start offset and recovery point in memory. The next write of the files stores
+   * them.
+   */
   public void put(TopicIdPartition id, long startOffset, long recoveryPoint) {
     lock.lock();
     try {
@@ -225,8 +255,9 @@ public final class OffsetCheckpoints {
   }
 
   /**
-   * Before a clean stop: gives each of these logs that has no recovery point one, unless the stop
-   * before was clean, too. No load has checked such a log since the crash, so it may be torn.
+   * Gives a recovery point to each of these logs that has none, unless the previous shutdown was
+   * clean. Called before a clean shutdown: such a log has not been checked since the crash, so it
+   * may still be torn.
    */
   public void noteUnchecked(Collection<TopicPartition> stored) {
     lock.lock();
@@ -239,7 +270,10 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** Forgets a log that is gone; whether the files on disk still have entries of such logs. */
+  /**
+   * Removes a deleted log's entries from memory. Returns whether the checkpoint files are now
+   * outdated.
+   */
   public boolean forget(TopicIdPartition id) {
     lock.lock();
     try {
@@ -255,7 +289,10 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** Stops counting on a log's folder. Its offsets stay, as it may be put back. */
+  /**
+   * Removes a log's entry by topic ID, so that its missing folder does not count as a loss. Its
+   * offsets stay, because the folder may be put back.
+   */
   public void disown(TopicIdPartition id) {
     lock.lock();
     try {
@@ -267,10 +304,11 @@ public final class OffsetCheckpoints {
   }
 
   /**
-   * Writes the bounds of all logs.
+   * Durably writes the recovery points and log start offsets of all logs.
    *
-   * @param logs the open ones; read under the lock, so that no forgotten log gets an entry again
-   * @throws NotWrittenException if the disk is full; the first of the files may have been written
+   * @param logs the open logs. They are read under the lock, so that a removed log gets no entry
+   * again
+   * @throws NotWrittenException if the disk is full. The first of the files may have been written
    */
   public void write(Iterable<? extends CheckpointedLog> logs) throws IOException {
     lock.lock();
@@ -285,7 +323,7 @@ public final class OffsetCheckpoints {
       Map<TopicPartition, Long> first = new HashMap<>(wasCleanlyClosed ? Map.of() : assumedPoints);
       first.putAll(recoveryPoints);
       if (startsById.isEmpty() && withoutIds.isEmpty() && !first.isEmpty()) {
-        // Or the next start would take these entries for those of any topic with their name.
+        // Otherwise the next startup would attribute these entries to any topic with the same name.
         first.put(HAS_IDS, 0L);
       }
       first.putAll(startsById);
@@ -302,7 +340,10 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** As {@link #write}, but only if the start of a raised log is not on disk yet. */
+  /**
+   * Writes the checkpoint files, but only if they are outdated or lack the current start offset of
+   * one of the {@code raised} logs.
+   */
   void writeStarts(
       Collection<? extends CheckpointedLog> raised, Iterable<? extends CheckpointedLog> logs)
       throws IOException {

@@ -23,7 +23,10 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folders of a directory's partitions: their names, and the files that name their topics. */
+/**
+ * Names, lists, creates and removes the partition folders of a data directory, and handles the
+ * {@code partition.metadata} file that holds each folder's topic ID.
+ */
 public final class PartitionFolders {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFolders.class);
   private static final String METADATA = "partition.metadata";
@@ -31,13 +34,21 @@ public final class PartitionFolders {
   private static final String FUTURE = "-future";
   private static final String STRAY = "-stray";
 
-  /** Ends the name of a stray that the node deletes as soon as the metadata allows it. */
+  /**
+   * The name suffix of a stray folder that the node deletes as soon as the metadata allows that.
+   */
   private static final String OBSOLETE = "-obsolete" + STRAY;
 
-  /** Replaces {@link #OBSOLETE} after a restore. It is as long, so {@link #isCut} still holds. */
+  /**
+   * The name suffix that replaces {@link #OBSOLETE} after a restore, so that the stray is kept. It
+   * has the same length, so {@link #isCut} still works.
+   */
   private static final String RESTORED = "-restored" + STRAY;
 
-  /** The limit of file systems. The names here are ASCII. */
+  /**
+   * The maximum length of a file name on common file systems. The names here are ASCII, so bytes
+   * equal characters.
+   */
   private static final int MAX_NAME_BYTES = 255;
 
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,10})");
@@ -56,32 +67,37 @@ public final class PartitionFolders {
     this.directory = directory;
   }
 
-  /** As {@code LogDirectory.stored}. */
+  /** Lists the partitions that have a regular folder with a valid {@code partition.metadata}. */
   public List<StoredPartition> stored() throws IOException {
     return stored(PARTITION);
   }
 
-  /** The partitions that have a folder, by its name alone. */
+  /** Lists the partitions that have a regular folder, judging by the folder names alone. */
   public List<TopicPartition> named() throws IOException {
     return disk.list(directory).stream()
         .flatMap(name -> partitionNamed(name.toString()).stream())
         .toList();
   }
 
-  /** As {@code LogDirectory.futures}. */
+  /**
+   * Lists the partitions that have a future log: the copy from an unfinished move between data
+   * directories.
+   */
   public List<StoredPartition> futures() throws IOException {
     return stored(COPY);
   }
 
   /**
-   * As {@code StrayFolders.setAside}, with the topics' names as far as a folder's name has space
-   * for them.
+   * Lists the partitions whose folders were set aside as strays. A very long topic name is
+   * truncated, as in the folder's name.
    */
   public List<StoredPartition> setAside() throws IOException {
     return stored(SET_ASIDE);
   }
 
-  /** The same by their names alone, and those that Kafka has set aside. */
+  /**
+   * Lists all stray folders by their name suffix alone, including those that Kafka has set aside.
+   */
   List<Path> strays() throws IOException {
     return disk.list(directory).stream()
         .filter(name -> name.toString().endsWith(STRAY))
@@ -90,7 +106,10 @@ public final class PartitionFolders {
         .toList();
   }
 
-  /** Copies that name no partition, because they were hardly begun or are corrupt. */
+  /**
+   * Lists the folders of future logs that have no valid topic ID, because their creation was
+   * interrupted or they are corrupt.
+   */
   public List<Path> unusableFutures() throws IOException {
     Set<Path> usable = futures().stream().map(StoredPartition::folder).collect(toSet());
     return disk.list(directory).stream()
@@ -124,19 +143,20 @@ public final class PartitionFolders {
     return directory.resolve(id.topic() + "-" + id.partition());
   }
 
-  /** The name of a folder for files of a partition that are set aside. */
+  /** Returns the path of a folder into which files of a partition are set aside. */
   Path damaged(TopicIdPartition id, Uuid unique) {
     return renamed(of(id), "." + unique + CORRUPT);
   }
 
   /**
-   * The same for a journal's. It does not begin like them, so that no pattern for those takes it.
+   * Returns the path of a folder into which a journal's files are set aside. Its name does not
+   * begin with {@code journal}, so that patterns for journal files do not match it.
    */
   Path damagedJournal(Uuid unique) {
     return directory.resolve("write-ahead." + unique + CORRUPT);
   }
 
-  /** All folders of these two kinds. */
+  /** Lists all folders with set-aside files of partitions or journals. */
   List<Path> damaged() throws IOException {
     return disk.list(directory).stream()
         .filter(name -> name.toString().endsWith(CORRUPT))
@@ -145,7 +165,10 @@ public final class PartitionFolders {
         .toList();
   }
 
-  /** The partition of such a folder; empty for a journal's. */
+  /**
+   * Returns the partition in the name of a set-aside folder, or empty if the folder holds a
+   * journal.
+   */
   static Optional<TopicPartition> partitionOfDamaged(Path folder) {
     Matcher matcher = DAMAGED.matcher(folder.getFileName().toString());
     return matcher.matches() ? partitionNamed(matcher.group(1)) : Optional.empty();
@@ -162,35 +185,46 @@ public final class PartitionFolders {
     return renamed(of(id), "." + id.topicId() + FUTURE);
   }
 
-  /** Whether a folder is that one. */
+  /**
+   * Returns whether a folder is that of the partition's future log, the copy that a move between
+   * data directories writes.
+   */
   boolean isFuture(TopicIdPartition id, Path folder) {
     return folder.toString().endsWith(FUTURE) && folder.equals(future(id));
   }
 
-  /** The new name of a partition's folder that is in the way. */
+  /** Returns the path to which a partition's folder is renamed when it is set aside as a stray. */
   public Path aside(Path folder, Uuid unique) {
     return renamed(folder, "." + unique + STRAY);
   }
 
-  /** The same for a folder that the node is to delete later. */
+  /**
+   * Returns the path to which a partition's folder is renamed when it becomes an obsolete stray,
+   * which the node deletes later.
+   */
   public Path asideAsObsolete(Path folder, Uuid unique) {
     return renamed(folder, "." + unique + OBSOLETE);
   }
 
-  /** Whether a stray has a name from {@link #asideAsObsolete}. */
+  /**
+   * Returns whether a stray folder's name marks it as obsolete, so that the node will delete it.
+   */
   public static boolean isObsolete(Path stray) {
     return stray.toString().endsWith(OBSOLETE);
   }
 
-  /** The name under which an obsolete stray is kept after all. */
+  /**
+   * Returns the path to which an obsolete stray is renamed after a restore, so that it is not
+   * deleted.
+   */
   public Path asRestored(Path obsolete) {
     String name = obsolete.getFileName().toString();
     return directory.resolve(name.substring(0, name.length() - OBSOLETE.length()) + RESTORED);
   }
 
   /**
-   * Whether a folder belongs to a partition. A folder with a corrupt file counts as the
-   * partition's.
+   * Returns whether a folder's {@code partition.metadata} names this partition's topic. A corrupt
+   * file counts as a match, and a missing file does not.
    */
   public boolean isOf(Path folder, TopicIdPartition id) throws IOException {
     return isOf(folder, id.topicId());
@@ -213,8 +247,9 @@ public final class PartitionFolders {
   }
 
   /**
-   * As {@link #isOf}, but also if the folder has records and has lost the file that names its
-   * topic. A replay writes into such a folder: the journal is gone when that file is put back.
+   * Returns whether a folder belongs to a topic, or has segments but has lost its {@code
+   * partition.metadata}. A journal replay also writes into such a folder, because the journal is
+   * gone by the time that file is restored.
    */
   public boolean mayBeOf(Path folder, Uuid topicId) throws IOException {
     return isOf(folder, topicId) || (!isMarked(folder) && hasSegments(folder));
@@ -225,20 +260,21 @@ public final class PartitionFolders {
         && disk.list(folder).stream().anyMatch(name -> name.toString().endsWith(".log"));
   }
 
-  /** Removes a folder with its files, if it exists. */
+  /** Deletes a folder with its files, if it exists. */
   public void remove(Path folder) throws IOException {
     Disk.deleteWithFiles(disk, folder);
   }
 
   /**
-   * Removes a partition's folder whose creation has ended before its first file was in place. No
-   * record can be lost by that: the system removes only an empty directory, and no mount point.
+   * Removes a partition's folder whose creation was interrupted before its first file was complete.
+   * No record can be lost that way, because the system removes only an empty directory, and never a
+   * mount point.
    */
   public void removeIfUnfinished(TopicPartition partition) {
     Path folder = directory.resolve(partition.toString());
     Path draft = Path.of(METADATA + ".tmp");
     try {
-      // A link, or a directory of another user, may wait for a disk that is not mounted.
+      // A symbolic link, or another user's directory, may be meant for a disk that is not mounted.
       if (disk.isDirectory(folder)
           && !disk.isSymbolicLink(folder)
           && disk.isWritable(folder)
@@ -253,9 +289,9 @@ public final class PartitionFolders {
   }
 
   /**
-   * Makes a folder.
+   * Creates a partition's folder.
    *
-   * @throws NotWrittenException if the disk is full
+   * @throws NotWrittenException if the disk is full, or too many files are open
    */
   public void make(Path folder) throws IOException {
     try {
@@ -265,6 +301,7 @@ public final class PartitionFolders {
     }
   }
 
+  /** Returns whether a folder has a {@code partition.metadata} file. */
   public boolean isMarked(Path folder) throws IOException {
     return disk.exists(mark(folder));
   }
@@ -273,7 +310,7 @@ public final class PartitionFolders {
     return folder.resolve(METADATA);
   }
 
-  /** Writes that file, durably. */
+  /** Durably writes a folder's {@code partition.metadata} with the partition's topic ID. */
   public void mark(Path folder, TopicIdPartition id) throws IOException {
     AtomicFiles.replace(disk, mark(folder), marking(id.topicId()));
   }
@@ -282,20 +319,26 @@ public final class PartitionFolders {
     return "version: 0\ntopic_id: " + topicId;
   }
 
-  /** Whether a folder's file is just as {@link #mark} writes it for this topic. */
+  /**
+   * Returns whether a folder's {@code partition.metadata} has exactly the text that Barnabas writes
+   * for this topic ID.
+   */
   public boolean isMarkedAs(Path folder, Uuid topicId) throws IOException {
     return AtomicFiles.readText(disk, mark(folder)).equals(marking(topicId));
   }
 
-  /** Whether a folder's file names this partition with one wrong letter. */
+  /**
+   * Returns whether a folder's {@code partition.metadata} differs from this partition's correct
+   * text in exactly one character.
+   */
   public boolean isMisspelt(Path folder, TopicIdPartition id) throws IOException {
     return isMisspelt(
         String.join("\n", AtomicFiles.readLines(disk, mark(folder))), marking(id.topicId()));
   }
 
   /**
-   * Whether two ids differ in one letter, as after a flipped bit. Ids are random, so those of two
-   * topics differ in more.
+   * Returns whether two topic IDs differ in exactly one character, as after a flipped bit. IDs are
+   * random, so those of two topics differ in more.
    */
   static boolean isMisspelt(Uuid one, Uuid other) {
     return isMisspelt(one.toString(), other.toString());
@@ -320,12 +363,18 @@ public final class PartitionFolders {
     throw new MalformedFileException(mark(folder) + " has no topic id");
   }
 
-  /** Whether the new name of a folder may lack the end of the topic's name. */
+  /**
+   * Returns whether a renamed folder's name has the maximum length, so that its topic name may be
+   * truncated.
+   */
   public static boolean isCut(Path folder) {
     return folder.getFileName().toString().length() == MAX_NAME_BYTES;
   }
 
-  /** A partition's folder under a new name, without the end of a long topic's name. */
+  /**
+   * Returns a partition folder's path with a suffix appended. The topic name is truncated if the
+   * name would be too long.
+   */
   public Path renamed(Path folder, String suffix) {
     String name = folder.getFileName().toString();
     int dash = name.lastIndexOf('-');

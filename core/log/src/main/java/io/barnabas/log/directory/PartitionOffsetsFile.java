@@ -13,20 +13,29 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A checkpoint file with an offset for each log, which must never be above that log's end. */
+/**
+ * A checkpoint file with one offset for each log. An offset must never be above its log's end
+ * offset.
+ */
 abstract class PartitionOffsetsFile {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionOffsetsFile.class);
 
   final Mutex lock = new Mutex();
 
-  /** Changed under the lock. Fetchers read it without, because the lock's holder may fsync. */
+  /**
+   * The current offset of each partition. It is changed under the lock, but fetchers read it
+   * without, because the lock may be held during an fsync.
+   */
   final Map<TopicPartition, Long> known = new ConcurrentHashMap<>();
 
   private final Disk disk;
   private final Path file;
   private Map<TopicPartition, Long> written = Map.of();
 
-  /** Reads the file. A corrupt one counts as empty, and the warning says what follows from that. */
+  /**
+   * Reads the checkpoint file. A corrupt file counts as empty, and {@code ifCorrupt} is logged to
+   * explain the consequence.
+   */
   PartitionOffsetsFile(Disk disk, Path file, String ifCorrupt) throws IOException {
     this.disk = disk;
     this.file = file;
@@ -39,9 +48,10 @@ abstract class PartitionOffsetsFile {
   }
 
   /**
-   * Lowers a log's offset to its new end.
+   * Durably lowers a log's checkpointed offset to its new end offset, if it is higher.
    *
-   * @throws NotWrittenException if the disk is full; the file keeps a value that is too high
+   * @throws NotWrittenException if the disk is full, in which case the file keeps a value that is
+   * too high
    */
   public void truncate(TopicPartition partition, long end) throws IOException {
     lock.lock();
@@ -59,7 +69,7 @@ abstract class PartitionOffsetsFile {
     lock.runLocked(() -> known.remove(partition));
   }
 
-  /** Writes the offsets if one has changed. Under the lock. */
+  /** Writes the checkpoint file if any offset has changed. The caller holds the lock. */
   void write() throws IOException {
     if (!known.equals(written)) {
       Map<TopicPartition, Long> now = Map.copyOf(known);
@@ -68,7 +78,7 @@ abstract class PartitionOffsetsFile {
     }
   }
 
-  /** Under the lock. */
+  /** Returns whether the file on disk has an entry for a partition. The caller holds the lock. */
   boolean isInFile(TopicPartition partition) {
     return written.containsKey(partition);
   }

@@ -4,19 +4,19 @@ import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A data directory that was restored from a backup and that no node uses. */
+/** Marks a data directory as restored from a backup, while no node uses it. */
 public final class RestoredCopy {
   /**
-   * The name of a file that exists from the restore until all replicas in the directory are in
-   * sync.
+   * The name of a marker file that exists from a restore until all replicas in the data directory
+   * are in sync.
    */
   public static final String MARK = "restored-partitions";
 
   private RestoredCopy() {}
 
   /**
-   * Marks a directory durably as an older copy. The broker's next registration then says that its
-   * data are old, even if the broker was not registered since the backup.
+   * Durably marks a data directory as an older copy. The broker's next registration then reports
+   * that its data is old, even if the broker has not registered since the backup.
    */
   public static void declare(Disk disk, Path directory) throws IOException {
     new BrokerEpochs(disk, directory).becomeCopy();

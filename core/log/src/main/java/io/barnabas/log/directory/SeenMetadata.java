@@ -13,9 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far a standalone node's metadata had come, as noted in a data directory.
+ * The newest metadata version of a standalone node, as recorded in a data directory. It reveals a
+ * metadata file that is older than the logs.
  *
- * @param leaderEpoch the highest of all partitions, each counted from the start of its era
+ * @param leaderEpoch the highest leader epoch of all partitions, each counted from the start of its
+ * era
  */
 public record SeenMetadata(long version, int leaderEpoch) {
   public static final String FILE = "seen-metadata";
@@ -24,7 +26,10 @@ public record SeenMetadata(long version, int leaderEpoch) {
   private static final Pattern NUMBERS =
       Pattern.compile("\"metadataVersion\":([0-9]{1,18}),\"leaderEpoch\":([0-9]{1,9}),");
 
-  /** Empty if the directory has no valid note. */
+  /**
+   * Reads the metadata version that is recorded in a data directory. Empty if the file is missing
+   * or corrupt.
+   */
   public static Optional<SeenMetadata> read(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     if (!disk.exists(file)) {
@@ -42,7 +47,7 @@ public record SeenMetadata(long version, int leaderEpoch) {
     return Optional.empty();
   }
 
-  /** Replaces the directory's note durably. */
+  /** Durably replaces the metadata version that is recorded in a data directory. */
   public void write(Disk disk, Path directory) throws IOException {
     AtomicFiles.replace(disk, directory.resolve(FILE), text());
   }

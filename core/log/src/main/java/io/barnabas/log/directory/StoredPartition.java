@@ -5,14 +5,16 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A partition found on disk.
+ * A partition whose folder was found on disk.
  *
- * @param id from its folder's name and its partition.metadata
+ * @param id the topic name and partition from the folder's name, and the topic ID from its {@code
+ * partition.metadata}
  */
 public record StoredPartition(TopicIdPartition id, Path folder) {
   /**
-   * Whether its topic's id differs from another in one letter, as after a flipped bit in
-   * partition.metadata. Ids are random, so those of two topics differ in more.
+   * Returns whether the folder's topic ID differs from the given ID in exactly one character, as
+   * after a flipped bit in {@code partition.metadata}. IDs are random, so those of two topics
+   * differ in more.
    */
   public boolean misspells(Uuid topicId) {
     return PartitionFolders.isMisspelt(id.topicId(), topicId);

@@ -12,17 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the strays of a data directory, and notices when the operator removes them. Only the
- * housekeeper's thread may count; the rest is thread-safe.
+ * Counts the stray folders of a data directory, and notices when the operator removes them. Only
+ * the housekeeper's thread may count. The other methods are thread-safe.
  */
 public final class StrayCount {
   private static final Logger LOG = LoggerFactory.getLogger(StrayCount.class);
   private static final int MOST_NAMED = 3;
 
   /**
-   * The folders of partitions that the cluster did not have on this node when it started.
+   * The number and total size of the stray folders, whose partitions the metadata did not assign to
+   * this node at startup.
    *
-   * @param some the first by name
+   * @param some the first few folders, by name
    */
   public record Strays(int folders, long bytes, List<Path> some) {}
 
@@ -31,7 +32,6 @@ public final class StrayCount {
   private final AtomicBoolean mayHaveMore = new AtomicBoolean(true);
   private volatile Strays last = new Strays(0, 0, List.of());
 
-  /** Reads nothing yet. */
   public StrayCount(Disk disk, Path directory) {
     this.disk = disk;
     folders = new PartitionFolders(disk, directory);
@@ -41,12 +41,15 @@ public final class StrayCount {
     mayHaveMore.set(true);
   }
 
-  /** As of the last count. */
+  /** Returns the stray folders as of the last count. */
   public Strays last() {
     return last;
   }
 
-  /** Leaves the disk alone while there are none. */
+  /**
+   * Updates the count of stray folders. It does not read the disk if there were none and none was
+   * added.
+   */
   public void count() throws IOException {
     boolean isNew = mayHaveMore.getAndSet(false);
     if (!isNew && last.folders() == 0) {
@@ -71,7 +74,8 @@ public final class StrayCount {
           bytes += disk.size(folder.resolve(name));
         }
       } catch (NoSuchFileException | NotDirectoryException | AccessDeniedException e) {
-        // It is being removed, or is not the node's own. That must not fail the data directory.
+        // The folder is being removed, or belongs to another user. That must not fail the data
+        // directory.
         LOG.info("The size of {} is not known: {}", folder, e.toString());
       }
     }

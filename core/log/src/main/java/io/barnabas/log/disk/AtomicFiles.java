@@ -17,30 +17,39 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicPartition;
 
-/** Small files that are replaced as a whole: after a crash they are the old or the new one. */
+/**
+ * Reads and atomically replaces small files, including checkpoints in Kafka's text format. After a
+ * crash, such a file has either its old or its new content.
+ */
 public final class AtomicFiles {
-  /** Begins the names of entries that are no topic's. Kafka reads these and never asks for them. */
+  /**
+   * The first character of checkpoint entries that do not belong to a topic. Kafka parses these
+   * entries but never looks them up.
+   */
   public static final char IN_NO_TOPIC = '#';
 
   /**
-   * Has two characters that no topic's name has, so one flipped bit does not make it a topic's
-   * name.
+   * The prefix of a checkpoint's checksum entry. It has two characters that are illegal in topic
+   * names, so one flipped bit cannot turn it into a topic's entry.
    */
   private static final String CHECKSUM = "#crc32c# 0 ";
 
   private AtomicFiles() {}
 
   /**
-   * Replaces a file; when this returns, the new content survives a power loss.
+   * Atomically replaces a file. When this returns, the new content survives a power failure.
    *
-   * @throws NotWrittenException if there is no space for it, or too many files are open: a power
-   *     loss leaves the old or the new one
+   * @throws NotWrittenException if the disk is full or too many files are open. The file then has
+   * its old or its new content
    */
   public static void replace(Disk disk, Path target, ByteBuffer content) throws IOException {
     replace(disk, Map.of(target, content));
   }
 
-  /** Replaces some files of one directory; cheaper than one after the other. */
+  /**
+   * Atomically and durably replaces each of several files in one directory, with a single fsync of
+   * the directory.
+   */
   public static void replace(Disk disk, Map<Path, ByteBuffer> contents) throws IOException {
     Path folder = null;
     for (Map.Entry<Path, ByteBuffer> entry : contents.entrySet()) {
@@ -101,9 +110,9 @@ public final class AtomicFiles {
   }
 
   /**
-   * Kafka's offset checkpoint: version 0, number of entries, "topic partition offset". The last
-   * entry has the checksum of the text before it, under a name that no topic can have. So Kafka
-   * reads it and never asks for it.
+   * Encodes offsets in Kafka's checkpoint format: the version 0, the number of entries, and lines
+   * of "topic partition offset". The last entry holds the checksum of the preceding text, under a
+   * name that no topic can have, so Kafka ignores it.
    */
   public static ByteBuffer offsets(Map<TopicPartition, Long> offsets) {
     StringBuilder text = new StringBuilder("0\n").append(offsets.size() + 1).append('\n');
@@ -119,7 +128,10 @@ public final class AtomicFiles {
     return crc.getValue();
   }
 
-  /** A checkpoint without a checksum was written by Kafka, or by hand. */
+  /**
+   * Verifies the checksum entry of a checkpoint's text. A checkpoint without that entry is
+   * accepted, because Kafka or an operator wrote it.
+   */
   private static void check(Path path, String text) throws MalformedFileException {
     int at = text.lastIndexOf(CHECKSUM);
     if (at >= 0 && !text.substring(at).equals(CHECKSUM + crc(text.substring(0, at)) + "\n")) {
@@ -134,9 +146,10 @@ public final class AtomicFiles {
   }
 
   /**
-   * The entries of an offset checkpoint; none if the file is missing.
+   * Reads the offset of each partition from a checkpoint file. Returns an empty map if the file is
+   * missing.
    *
-   * @throws MalformedFileException if the file is no such checkpoint
+   * @throws MalformedFileException if the file is not a valid offset checkpoint
    */
   public static Map<TopicPartition, Long> readOffsets(Disk disk, Path path) throws IOException {
     Map<TopicPartition, Long> offsets =
@@ -145,7 +158,10 @@ public final class AtomicFiles {
     return offsets;
   }
 
-  /** Whether an offset checkpoint was written by Kafka, or by hand. */
+  /**
+   * Returns whether an offset checkpoint has no checksum entry, which means that Kafka or an
+   * operator wrote it.
+   */
   public static boolean lacksChecksum(Disk disk, Path path) throws IOException {
     return readText(disk, path).indexOf(IN_NO_TOPIC) < 0;
   }
@@ -154,7 +170,10 @@ public final class AtomicFiles {
     return entry.topic().indexOf(IN_NO_TOPIC) < 0;
   }
 
-  /** As {@link #readOffsets}, of a file that exists, with all entries but the checksum. */
+  /**
+   * Reads all entries of an existing offset checkpoint except its checksum. Unlike {@link
+   * #readOffsets}, it includes the entries that do not belong to a topic name.
+   */
   public static Map<TopicPartition, Long> readAllOffsets(Disk disk, Path path) throws IOException {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     try {
@@ -177,9 +196,10 @@ public final class AtomicFiles {
   }
 
   /**
-   * The entries of a checkpoint of version 0, each split at its blanks.
+   * Reads the entries of a checkpoint file of version 0, each split into its space-separated
+   * fields.
    *
-   * @throws MalformedFileException if the file is not one
+   * @throws MalformedFileException if the file does not have that format
    */
   public static List<String[]> readEntries(Disk disk, Path path, int fields) throws IOException {
     return entries(path, readText(disk, path), fields);

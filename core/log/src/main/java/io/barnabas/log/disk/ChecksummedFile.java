@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** A small binary file that ends with the CRC-32C of its content. */
+/** Encodes and reads small binary files that end with the CRC-32C of their content. */
 public final class ChecksummedFile {
   private ChecksummedFile() {}
 
@@ -15,12 +15,14 @@ public final class ChecksummedFile {
     return ByteBuffer.allocate(contentBytes + Integer.BYTES);
   }
 
-  /** Adds the checksum behind the content, and flips the buffer. */
+  /**
+   * Appends the checksum of the buffer's content, and flips the buffer so that it can be written.
+   */
   public static ByteBuffer complete(ByteBuffer file) {
     return file.putInt(crc(file, file.position())).flip();
   }
 
-  /** The content of a file; empty if the file is missing or corrupt. */
+  /** Returns a file's content without its checksum, or empty if the file is missing or corrupt. */
   public static Optional<ByteBuffer> read(Disk disk, Path path) throws IOException {
     if (!disk.exists(path)) {
       return Optional.empty();

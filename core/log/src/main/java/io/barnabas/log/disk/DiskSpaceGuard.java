@@ -20,23 +20,27 @@ public final class DiskSpaceGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);
 
   /**
-   * The space that records leave free. On a smaller disk it is one part in {@link #RESERVED_PART}.
+   * The disk space that records must leave free. On a small disk, only the fraction 1 / {@link
+   * #RESERVED_PART} is reserved.
    */
   private static final long RESERVED_BYTES = 64L << 20;
 
   private static final long RESERVED_PART = 64;
 
-  /** The pause between two looks at the free space. Other programs may write to the same disk. */
+  /**
+   * The interval between two checks of the free space. Checks are needed because other programs may
+   * write to the same disk.
+   */
   private static final long LOOK_MS = 1_000;
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(LOOK_MS);
 
-  /** The most bytes that are written between two looks. */
+  /** The maximum number of bytes that are written between two checks of the free space. */
   private static final long MOST_BYTES = 64L << 20;
 
   /**
-   * How long a full disk must have space before it takes records again. Each deletion gives it
-   * space for a moment.
+   * How long a full disk must have had free space before it stops being reported as full. Without
+   * this delay, each deletion would clear that state for a moment.
    */
   private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -52,7 +56,7 @@ public final class DiskSpaceGuard {
   private volatile boolean full;
   private volatile long fullUntilNanos;
 
-  /** Looks at the free space at once. */
+  /** Creates the guard, and checks the disk's free space at once. */
   public DiskSpaceGuard(
       Disk disk,
       Clock clock,
@@ -68,28 +72,31 @@ public final class DiskSpaceGuard {
   }
 
   /**
-   * How many bytes records leave free. Recovery may have to write the records that only the journal
-   * has.
+   * Returns how many bytes of the disk records must leave free. That includes space for the records
+   * that a replay of the journal may have to write.
    */
   private long reserved() throws IOException {
     long least = Math.min(RESERVED_BYTES, disk.totalBytes(directory) / RESERVED_PART);
     return Math.max(least, journalledBytes.getAsLong());
   }
 
-  /** Whether the disk has much more free space than records must leave. */
+  /**
+   * Returns whether the disk's free space exceeds four times the amount that records must leave
+   * free.
+   */
   public boolean isAmple() throws IOException {
     return disk.usableBytes(directory) > 4 * reserved();
   }
 
-  /** Whether the disk had no space for records at the last look. Never waits. */
+  /** Returns whether the disk currently counts as too full for records. Never blocks. */
   public boolean isFull() {
     return full;
   }
 
   /**
-   * Looks at the free space. After a refusal clients may send nothing more, and no append would
-   * notice new space. So the housekeeper looks again until the disk has had twice the reserved
-   * space for a while.
+   * Checks the free space, and updates whether the disk counts as full. After a refusal, clients
+   * may stop sending, so no append would notice new space. The housekeeper therefore repeats the
+   * check until the disk has had twice the reserved space for a while.
    */
   private void look() {
     looking.set(false);
@@ -97,7 +104,7 @@ public final class DiskSpaceGuard {
     try {
       isFree = disk.usableBytes(directory) > (full ? 2 : 1) * reserved();
     } catch (IOException e) {
-      // The next write will tell.
+      // The state stays as it is. The next write will reveal a real problem.
       isFree = !full;
     }
     if (!isFree) {
@@ -122,8 +129,8 @@ public final class DiskSpaceGuard {
   }
 
   /**
-   * Before compaction writes a copy of records. A copy gets only space that new records do not need
-   * soon.
+   * Checks that the disk has space for compaction to write a copy of records. A copy gets only
+   * space that new records will not need soon.
    *
    * @throws NotWrittenException if the disk has too little space
    */
@@ -134,7 +141,8 @@ public final class DiskSpaceGuard {
   }
 
   /**
-   * Before records are written without which no space can be freed. They may take half the reserve.
+   * Checks that the disk has space for records that must be written before any space can be freed.
+   * They may use half of the reserved space.
    *
    * @throws NotWrittenException if the disk has too little space
    */
@@ -150,7 +158,8 @@ public final class DiskSpaceGuard {
   }
 
   /**
-   * Before new records are written.
+   * Checks that the disk has space for new records of this size, and accounts for them. Must be
+   * called before they are written.
    *
    * @throws NotWrittenException if the disk has too little space
    */
@@ -164,7 +173,7 @@ public final class DiskSpaceGuard {
     try {
       free = disk.usableBytes(directory) - reserved();
     } catch (IOException e) {
-      // Then the write itself will tell.
+      // The write itself will reveal a real problem.
       return;
     }
     granted.set(Math.clamp(free / 2 - bytes, 0, MOST_BYTES));

@@ -11,37 +11,49 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fsyncs logs: all that comes to a log while it is fsynced shares the next fsync. Several logs are
- * fsynced at the same time, by a few platform threads, because a file system makes fsyncs that come
- * together durable together.
+ * Fsyncs logs on a pool of platform threads. All appends that arrive during a log's fsync share its
+ * next fsync. Several logs are fsynced in parallel, because a file system commits concurrent fsyncs
+ * together.
  */
 public final class Flusher {
-  /** An fsync mostly waits, and a larger machine has a disk that takes more of them at once. */
+  /**
+   * The number of flusher threads for each processor. An fsync mostly waits, and a larger machine's
+   * disk handles more of them at once.
+   */
   private static final int THREADS_PER_PROCESSOR = 4;
 
   private static final int LEAST_THREAD_LIMIT = 8;
   private static final int MOST_THREADS = 64;
 
-  /** One background thread fsyncs up to this many waiting logs in turn. */
+  /**
+   * Up to this many logs may wait while one background thread fsyncs them in turn. More waiting
+   * logs start further threads.
+   */
   private static final int FEW_LOGS = 8;
 
+  /** The scheduling state of a log in a flusher. */
   public enum Turn {
-    /** Nothing is to be done. */
+    /** The log needs no fsync and is not being fsynced. */
     NONE,
-    /** The log waits for a thread. */
+    /** The log is queued for a flusher thread. */
     WAITS,
-    /** A thread fsyncs it. */
+    /** A flusher thread is fsyncing the log. */
     FLUSHING,
-    /** A thread fsyncs it, and it has to be fsynced again after that. */
+    /**
+     * A flusher thread is fsyncing the log, and another fsync has been requested since that began.
+     */
     FLUSHING_AND_WAITS
   }
 
   /** A log that the flusher fsyncs. */
   public interface Flushable {
-    /** Belongs to the flusher; NONE at first. */
+    /**
+     * Returns the log's scheduling state in the flusher. It is initially {@code NONE}, and only the
+     * flusher changes it.
+     */
     AtomicReference<Turn> turn();
 
-    /** Fsyncs all that came before. */
+    /** Fsyncs everything that was appended before this call. */
     void flush();
   }
 
@@ -68,20 +80,24 @@ public final class Flusher {
     monitor = world.threads().newMonitor();
   }
 
-  /** For fsyncs that producers wait for. Each begins as soon as a thread is free. */
+  /**
+   * Creates a flusher for fsyncs that producers wait for. Each fsync begins as soon as a thread is
+   * free.
+   */
   public static Flusher awaited(World world) {
     return new Flusher(world, "barnabas-flusher", 0);
   }
 
   /**
-   * For fsyncs that no producer waits for. A write to the journal waits for all bytes that the disk
-   * was given before. So a few logs are fsynced in turn, and the journal writes between them.
+   * Creates a flusher for fsyncs that no producer waits for. A journal write waits behind all
+   * earlier writes to the disk, so this flusher fsyncs a few logs one after the other, and the
+   * journal can write between them.
    */
   public static Flusher inBackground(World world) {
     return new Flusher(world, "barnabas-background-flusher", FEW_LOGS);
   }
 
-  /** Has all appended bytes of a log fsynced soon. */
+  /** Schedules an fsync that covers everything appended to the log so far. */
   public void add(Flushable log) {
     while (true) {
       Turn turn = log.turn().get();
@@ -121,7 +137,7 @@ public final class Flusher {
 
   private void run() {
     for (Flushable log = take(0); log != null; log = take(1)) {
-      // Set before the flush, so that an append from here on is fsynced again.
+      // The state is set before the flush, so that any later append causes another fsync.
       log.turn().set(Turn.FLUSHING);
       log.flush();
       if (!log.turn().compareAndSet(Turn.FLUSHING, Turn.NONE)) {
@@ -132,9 +148,10 @@ public final class Flusher {
   }
 
   /**
-   * The next to be fsynced; null once it was stopped and nothing is left for this thread.
+   * Waits for the next log to fsync. Returns null once the flusher has stopped and no work is left
+   * for this thread.
    *
-   * @param ended how many fsyncs this thread has just ended
+   * @param ended the number of fsyncs that this thread has just finished
    */
   private @Nullable Flushable take(int ended) {
     monitor.lock();
@@ -155,7 +172,7 @@ public final class Flusher {
     }
   }
 
-  /** Takes no more logs, fsyncs the waiting logs, and ends. */
+  /** Fsyncs the logs that are still queued, and waits until the flusher's threads have ended. */
   public void stop() {
     List<WorldThread> all;
     monitor.lock();

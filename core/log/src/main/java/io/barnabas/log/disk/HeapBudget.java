@@ -5,14 +5,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Heap that the logs of a data directory share. A log may take a third of what the others leave, so
- * one log cannot use it all up, and logs that all want more end with equal parts. Thread-safe.
+ * A heap budget that the logs of a data directory share. A log may use a third of what the other
+ * logs leave free, so one log cannot exhaust the budget, and logs that all grow end up with equal
+ * parts. Thread-safe.
  */
 public final class HeapBudget {
-  /** A log may take one part in so many of the heap that the others leave. */
+  /**
+   * The divisor of a log's allowance: it may use one third of the heap that the other logs leave
+   * free.
+   */
   public static final int PARTS = 3;
 
-  /** Whatever the others have, a log may take an equal part among at least so many logs. */
+  /**
+   * A log may always use an equal share of the budget, computed as if there were at least this many
+   * logs.
+   */
   private static final int LEAST_LOGS = 1_024;
 
   private final HeapAllowance heap;
@@ -21,10 +28,10 @@ public final class HeapBudget {
   private final AtomicInteger accounts = new AtomicInteger();
 
   /**
-   * Has no logs yet.
+   * Creates a budget that no log uses yet.
    *
-   * @param heap of all directories of the node
-   * @param maxBytes of this directory
+   * @param heap the heap share of all data directories of the node
+   * @param maxBytes the limit for this data directory
    */
   public HeapBudget(HeapAllowance heap, long maxBytes) {
     this.heap = heap;
@@ -36,14 +43,14 @@ public final class HeapBudget {
     return new Account();
   }
 
-  /** The part of one log. Used under the log's lock. */
+  /** One log's use of the heap budget. Guarded by that log's lock. */
   public final class Account {
     private long bytes;
     private boolean closed;
 
     private Account() {}
 
-    /** Notes how much the log takes now. */
+    /** Records how many bytes of heap the log currently uses. */
     public void set(long nowBytes) {
       if (nowBytes != bytes && !closed) {
         usedBytes.addAndGet(nowBytes - bytes);
@@ -52,13 +59,19 @@ public final class HeapBudget {
       }
     }
 
-    /** How much the log may take now. That falls when other logs or other shares take more. */
+    /**
+     * Returns how many bytes of heap the log may use now. The limit falls when other logs or other
+     * heap shares use more.
+     */
     public long allowedBytes() {
       long leastBytes = equalPart(heap.limitBytes());
       return Math.min(partBytes(), Math.max(bytes + heap.freeBytes(), leastBytes));
     }
 
-    /** The same if the node's account could lend all that the share may borrow. */
+    /**
+     * Returns how many bytes the log may use of its data directory's budget, regardless of how much
+     * heap the node's other shares use.
+     */
     public long partBytes() {
       long left = maxBytes - (usedBytes.get() - bytes);
       return Math.max(left / PARTS, equalPart(maxBytes));
@@ -68,12 +81,12 @@ public final class HeapBudget {
       return ofBytes / Math.max(accounts.get(), LEAST_LOGS);
     }
 
-    /** As {@link HeapAllowance#refused}. */
+    /** Records that something was refused because this heap share was exhausted. */
     public void refused() {
       heap.refused();
     }
 
-    /** Gives the log's part back. May be called again. */
+    /** Returns the log's heap to the budget. Further calls do nothing. */
     public void close() {
       if (!closed) {
         set(0);

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs tasks at their times, on one platform thread. */
+/** Runs a data directory's delayed and periodic tasks on one platform thread. */
 public final class Housekeeper {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeper.class);
 
-  /** The pause before a task is repeated that could not open a file. */
+  /** The delay before a task is retried after too many files were open. */
   private static final long RETRY_MS = 1_000;
 
   public interface Task {
@@ -45,9 +45,9 @@ public final class Housekeeper {
   private boolean stopped;
 
   /**
-   * Starts the thread.
+   * Starts the housekeeper's thread.
    *
-   * @param onFailure gets the I/O errors of the tasks
+   * @param onFailure receives the I/O errors that tasks throw
    */
   public Housekeeper(World world, Path directory, Consumer<IOException> onFailure, String name) {
     this.world = world;
@@ -57,7 +57,10 @@ public final class Housekeeper {
     thread = world.threads().startPlatform(name, this::run);
   }
 
-  /** Runs a task once. Repeats it if it could not open a file. */
+  /**
+   * Runs a task once after a delay. The task is retried if it fails because too many files are
+   * open.
+   */
   public void later(long delayMs, Task task) {
     long now = world.clock().nanoTime();
     long delay = TimeUnit.MILLISECONDS.toNanos(delayMs);
@@ -72,9 +75,9 @@ public final class Housekeeper {
   }
 
   /**
-   * Repeats a task, and reports its outcomes.
+   * Runs a task periodically, and reports each outcome as the status of a background task.
    *
-   * @param part tells the task from others of its kind in this directory
+   * @param part distinguishes the task from others of its kind in this data directory
    */
   public void every(long pauseMs, BackgroundTask kind, String part, Task task) {
     TaskStatus status = world.tasks().of(kind);

@@ -2,7 +2,10 @@ package io.barnabas.log.disk;
 
 import java.io.IOException;
 
-/** A file beside the records, such as a checkpoint, is not in its format. */
+/**
+ * Thrown when an auxiliary file, such as a checkpoint or an index, does not have its expected
+ * format.
+ */
 public final class MalformedFileException extends IOException {
   public MalformedFileException(String message) {
     super(message);

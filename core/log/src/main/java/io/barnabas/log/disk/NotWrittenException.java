@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A write failed and left the file as it was: the disk is full, or too many files are open. No
- * other error may be wrapped in this one, because it does not fail the data directory.
+ * Thrown when a write has failed without changing the file, because the disk is full or too many
+ * files are open. It does not fail the data directory, so it must never wrap any other error.
  */
 public final class NotWrittenException extends IOException {
   public NotWrittenException(Path file, IOException cause) {

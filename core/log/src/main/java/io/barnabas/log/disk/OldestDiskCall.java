@@ -5,25 +5,28 @@ import io.barnabas.world.RecentPeak;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How long the oldest pending call to a disk has been running. Thread-safe. */
+/**
+ * Tracks the pending calls to a disk, to tell how long the oldest has been running. Thread-safe.
+ */
 final class OldestDiskCall {
   private static final long NOT = 0;
 
-  /** The place of a call that is not recorded. */
+  /** The slot number of a call that is not tracked because all slots were in use. */
   private static final int UNNOTED = -1;
 
   /**
-   * The number of calls that are recorded at a time, a power of two. Further calls wait for the
-   * same disk, so the recorded ones tell enough.
+   * The number of calls that are tracked at a time, a power of two. Further calls wait for the same
+   * disk, so the tracked calls are representative.
    */
   private static final int PLACES = 64;
 
   /**
-   * Each place has a cache line of its own, because other threads write to the places beside it.
+   * The distance between two slots in the array. It gives each slot its own cache line, because
+   * different threads write to neighbouring slots.
    */
   private static final int APART = 8;
 
-  /** Quicker calls are not remembered. */
+  /** The duration above which a completed call is remembered as slow. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Clock clock;
@@ -35,12 +38,12 @@ final class OldestDiskCall {
   }
 
   /**
-   * Records that a call begins.
+   * Records that a disk call begins.
    *
-   * @return the call's place, for {@link #end}
+   * @return the call's slot, to be passed to {@link #end}
    */
   int begin() {
-    // The last bit keeps a time from being 0, which marks a free place.
+    // The lowest bit is set so that a time is never 0, which marks a free slot.
     long now = clock.nanoTime() | 1;
     int first = (int) Thread.currentThread().threadId();
     for (int i = 0; i < PLACES; i++) {
@@ -63,12 +66,15 @@ final class OldestDiskCall {
     }
   }
 
-  /** The duration of the slowest call that is running or has ended lately. */
+  /** Returns the duration of the slowest disk call that is running or has ended recently. */
   long slowestNanos() {
     return Math.max(nanos(), slowest.nanos(clock.nanoTime()));
   }
 
-  /** How long the oldest call has been running; 0 if there is none. */
+  /**
+   * Returns how many nanoseconds the oldest pending disk call has been running, or 0 if there is
+   * none.
+   */
   long nanos() {
     long now = clock.nanoTime();
     long longest = 0;

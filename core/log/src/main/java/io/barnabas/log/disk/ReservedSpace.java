@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * 8 MiB of reserved disk space: a file that is removed when the disk is full. A start, a truncation
- * or a deletion can then still write its small files. Thread-safe.
+ * Reserves 8 MiB of disk space in a file, which is deleted when the disk is full. Startup,
+ * truncation and deletion can then still write their small files. Thread-safe.
  */
 public final class ReservedSpace {
   private static final Logger LOG = LoggerFactory.getLogger(ReservedSpace.class);
   private static final String FILE = "reserve";
   private static final int BYTES = 8 << 20;
 
-  /** On a small disk only one part in so many is reserved. */
+  /** The divisor that limits the reserve on a small disk: at most 1/128 of the disk is reserved. */
   private static final long PART = 128;
 
   private static final int CHUNK_BYTES = 64 << 10;
@@ -40,22 +40,24 @@ public final class ReservedSpace {
     return Math.min(BYTES, disk.totalBytes(directory) / PART);
   }
 
-  /** When a node starts: frees the space if the disk has less space than that. */
+  /**
+   * Releases the reserved space at startup if the disk's free space is smaller than the reserve.
+   */
   public void open() throws IOException {
     if (disk.usableBytes(directory) < bytes()) {
       var _ = giveBack();
     }
   }
 
-  /** Replaces whole files, so that it can be repeated. */
+  /** A write that only replaces whole files, and can therefore be repeated safely. */
   @FunctionalInterface
   public interface Writing {
     void run() throws IOException;
   }
 
   /**
-   * Runs a write that a start, a truncation or a deletion needs. If the disk is full, frees the
-   * reserved space and repeats the write.
+   * Runs a write that startup, a truncation or a deletion needs. If the disk is full, releases the
+   * reserved space and retries once.
    */
   public void write(Writing writing) throws IOException {
     try {
@@ -72,7 +74,7 @@ public final class ReservedSpace {
     return !(e.getCause() instanceof TooManyFilesException many) || many.isDiskFull();
   }
 
-  /** Frees the reserved space; false if that was done before. */
+  /** Releases the reserved space by deleting its file. Returns false if it was already released. */
   public boolean giveBack() throws IOException {
     lock.lock();
     try {
@@ -88,7 +90,8 @@ public final class ReservedSpace {
   }
 
   /**
-   * Reserves the space again if it was freed. Call this only while the disk has ample space.
+   * Creates the file that reserves the space, unless it exists. Call this only while the disk has
+   * ample space.
    *
    * @throws NotWrittenException if the disk has too little space
    */
@@ -108,7 +111,8 @@ public final class ReservedSpace {
     long noise = 1;
     try (DiskFile made = disk.openForAppend(file)) {
       for (long left = bytes(); left > 0; left -= CHUNK_BYTES) {
-        // Xorshift: file systems that compress or deduplicate take little space for a pattern.
+        // The file gets pseudo-random bytes (xorshift), because a file system that compresses or
+        // deduplicates would reserve little space for a pattern.
         for (chunk.clear(); chunk.hasRemaining(); chunk.putLong(noise)) {
           noise ^= noise << 13;
           noise ^= noise >>> 7;

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A disk that measures how long its oldest pending call has been running. A slow disk that
- * completes each call does not count as hung, however many calls there are. Thread-safe.
+ * A disk wrapper that measures how long its oldest pending call has been running, to detect a hung
+ * disk. A slow disk that completes each call does not count as hung, however many calls there are.
+ * Thread-safe.
  *
  * <p>Calls that remove, truncate or rewrite a file are not measured. Some file systems need seconds
  * to free the space of a large file, and complete other calls meanwhile. If the disk hangs, other
- * calls soon hang, too.
+ * calls soon hang too.
  */
 public final class WatchedDisk implements Disk {
   private final Disk disk;
@@ -28,22 +29,28 @@ public final class WatchedDisk implements Disk {
     calls = new OldestDiskCall(clock);
   }
 
-  /** How long the oldest pending call has been running; 0 if there is none. */
+  /** Returns how long the oldest pending disk call has been running, or 0 if there is none. */
   public long busyNanos() {
     return calls.nanos();
   }
 
-  /** The duration of the slowest call that is running or has ended lately. */
+  /** Returns the duration of the slowest disk call that is running or has ended recently. */
   public long slowestNanos() {
     return calls.slowestNanos();
   }
 
-  /** The same disk for calls that no client waits for. */
+  /**
+   * Returns the underlying disk, whose calls are not measured. It is for calls that no client waits
+   * for.
+   */
   public Disk unwatched() {
     return disk;
   }
 
-  /** Runs work that waits for another call to the disk. The wait counts as a call, too. */
+  /**
+   * Runs code that waits for another thread's disk call, and measures the wait as if it were a disk
+   * call itself.
+   */
   public <T> T await(java.util.function.Supplier<T> waiting) {
     int begun = calls.begin();
     try {
@@ -78,7 +85,8 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public WriteThroughFile openWriteThrough(Path path, int bytes) throws IOException {
-    // Not counted: a new file is written whole, which takes long, but no client waits for it.
+    // The open is not measured: it writes a whole new file, which takes long, but no client waits
+    // for that.
     return new WatchedWrites(disk.openWriteThrough(path, bytes), calls);
   }
 
@@ -227,7 +235,7 @@ public final class WatchedDisk implements Disk {
     return watch(() -> disk.tryLock(path));
   }
 
-  /** A file whose writes other threads wait for. */
+  /** A write-through file whose writes are measured, because other threads wait for them. */
   private record WatchedWrites(WriteThroughFile file, OldestDiskCall calls)
       implements WriteThroughFile {
     @Override
@@ -255,7 +263,10 @@ public final class WatchedDisk implements Disk {
       this.calls = calls;
     }
 
-    /** The world's own file, which alone can be sent to a connection without a copy. */
+    /**
+     * Returns the underlying file without measurement. Only that file supports zero-copy transfer
+     * to a connection.
+     */
     public DiskFile unwatched() {
       return file;
     }

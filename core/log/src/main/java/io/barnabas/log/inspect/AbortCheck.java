@@ -11,8 +11,8 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the transaction indexes of a log with its abort markers. The segments and their batches
- * come in order. Reports only the first error of each index.
+ * Checks that a log's transaction indexes agree with its abort markers. It must be given the
+ * segments and their batches in order, and reports only the first error of each index.
  */
 final class AbortCheck implements Closeable {
   private final Disk disk;
@@ -20,21 +20,22 @@ final class AbortCheck implements Closeable {
   private final long startOffset;
   private final long endOffset;
 
-  /** The producers whose open transactions have records. */
+  /** The IDs of the producers whose open transaction has records. */
   private final Set<Long> open = new HashSet<>();
 
-  /** The index of the current segment; null after an error. */
+  /** The transaction index file of the current segment, or null after an error in it. */
   private @Nullable Path index;
 
   private @Nullable IndexReader<IndexEntry.OfAborted> reader;
 
-  /** The first entry whose marker has not come yet. */
+  /** The next index entry, whose abort marker has not been reached yet. */
   private IndexEntry.@Nullable OfAborted entry;
 
   /**
-   * Checks the markers between two offsets.
+   * Creates a check of the abort markers between two offsets.
    *
-   * @param endOffset that of the newest producer snapshot. Later entries may not be written yet
+   * @param endOffset the offset of the newest producer snapshot. Later index entries may not have
+   * been written yet
    */
   AbortCheck(Disk disk, Consumer<Corruption> found, long startOffset, long endOffset) {
     this.disk = disk;
@@ -43,7 +44,7 @@ final class AbortCheck implements Closeable {
     this.endOffset = endOffset;
   }
 
-  /** Begins a segment. The file of its index need not exist. */
+  /** Begins to check a segment against its transaction index file, which need not exist. */
   void segment(Path file) throws IOException {
     close();
     index = file;
@@ -51,7 +52,7 @@ final class AbortCheck implements Closeable {
       reader = disk.exists(file) ? IndexReader.aborted(disk, file) : null;
       advance();
     } catch (CorruptFileException e) {
-      // The inspection of the file itself reports that.
+      // The inspection of the index file itself reports this corruption.
       close();
     }
   }
@@ -110,13 +111,15 @@ final class AbortCheck implements Closeable {
     return aborts[0];
   }
 
-  /** Takes corruption in place of a batch, which may have been any marker. */
+  /**
+   * Ends the current segment's check because of corrupt bytes, which may have contained any marker.
+   */
   void gap() throws IOException {
     open.clear();
     close();
   }
 
-  /** Ends the comparison of the current segment. */
+  /** Ends the check of the current segment, and closes its index file. */
   @Override
   public void close() throws IOException {
     index = null;

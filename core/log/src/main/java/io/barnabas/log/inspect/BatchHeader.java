@@ -6,15 +6,16 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**
- * The header of a record batch of version 2.
+ * The header of a record batch of format v2, as read from a segment file.
  *
- * @param position where in its file the batch begins
- * @param sizeBytes with the header
- * @param crc as it is stored, without a sign
- * @param baseTimestampMs of the first record; the time of {@link #deleteHorizonMs} if there is one
- * @param producerId -1 without one
- * @param baseSequence -1 without one
- * @param count the number of records that the header claims
+ * @param position the batch's byte position in its file
+ * @param sizeBytes the batch's size, including the header
+ * @param crc the stored checksum, as an unsigned number
+ * @param baseTimestampMs the first record's timestamp, or the {@link #deleteHorizonMs} if that is
+ * set
+ * @param producerId the producer's ID, or -1 if there is none
+ * @param baseSequence the first record's sequence number, or -1 if there is none
+ * @param count the number of records that the header states
  */
 public record BatchHeader(
     long position,
@@ -35,7 +36,7 @@ public record BatchHeader(
 
   static final int BYTES = 61;
 
-  /** The number of bytes before the part that the checksum covers. */
+  /** The number of bytes at the beginning of a batch that its checksum does not cover. */
   static final int BEFORE_CHECKED = 21;
 
   private static final int BEFORE_COUNTED = 12;
@@ -46,7 +47,7 @@ public record BatchHeader(
   private static final int CONTROL = 0x20;
   private static final int HAS_DELETE_HORIZON = 0x40;
 
-  /** Reads a header without any check. */
+  /** Parses a batch header at the buffer's position, without validating it. */
   static BatchHeader read(ByteBuffer in, long position) {
     long baseOffset = in.getLong();
     int counted = in.getInt();
@@ -72,7 +73,10 @@ public record BatchHeader(
         in.getInt());
   }
 
-  /** Whether a batch with this header can be in a file that has so many bytes left. */
+  /**
+   * Returns whether this header is plausible for a segment with the given base offset and number of
+   * remaining bytes.
+   */
   boolean isPossible(long segmentBase, long bytesLeft) {
     return magic == MAGIC
         && sizeBytes >= BYTES
@@ -84,7 +88,10 @@ public record BatchHeader(
         && (attributes & COMPRESSION) < CompressionType.values().length;
   }
 
-  /** The sequence of the last record; -1 without one. */
+  /**
+   * Returns the sequence number of the batch's last record, or -1 if the batch has no sequence
+   * numbers.
+   */
   public int lastSequence() {
     return baseSequence < 0
         ? -1
@@ -95,7 +102,7 @@ public record BatchHeader(
     return CompressionType.forId(attributes & COMPRESSION);
   }
 
-  /** Whether the timestamps are the broker's, not the producer's. */
+  /** Returns whether the broker set the batch's timestamps, and not the producer. */
   public boolean isLogAppendTime() {
     return (attributes & LOG_APPEND_TIME) != 0;
   }
@@ -104,14 +111,17 @@ public record BatchHeader(
     return (attributes & TRANSACTIONAL) != 0;
   }
 
-  /** Whether the batch has a marker, not a client's records. */
+  /**
+   * Returns whether this is a control batch, which holds a transaction marker instead of a client's
+   * records.
+   */
   public boolean isControl() {
     return (attributes & CONTROL) != 0;
   }
 
   /**
-   * The time from which on compaction may remove the batch's tombstones or marker, if it has set
-   * one.
+   * Returns the time from which on compaction may remove the batch's tombstones or marker. Empty if
+   * compaction has not set that time.
    */
   public OptionalLong deleteHorizonMs() {
     return (attributes & HAS_DELETE_HORIZON) == 0

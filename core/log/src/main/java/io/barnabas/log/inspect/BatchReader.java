@@ -19,15 +19,15 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment's file from its beginning, batch by batch, and reports corruption. Behind
- * corruption it searches for the next good batch. For one thread.
+ * Reads a segment file batch by batch from its beginning, and reports corruption. After corrupt
+ * bytes it searches for the next valid batch. Not thread-safe.
  */
 public final class BatchReader implements Closeable {
   private static final int CHUNK_BYTES = 256 * 1024;
 
   /**
-   * The search ends after so many bytes that match no checksum. The value of a record can look like
-   * any number of large batches.
+   * The search for a valid batch stops after it has checksummed this many bytes without a match. A
+   * record's value can look like any number of large batches.
    */
   private static final long MOST_CHECKED_BYTES = 1L << 30;
 
@@ -50,7 +50,7 @@ public final class BatchReader implements Closeable {
     notBelow = segmentBase;
   }
 
-  /** Opens a file, up to the size that it has now. */
+  /** Opens a segment file for reading. Bytes that are appended later are ignored. */
   public static BatchReader open(Disk disk, Path path) throws IOException {
     DiskFile file = disk.openForRead(path);
     try {
@@ -61,12 +61,12 @@ public final class BatchReader implements Closeable {
     }
   }
 
-  /** The bytes of the file that are read. */
+  /** Returns the size that the file had when it was opened. */
   public long sizeBytes() {
     return end;
   }
 
-  /** The next batch or corruption in the file; empty at its end. */
+  /** Returns the next valid batch or corrupt region of the file, or empty at the file's end. */
   public Optional<SegmentRegion> next() throws IOException {
     if (next >= end) {
       return Optional.empty();
@@ -81,7 +81,10 @@ public final class BatchReader implements Closeable {
     return Optional.of(OldFormat.isAt(file, next) ? oldFormat() : broken(header));
   }
 
-  /** Goes past the messages in Kafka's old formats. Each begins with its last offset and size. */
+  /**
+   * Skips consecutive messages in Kafka's formats v0 and v1, and returns them as one corrupt
+   * region. Each message begins with its last offset and its size.
+   */
   private Corruption oldFormat() throws IOException {
     long position = next;
     long first = notBelow;
@@ -106,14 +109,14 @@ public final class BatchReader implements Closeable {
             .formatted(expected - 1));
   }
 
-  /** Goes to the next good batch, or to the end. */
+  /** Skips to the next valid batch or to the end of the file, and describes the skipped bytes. */
   private Corruption broken(@Nullable BatchHeader header) throws IOException {
     long position = next;
     boolean possible = header != null && header.isPossible(segmentBase, end - next);
     BatchHeader later = null;
     if (header != null && possible) {
-      // First behind the corrupt batch, whose length may be right: its records may look like
-      // batches.
+      // First tries the position after the corrupt batch. Its length may be correct, and its
+      // records may look like batches.
       later = goodAt(position + header.sizeBytes());
       next = position + header.sizeBytes();
     }
@@ -207,17 +210,18 @@ public final class BatchReader implements Closeable {
   @FunctionalInterface
   public interface RecordTaker {
     /**
-     * Takes a record, which is valid until this returns.
+     * Processes a record, which is valid only during this call.
      *
-     * @return whether to go on with the next record
+     * @return whether to continue with the next record
      */
     boolean take(Record record);
   }
 
   /**
-   * Reads the records of a good batch in turn, unpacked piece by piece.
+   * Passes each record of a valid batch to a callback, and decompresses the batch incrementally.
    *
-   * @throws CorruptFileException if a record is corrupt; the taker had the records before it
+   * @throws CorruptFileException if a record is corrupt. The callback has received the records
+   * before it
    */
   public void records(BatchHeader header, RecordTaker taker) throws IOException {
     ByteBuffer batch = ByteBuffer.allocate(header.sizeBytes());

@@ -2,7 +2,7 @@ package io.barnabas.log.inspect;
 
 import java.io.IOException;
 
-/** Corruption that ends the reading of a file. */
+/** Thrown when corruption prevents the rest of a file from being read. */
 public final class CorruptFileException extends IOException {
   private final transient Corruption damage;
 

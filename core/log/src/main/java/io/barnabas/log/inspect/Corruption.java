@@ -3,12 +3,12 @@ package io.barnabas.log.inspect;
 import java.nio.file.Path;
 
 /**
- * Corruption in a file.
+ * A corrupt region of a file.
  *
- * @param position the first corrupt byte, as far as that is known
- * @param bytes the number of corrupt bytes; -1 if unknown
- * @param firstOffset the first offset that may be corrupt; -1 if there is none
- * @param lastOffset the last offset that may be corrupt; -1 if unknown
+ * @param position the position of the first corrupt byte, as far as that is known
+ * @param bytes the number of corrupt bytes, or -1 if unknown
+ * @param firstOffset the first offset that may be affected, or -1 if there is none
+ * @param lastOffset the last offset that may be affected, or -1 if unknown
  * @param what the problem, such as {@code does not match its checksum}
  */
 public record Corruption(
@@ -19,7 +19,10 @@ public record Corruption(
     return new Corruption(file, position, -1, -1, -1, what);
   }
 
-  /** One line for a person, without the file's name and a full stop. */
+  /**
+   * Describes the corruption in one line for an operator, without the file's name and without a
+   * full stop.
+   */
   public String sentence() {
     StringBuilder text = new StringBuilder("at byte ").append(position).append(' ').append(what);
     if (bytes >= 0) {

@@ -7,27 +7,27 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The kinds of files in a data directory, by their names. */
+/** The kinds of files in a data directory, which are recognized by their names. */
 public enum FileKind {
-  /** Record batches. */
+  /** A segment file, which holds record batches. */
   BATCHES("\\d{20}\\.log"),
-  /** The positions of some offsets in a segment. */
+  /** An offset index, which maps some offsets to positions in a segment. */
   OFFSET_INDEX("\\d{20}\\.index"),
-  /** The greatest timestamps up to some offsets of a segment. */
+  /** A time index, which has the greatest timestamp up to certain offsets of a segment. */
   TIME_INDEX("\\d{20}\\.timeindex"),
-  /** A segment's aborted transactions. */
+  /** A transaction index, which lists a segment's aborted transactions. */
   TRANSACTION_INDEX("\\d{20}\\.txnindex"),
-  /** The last batch of each producer. */
+  /** A producer snapshot, which has the state of each producer at an offset. */
   PRODUCERS("\\d{20}\\.snapshot"),
-  /** The offsets at which leader epochs begin. */
+  /** A leader epoch checkpoint, which has the offsets at which leader epochs begin. */
   LEADER_EPOCHS("leader-epoch-checkpoint"),
-  /** Offsets by partition. */
+  /** A data directory's checkpoint with one offset for each partition. */
   OFFSETS(
       "(recovery-point-offset|log-start-offset|replication-offset|cleaner-offset)-checkpoint"
           + "(\\.copy)?"),
-  /** Records that may not be in their partitions' own files yet. */
+  /** A journal file, which has records that may not be durable in their segments yet. */
   JOURNAL("journal\\.[0-9a-f]{16}\\.\\d{1,9}"),
-  /** Names and values, such as the id of a directory's topic. */
+  /** A file of names and values, such as a partition's topic ID or the cluster ID. */
   PROPERTIES("partition\\.metadata|meta\\.properties");
 
   private static final int NAME_DIGITS = 20;
@@ -39,7 +39,7 @@ public enum FileKind {
     this.name = Pattern.compile(name);
   }
 
-  /** The kind of a file; empty if its name fits none. */
+  /** Returns the kind of a file according to its name, or empty if the name matches no kind. */
   public static Optional<FileKind> of(Path file) {
     String name = String.valueOf(file.getFileName());
     return Arrays.stream(values()).filter(kind -> kind.name.matcher(name).matches()).findFirst();
@@ -52,7 +52,10 @@ public enum FileKind {
     };
   }
 
-  /** The offset at the beginning of a file's name, if there is one. */
+  /**
+   * Returns the offset that a segment, index or snapshot file is named after. Empty for any other
+   * file name.
+   */
   public static OptionalLong baseOffset(Path file) {
     Matcher matcher = SEGMENT.matcher(String.valueOf(file.getFileName()));
     if (!matcher.matches()) {

@@ -7,17 +7,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an index with the batches of its segment, which come in order. Reports only the first
- * error, because it may be the cause of those that follow.
+ * Checks an index file against the batches of its segment, which it must be given in order. It
+ * reports only the first error, because that may cause the following errors.
  *
- * @param <E> the kind of the index's entries
+ * @param <E> the type of the index's entries
  */
 abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   private final Path path;
   private final IndexReader<E> reader;
   private final Consumer<Corruption> found;
 
-  /** The first entry whose batch has not come yet; null at the end and after an error. */
+  /**
+   * The next index entry, whose batch has not been reached yet. Null at the end of the index and
+   * after an error.
+   */
   protected @Nullable E entry;
 
   IndexCheck(Path path, IndexReader<E> reader, Consumer<Corruption> found) {
@@ -26,18 +29,23 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     this.found = found;
   }
 
-  /** The error of an entry that follows another; null if it is right. */
+  /**
+   * Returns an error text if two consecutive index entries are out of order, and otherwise null.
+   */
   protected abstract @Nullable String disorder(E before, E next);
 
   abstract void batch(BatchHeader batch) throws IOException;
 
-  /** Takes corruption in place of a batch. */
+  /** Processes a corrupt region of the segment, against which no index entry can be checked. */
   abstract void gap(Corruption gap) throws IOException;
 
-  /** The error of an entry behind the last batch; null if it may be right. */
+  /**
+   * Returns the error text for an index entry that points beyond the segment's last batch, or null
+   * if the entry may be correct.
+   */
   protected abstract @Nullable String surplus(E left);
 
-  /** Reads the first entry. */
+  /** Reads the first entry of the index. */
   void begin() throws IOException {
     advance();
   }
@@ -58,7 +66,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
   }
 
-  /** Reports an error and ends the comparison. */
+  /** Reports an index entry as corrupt, and ends the check of this index. */
   protected final void say(E wrong, String what) {
     found.accept(Corruption.of(path, wrong.at(), what));
     entry = null;
@@ -120,7 +128,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
   }
 
-  /** Checks a {@code .timeindex}. */
+  /** Checks a time index against the timestamps of its segment's batches. */
   static final class OfTimes extends IndexCheck<IndexEntry.OfTime> {
     private long maxTimestampMs = -1;
     private boolean hasGap;

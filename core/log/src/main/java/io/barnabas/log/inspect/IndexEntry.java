@@ -1,26 +1,28 @@
 package io.barnabas.log.inspect;
 
-/** An entry of a segment's index. Offsets are those of the log, not relative ones. */
+/**
+ * An entry of one of a segment's indexes. Its offsets are absolute, not relative to the segment.
+ */
 public sealed interface IndexEntry {
-  /** The entry's position in the index's file. */
+  /** Returns the entry's byte position in the index file. */
   long at();
 
   /**
-   * An entry of an {@code .index}.
+   * An entry of an offset index.
    *
    * @param offset the last offset of a batch
-   * @param position of the batch in the segment's file
+   * @param position that batch's byte position in the segment file
    */
   record OfOffset(long at, long offset, long position) implements IndexEntry {}
 
   /**
-   * An entry of a {@code .timeindex}: the greatest timestamp up to this offset's batch.
+   * An entry of a time index: the greatest timestamp in the segment up to an offset.
    *
-   * @param offset of a batch that has that timestamp
+   * @param offset an offset in the batch that has that timestamp
    */
   record OfTime(long at, long timestampMs, long offset) implements IndexEntry {}
 
-  /** An entry of a {@code .txnindex}: an aborted transaction. */
+  /** An entry of a transaction index, which describes one aborted transaction. */
   record OfAborted(
       long at, long producerId, long firstOffset, long lastOffset, long lastStableOffset)
       implements IndexEntry {}

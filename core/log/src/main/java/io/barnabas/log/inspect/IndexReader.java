@@ -11,10 +11,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of an index in turn. A file can be larger than its entries; these end before
- * the first one of only zeros. For one thread.
+ * Reads the entries of an index file in order. In a preallocated file, the entries end before the
+ * first entry that is all zeros. Not thread-safe.
  *
- * @param <E> the kind of its entries
+ * @param <E> the type of the index's entries
  */
 public final class IndexReader<E extends IndexEntry> implements Closeable {
   private static final int CHUNK_ENTRIES = 4 * 1024;
@@ -23,7 +23,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
   private static final int ABORTED_BYTES = 34;
   private static final int ABORTED_VERSION = 0;
 
-  /** Makes an entry of bytes; null if they cannot be one. */
+  /** Decodes an index entry from its bytes, or returns null if they are not a valid entry. */
   private interface Decoder<E> {
     @Nullable E decode(ByteBuffer in, long at, long base);
   }
@@ -75,7 +75,10 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     }
   }
 
-  /** Checks the checksum that earlier versions wrote behind the entries, if there is one. */
+  /**
+   * Verifies the checksum that earlier releases wrote after a transaction index's entries, if the
+   * file has one.
+   */
   private void checkAborted() throws IOException {
     long bytes = end / ABORTED_BYTES * ABORTED_BYTES;
     if (end - bytes != Integer.BYTES) {
@@ -89,7 +92,10 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     end = bytes;
   }
 
-  /** Whether the file has at least so many entries, and these have this CRC-32C. */
+  /**
+   * Returns whether the index file has at least this many entries, and those entries have the given
+   * CRC-32C.
+   */
   boolean beginsWith(long entries, int checksum) throws IOException {
     long bytes = entries * entryBytes;
     CRC32C crc = new CRC32C();
@@ -112,10 +118,10 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
   }
 
   /**
-   * The next entry; nothing at the end.
+   * Returns the next index entry, or empty at the end of the index.
    *
-   * @throws CorruptFileException if the next bytes cannot be an entry. The entries behind them
-   *     cannot be read
+   * @throws CorruptFileException if the next bytes are not a valid entry. Later entries cannot be
+   * read
    */
   public Optional<E> next() throws IOException {
     if (next >= end) {

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Reads whole files of logs, compares them with their checksums and with each other, and reports
- * corruption at once. For one thread.
+ * Verifies a log's files offline, against their checksums and against each other, and reports each
+ * corruption as it is found. Not thread-safe.
  */
 public final class Inspection {
   private final Disk disk;
@@ -29,28 +29,31 @@ public final class Inspection {
   private long bytes;
   private long damaged;
 
-  /** The offset behind the last good batch of the last segment. */
+  /** The offset after the last valid batch of the segment that was inspected last. */
   private long endOffset;
 
-  /** Of the transaction indexes in the current folder, by their base offsets. */
+  /** The expected checksums of the current folder's transaction indexes, by segment base offset. */
   private Map<Long, Checksum> checksums = Map.of();
 
-  /** Whether the current segment's transaction index was reported. Once is enough. */
+  /**
+   * Whether corruption of the current segment's transaction index has been reported, so that it is
+   * not reported again.
+   */
   private boolean isIndexReported;
 
-  /** Inspects files on a disk, and reports corruption to the listener. */
+  /** Creates an inspection that reports each corruption to the listener. */
   public Inspection(Disk disk, Consumer<Corruption> listener) {
     this.disk = disk;
     this.listener = listener;
   }
 
   /**
-   * The sums of an inspection.
+   * The totals of an inspection.
    *
-   * @param batches the good ones
-   * @param records in these batches, as their headers say
-   * @param bytes of segments
-   * @param damaged the number of reports
+   * @param batches the number of valid batches
+   * @param records the number of records in those batches, according to their headers
+   * @param bytes the total size of the segments
+   * @param damaged the number of reported corruptions
    */
   public record Totals(long files, long batches, long records, long bytes, long damaged) {}
 
@@ -64,7 +67,7 @@ public final class Inspection {
     listener.accept(damage);
   }
 
-  /** Inspects all files of logs in a folder, but not those in its subfolders. */
+  /** Inspects all log files in a folder, but not those in its subfolders. */
   public void folder(Path folder) throws IOException {
     NavigableSet<Long> logs = new TreeSet<>();
     List<Path> others = new ArrayList<>();
@@ -123,25 +126,32 @@ public final class Inspection {
                 .reduce(0, Math::max);
       }
     } catch (CorruptFileException e) {
-      // That is reported with the data directory. Any record may be deleted then.
+      // The inspection of the data directory reports the corrupt checkpoint. Without it, any record
+      // may have been deleted.
       start = Long.MAX_VALUE;
     }
     return new AbortCheck(disk, this::found, start, newestSnapshot);
   }
 
-  /** As recovery decides it. Kafka's compaction leaves gaps between segments. */
+  /**
+   * Returns whether Apache Kafka wrote the folder last, by the same rule as recovery. Kafka's
+   * compaction leaves gaps between segments.
+   */
   private boolean isKafkas(Path folder) throws IOException {
     try {
       return EpochCache.load(disk, folder.resolve(EpochCache.FILE))
           .filter(EpochCache::isKafkas)
           .isPresent();
     } catch (MalformedFileException e) {
-      // That is reported when the file is inspected.
+      // The inspection of the checkpoint file itself reports this corruption.
       return false;
     }
   }
 
-  /** Kafka does not update the checksums when it changes a folder. */
+  /**
+   * Returns the expected checksums of a folder's transaction indexes. There are none if Kafka wrote
+   * the folder last, because Kafka does not update them.
+   */
   private Map<Long, Checksum> checksumsIn(Path folder) throws IOException {
     return isKafkas(folder) ? Map.of() : TransactionCheckpoint.read(disk, folder).checksums();
   }
@@ -153,7 +163,10 @@ public final class Inspection {
     found(new Corruption(log, 0, -1, base, -1, "is gone, as " + name + " says"));
   }
 
-  /** Inspects a file. A segment is read with its indexes, and an index with its segment. */
+  /**
+   * Inspects one file. A segment is inspected together with its indexes, and an index together with
+   * its segment.
+   */
   public void file(Path file) throws IOException {
     FileKind kind =
         FileKind.of(file)
@@ -169,7 +182,8 @@ public final class Inspection {
       withoutLog(file);
     } else {
       checksums = checksumsIn(inFolder);
-      // Without the segments before it, the markers do not tell which transactions have records.
+      // Without the earlier segments, it is unknown which transactions have records, so the markers
+      // are not checked.
       try (AbortCheck none = new AbortCheck(disk, this::found, 0, 0)) {
         segment(inFolder, base, Long.MAX_VALUE, -1, none);
       }
@@ -189,7 +203,8 @@ public final class Inspection {
         case OFFSETS -> SmallFiles.offsets(disk, file);
         case PROPERTIES -> properties(file);
         case JOURNAL -> {
-          // Only recovery can tell a round that is torn from one that was overwritten.
+          // Journal files are skipped: only recovery can tell a torn round from an overwritten
+          // round.
         }
         default -> throw new IllegalArgumentException(file + " is of a segment");
       }
@@ -223,8 +238,8 @@ public final class Inspection {
   }
 
   /**
-   * Inspects a segment with its indexes. Takes the last leader epoch of the segment before, and
-   * returns that of this one.
+   * Inspects a segment with its indexes, and returns its last leader epoch. {@code epochBefore} is
+   * the last leader epoch of the previous segment.
    */
   private int segment(Path folder, long base, long nextBase, int epochBefore, AbortCheck aborts)
       throws IOException {
@@ -274,7 +289,7 @@ public final class Inspection {
           found(damage);
           checks.gap(damage);
           aborts.gap();
-          // Unknown, unless a good batch follows.
+          // The end offset is unknown, unless a valid batch follows.
           endOffset = Long.MAX_VALUE;
         }
         case BatchHeader batch -> {
@@ -296,11 +311,12 @@ public final class Inspection {
     if (disk.size(log) <= reader.sizeBytes()) {
       checks.end();
     }
-    // If the file has grown, a node writes to it, and its indexes may have later entries.
+    // If the file has grown, a node is writing to it, and its indexes may have later entries.
   }
 
   /**
-   * The epochs of a file; empty if it is corrupt, which is reported when that file is inspected.
+   * Reads a leader epoch checkpoint. Returns an empty list if the file is missing or corrupt, which
+   * is reported when that file is inspected.
    */
   private List<SmallFiles.EpochStart> epochs(Path file) throws IOException {
     try {

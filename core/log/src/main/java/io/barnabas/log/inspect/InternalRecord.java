@@ -21,16 +21,16 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a coordinator's topic, by its fields: text, numbers, {@link Time}s, lists, or maps of
- * further fields.
+ * A decoded record of an internal topic, such as {@code __consumer_offsets}. Its fields are text,
+ * numbers, {@link Time}s, lists, or maps of further fields.
  *
- * @param kind such as {@code OffsetCommit}
- * @param value empty for a tombstone
+ * @param kind the record's type, such as {@code OffsetCommit}
+ * @param value the value's fields, or empty for a tombstone
  */
 public record InternalRecord(
     String kind, SequencedMap<String, Object> key, Optional<SequencedMap<String, Object>> value) {
 
-  /** In the order in which Kafka numbers them. */
+  /** The names of the transaction states, in the order in which Kafka numbers them. */
   private static final List<String> TRANSACTION_STATES =
       List.of(
           "Empty",
@@ -48,11 +48,12 @@ public record InternalRecord(
   private static final List<String> DEAD_LETTER_CAUSES =
       List.of("none", "rejected", "delivery-limit", "expired");
 
-  /** A moment, in milliseconds since 1970-01-01 UTC. */
+  /** A timestamp, in milliseconds since 1970-01-01 UTC. */
   public record Time(long millis) {}
 
   /**
-   * Reads a record of a file; empty if the file belongs to another topic, or the format is unknown.
+   * Decodes a record from a segment file of an internal topic. Empty if the file belongs to another
+   * topic, or if the record's format is unknown.
    */
   public static Optional<InternalRecord> of(Path file, Record record) {
     Path folder = file.toAbsolutePath().getParent();
@@ -150,7 +151,8 @@ public record InternalRecord(
     }
 
     /**
-     * Reads bytes. Their number comes first, and is encoded differently in the compact encoding.
+     * Reads a length-prefixed field, or returns empty for null. In the compact encoding this method
+     * reads the length, and otherwise the caller passes it.
      */
     private Optional<ByteBuffer> sized(int before) {
       int length = compact ? in.readUnsignedVarint() - 1 : before;
@@ -175,8 +177,8 @@ public record InternalRecord(
     }
 
     /**
-     * Reads a consumer's assignment. Other members, such as Kafka Connect's workers, have other
-     * formats.
+     * Decodes a consumer's assignment into partition names. For members with another format, such
+     * as Kafka Connect's workers, it returns only the size.
      */
     private static Object assignment(ByteBuffer bytes) {
       int length = bytes.remaining();

@@ -10,13 +10,13 @@ import java.util.OptionalInt;
 import java.util.Scanner;
 
 /**
- * Kafka's formats of the records that store groups, offsets and transactions.
+ * The schemas of the records in which Kafka stores groups, offsets and transactions.
  *
- * <p>A record's key begins with a number that names the record's kind; its value with a version.
- * Below, each kind has its topic, that number, its name and the fields of the key, and then for
- * each version of the value its number and fields. {@code [} begins the fields of a list's
- * elements, {@code (} those of one that may be null, and a brace those that may be absent, each
- * with its tag. The fields behind {@code compact} are encoded as Kafka's flexible versions are.
+ * <p>A record's key begins with a number that identifies its kind, and its value begins with a
+ * version. In the text {@code ALL}, each kind has its topic, that number, its name and the key's
+ * fields, followed by each value version with its fields. {@code [} begins the fields of a list's
+ * elements, {@code (} those of a nullable struct, and a brace the tagged fields, each with its tag.
+ * The fields after {@code compact} use the encoding of Kafka's flexible versions.
  */
 final class RecordFormats {
   private static final String ALL =
@@ -108,21 +108,23 @@ final class RecordFormats {
   sealed interface Type {
     record Simple(String name) implements Type {}
 
-    /** Any number of elements. */
+    /** The type of a list whose elements have the given fields. */
     record Elements(Fields of) implements Type {}
 
-    /** Fields, or nothing. */
+    /** The type of a nullable struct with the given fields. */
     record Group(Fields of) implements Type {}
   }
 
   /**
-   * A field.
+   * One field in a record's schema.
    *
-   * @param tag if it may be absent
+   * @param tag the field's tag, if it is an optional tagged field
    */
   record Field(String name, Type type, OptionalInt tag) {}
 
-  /** Fields in order. The only field of a list's elements may have no name. */
+  /**
+   * The ordered fields of a schema. If a list's elements have only one field, it may have no name.
+   */
   record Fields(List<Field> fields) {
     Fields {
       fields = List.copyOf(fields);
@@ -135,7 +137,10 @@ final class RecordFormats {
 
   private RecordFormats() {}
 
-  /** The kind of the records of a topic whose keys begin with a number, if it is known. */
+  /**
+   * Returns the schema of an internal topic's records whose keys begin with this number, or empty
+   * if it is unknown.
+   */
   static Optional<Kind> of(String topic, int number) {
     return Optional.ofNullable(KINDS.get(topic + " " + number));
   }
@@ -163,7 +168,8 @@ final class RecordFormats {
   }
 
   /**
-   * Reads fields up to a closing bracket, which it consumes, or up to another word than a field.
+   * Parses field definitions until it has consumed a closing bracket, or reaches a word that is not
+   * a field.
    */
   private static Fields fields(Scanner words) {
     List<Field> fields = new ArrayList<>();

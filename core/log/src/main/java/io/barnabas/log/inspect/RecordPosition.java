@@ -9,16 +9,18 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
- * The place of a record in a segment's file.
+ * The location of a record in a segment file.
  *
- * @param batch that has the record
+ * @param batch the header of the batch that contains the record
  */
 public record RecordPosition(Path file, BatchHeader batch, long offset, long timestampMs) {
 
   /**
-   * The first record of a segment at or above an offset; empty if there is none.
+   * Finds the first record of a segment file at or above an offset, or returns empty if there is
+   * none.
    *
-   * @param passed gets the corruption before that record, which may have had an earlier one
+   * @param passed receives each corrupt region before that record, which may have contained an
+   * earlier match
    */
   public static Optional<RecordPosition> ofOffset(
       Disk disk, Path file, long offset, Consumer<Corruption> passed) throws IOException {
@@ -31,9 +33,11 @@ public record RecordPosition(Path file, BatchHeader batch, long offset, long tim
   }
 
   /**
-   * The first record of a segment that is not older than a time; empty if there is none.
+   * Finds the first record of a segment file whose timestamp is at least the given time, or returns
+   * empty if there is none.
    *
-   * @param passed as for offsets
+   * @param passed receives each corrupt region before that record, which may have contained an
+   * earlier match
    */
   public static Optional<RecordPosition> ofTime(
       Disk disk, Path file, long timeMs, Consumer<Corruption> passed) throws IOException {
@@ -67,7 +71,10 @@ public record RecordPosition(Path file, BatchHeader batch, long offset, long tim
     }
   }
 
-  /** Finds nothing if compaction has removed the record: the batch keeps its range of offsets. */
+  /**
+   * Finds the first matching record in a batch. The result is empty if compaction has removed the
+   * record, although the batch keeps its offset range.
+   */
   private static Optional<RecordPosition> find(
       BatchReader reader, Path file, BatchHeader batch, Predicate<Record> wanted)
       throws IOException {

@@ -7,14 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Compares the batches of a segment with its indexes and with the leader epochs. */
+/** Checks a segment's batches against its indexes and against the leader epoch checkpoint. */
 final class SegmentChecks implements Closeable {
   private final List<IndexCheck<?>> indexes = new ArrayList<>();
   private final List<SmallFiles.EpochStart> epochs;
   private boolean hasOtherEpoch;
   private int lastEpoch;
 
-  /** Begins with the last leader epoch of the segment before; -1 if it is unknown. */
+  /**
+   * Creates the checks for one segment. {@code lastEpoch} is the last leader epoch of the previous
+   * segment, or -1 if that is unknown.
+   */
   SegmentChecks(List<SmallFiles.EpochStart> epochs, int lastEpoch) {
     this.epochs = epochs;
     this.lastEpoch = lastEpoch;
@@ -39,7 +42,10 @@ final class SegmentChecks implements Closeable {
     lastEpoch = batch.leaderEpoch();
   }
 
-  /** Checks a batch's leader epoch, which its checksum does not cover. */
+  /**
+   * Checks a batch's leader epoch against the previous batch and the checkpoint, because the
+   * batch's checksum does not cover it.
+   */
   private void checkEpoch(Path log, BatchHeader batch, Consumer<Corruption> found) {
     int epoch = batch.leaderEpoch();
     int least = leastEpochAt(batch.baseOffset());
@@ -73,8 +79,8 @@ final class SegmentChecks implements Closeable {
   }
 
   /**
-   * The greatest epoch that an offset can have. The checkpoint may lack the newest epochs, and
-   * those before its first one.
+   * Returns the highest leader epoch that a batch at an offset can have. There is no limit before
+   * the checkpoint's first entry or from its last entry on, because it may lack those epochs.
    */
   private int mostEpochAt(long offset, int least) {
     boolean isBetween = least >= 0 && offset < epochs.getLast().startOffset();

@@ -1,7 +1,7 @@
 package io.barnabas.log.inspect;
 
-/** A stretch of a segment's file: a good batch, or something else. */
+/** A byte range of a segment file, which is either a valid batch or corrupt. */
 public sealed interface SegmentRegion permits BatchHeader, Corruption {
-  /** Where in the file it begins. */
+  /** Returns the byte position at which the region begins in the file. */
   long position();
 }

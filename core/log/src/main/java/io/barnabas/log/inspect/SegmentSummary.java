@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The contents of a segment in numbers.
+ * Statistics about the content of a segment file.
  *
- * @param records in its good batches, as their headers say
- * @param firstOffset of the first good batch; -1 if there is none
- * @param lastOffset of the last good batch; -1 if there is none
- * @param firstTimestampMs of the first good batch; -1 if there is none
- * @param maxTimestampMs the greatest of any good batch; -1 if there is none
- * @param damaged the number of corrupt places
+ * @param records the number of records in its valid batches, according to their headers
+ * @param firstOffset the base offset of the first valid batch, or -1 if there is none
+ * @param lastOffset the last offset of the last valid batch, or -1 if there is none
+ * @param firstTimestampMs the base timestamp of the first valid batch, or -1 if there is none
+ * @param maxTimestampMs the greatest timestamp of any valid batch, or -1 if there is none
+ * @param damaged the number of corrupt regions
  */
 public record SegmentSummary(
     Path file,
@@ -25,7 +25,7 @@ public record SegmentSummary(
     long maxTimestampMs,
     long damaged) {
 
-  /** Reads a whole segment. */
+  /** Reads a whole segment file and computes its statistics. */
   public static SegmentSummary of(Disk disk, Path file) throws IOException {
     try (BatchReader reader = BatchReader.open(disk, file)) {
       SegmentSummary now = new SegmentSummary(file, reader.sizeBytes(), 0, 0, -1, -1, -1, -1, 0);

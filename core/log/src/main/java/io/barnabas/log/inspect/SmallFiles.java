@@ -15,9 +15,15 @@ import java.util.SequencedMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads small files as a whole. An impossible content throws a {@link CorruptFileException}. */
+/**
+ * Parses a log's small files: producer snapshots, checkpoints and properties. Invalid content
+ * causes a {@link CorruptFileException}.
+ */
 public final class SmallFiles {
-  /** More than a million entries. A larger file is not one of these files. */
+  /**
+   * The maximum size of a small file, which is enough for more than a million entries. A larger
+   * file counts as corrupt.
+   */
   private static final int MOST_BYTES = 64 << 20;
 
   private static final String CHECKSUM = "#crc32c#";
@@ -30,13 +36,13 @@ public final class SmallFiles {
   private SmallFiles() {}
 
   /**
-   * The state of a producer.
+   * One producer's entry in a producer snapshot.
    *
-   * @param lastSequence of its last batch; -1 if unknown
-   * @param lastOffset of its last batch; -1 if unknown
-   * @param offsetDelta the batch's last offset less its first
-   * @param coordinatorEpoch of the coordinator that ended its last transaction; -1 if none did
-   * @param transactionStart the first offset of its open transaction; -1 if there is none
+   * @param lastSequence the last sequence number of its last batch, or -1 if unknown
+   * @param lastOffset the last offset of its last batch, or -1 if unknown
+   * @param offsetDelta that batch's last offset minus its first offset
+   * @param coordinatorEpoch the epoch of the coordinator that ended its last transaction, or -1
+   * @param transactionStart the first offset of its open transaction, or -1 if there is none
    */
   public record Producer(
       long producerId,
@@ -88,13 +94,13 @@ public final class SmallFiles {
   }
 
   /**
-   * Checks the batches that Barnabas writes behind Kafka's entries: those before each producer's
-   * last one.
+   * Checks the length of the trailer that Barnabas writes after Kafka's entries in a producer
+   * snapshot. It lists the batches before each producer's last batch.
    */
   private static void checkEarlierBatches(Path path, ByteBuffer file) throws IOException {
     int position = file.position();
     if ((file.remaining() - Integer.BYTES) % EARLIER_BYTES == Integer.BYTES) {
-      // The era of a log that was mirrored.
+      // The snapshot of a mirrored log ends with its era.
       file.limit(file.limit() - Integer.BYTES);
     }
     if (file.hasRemaining()
@@ -105,8 +111,8 @@ public final class SmallFiles {
   }
 
   /**
-   * Reads the epochs in a {@code leader-epoch-checkpoint}, in order. Barnabas writes each of them
-   * twice.
+   * Reads the entries of a {@code leader-epoch-checkpoint} in order. Barnabas writes each entry
+   * twice, and the two copies must match.
    */
   public static List<EpochStart> epochs(Disk disk, Path path) throws IOException {
     List<EpochStart> epochs = new ArrayList<>();
@@ -132,8 +138,8 @@ public final class SmallFiles {
   }
 
   /**
-   * Reads the entries of an offset checkpoint, in their order. Barnabas adds an entry with an
-   * impossible topic name, which has the checksum of the text before it.
+   * Reads the entries of an offset checkpoint in order. If the file has the checksum entry that
+   * Barnabas adds, it is verified and omitted from the result.
    */
   public static List<PartitionOffset> offsets(Disk disk, Path path) throws IOException {
     List<PartitionOffset> offsets = new ArrayList<>();
@@ -160,7 +166,7 @@ public final class SmallFiles {
     return crc.getValue();
   }
 
-  /** Names and values, in the file's order; comments are left out. */
+  /** Reads the names and values of a properties file in order, without its comments. */
   public static SequencedMap<String, String> properties(Disk disk, Path path) throws IOException {
     SequencedMap<String, String> properties = new LinkedHashMap<>();
     for (Line line : lines(disk, path)) {
@@ -193,7 +199,7 @@ public final class SmallFiles {
   private static List<Line> entries(Disk disk, Path path, int fields) throws IOException {
     List<Line> lines = lines(disk, path);
     if (lines.isEmpty()) {
-      // Apache Kafka makes an empty file before the first entry.
+      // Apache Kafka creates an empty file before it writes the first entry.
       return List.of();
     }
     if (lines.size() < 2 || !lines.getFirst().text.equals("0")) {

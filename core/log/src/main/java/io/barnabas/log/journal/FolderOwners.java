@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 
-/** Tells whose a partition's folder is now. */
+/** Tells a journal replay which topic a partition's folder currently belongs to. */
 @FunctionalInterface
 public interface FolderOwners {
-  /** Whether the folder exists and is that of this topic's partition. */
+  /** Returns whether the folder exists and belongs to the topic with this ID. */
   boolean isOf(Path folder, Uuid topicId) throws IOException;
 }

@@ -7,29 +7,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The journal that belongs to a directory's segments.
+ * Identifies the journal files that belong to a data directory's segments.
  *
  * <p>A copy that does not delete, such as {@code cp -a}, {@code tar -x} or plain {@code rsync},
- * leaves the target's journal files and clean stop marker beside the new segments. Replaying that
- * journal would write old batches over newer ones. So their existence proves nothing. Only the
- * files that the copy replaces describe the segments: the {@link JournalCheckpoint} and the {@link
- * JournalMarker}.
+ * leaves the target's journal files and clean shutdown marker beside the new segments. Replaying
+ * that journal would write old batches over newer ones, so the existence of these files proves
+ * nothing. Only the files that such a copy replaces describe the segments: the {@link
+ * JournalCheckpoint} and the {@link JournalMarker}.
  *
- * @param files the files to replay; none if the segments need no journal
- * @param checkpoint what these files must have at least
- * @param isUnproven whether the files may be left from another copy all the same
- * @param isMixed whether the directory has files of two copies, or may have
+ * @param files the files to replay, which are none if the segments need no journal
+ * @param checkpoint the minimum that these files must contain
+ * @param isUnproven whether the files may still be left over from another copy
+ * @param isMixed whether the directory has, or may have, files of two copies
  */
 record FoundJournal(
     List<Path> files, Optional<JournalCheckpoint> checkpoint, boolean isUnproven, boolean isMixed) {
   private static final String CLEAN_STOP = ".kafka_cleanshutdown";
 
-  /** Looks at a directory, and changes nothing. */
+  /**
+   * Determines which journal files in a data directory must be replayed, without changing anything.
+   */
   static FoundJournal in(Disk disk, Path directory, JournalMarker.State mark) throws IOException {
     if (JournalFiles.isSpent(disk, directory)) {
       return withoutFiles(/* isMixed= */ false);
     }
-    // Before the files, so that those of a running node have all that it names.
+    // The checkpoint is read first, so that a running node's files contain everything that it
+    // names.
     Optional<JournalCheckpoint> checkpoint = JournalCheckpoint.read(disk, directory);
     List<Path> all = JournalFiles.in(disk, directory);
     boolean hasCleanStop = disk.exists(directory.resolve(CLEAN_STOP));
@@ -60,8 +63,9 @@ record FoundJournal(
   }
 
   /**
-   * The same journal in a directory that is known to be mixed. If it has more files than its
-   * checkpoint counts, they may be left from a later state of this very journal.
+   * Returns this result adjusted for a data directory that is known to mix two copies. If the
+   * journal has more files than its checkpoint counts, they may be left from a later state of the
+   * same journal.
    */
   FoundJournal inMixedDirectory() {
     boolean hasMoreFiles = checkpoint.filter(found -> files.size() > found.files()).isPresent();
@@ -69,8 +73,9 @@ record FoundJournal(
   }
 
   /**
-   * Whether a release without checkpoints has written the only journal after a downgrade. A copy
-   * would have brought the files that the checkpoint names, or a mark that is clear.
+   * Returns whether the checkpoint is older than the only journal, because a release without
+   * checkpoints wrote that journal after a downgrade. A copy would have brought the files that the
+   * checkpoint names, or a clear marker.
    */
   private static boolean isOutdated(
       JournalCheckpoint checkpoint, Path file, JournalMarker.State mark) {
@@ -80,8 +85,8 @@ record FoundJournal(
   }
 
   /**
-   * Whether the checkpoint names another journal that had no files yet. A release without
-   * checkpoints may have written the only journal since, or a copy may have left it.
+   * Returns whether the checkpoint names another journal that had no files yet. The existing
+   * journal may then come from a release without checkpoints, or be left over from a copy.
    */
   private static boolean mayBeOutdated(
       JournalCheckpoint checkpoint, Path file, JournalMarker.State mark) {

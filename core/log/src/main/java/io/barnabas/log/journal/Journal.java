@@ -22,12 +22,13 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of one data directory. Logs add the bytes that they have just appended to their own
- * files. One write brings all that waits to the disk, and then each log hears how far it is there.
+ * The write-ahead log of one data directory. Logs add the bytes that they have just appended to
+ * their segments. One write makes all waiting entries durable, and each log is then notified of its
+ * new durable end. Thread-safe.
  *
- * <p>A log whose bytes the journal does not take has its file fsynced instead: while there is no
- * journal yet, for very large batches, and when the journal is full. So no append waits for the
- * journal with a lock that an fsync needs. Thread-safe.
+ * <p>If the journal refuses a log's bytes, the segment is fsynced instead. That happens before the
+ * journal has files, for very large batches, and when the journal is full. An append therefore
+ * never waits for the journal while it holds a lock that an fsync needs.
  */
 public final class Journal {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -48,33 +49,40 @@ public final class Journal {
 
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private final Map<Key, JournalledLog> logs = new HashMap<>();
   private final Deque<JournalRound> spare = new ArrayDeque<>();
   private Optional<WorldThread> writer = Optional.empty();
   private @Nullable JournalRound filling;
   private boolean isWriterIdle;
 
-  /** Written under the monitor: whether the writer is to take the round that is filling. */
+  /**
+   * Whether the writer thread has been asked to write the current round. Written under the monitor.
+   */
   private volatile boolean isUrgent;
 
   private boolean ended;
 
-  /** Written under the monitor: how many rounds were begun. */
+  /** The number of rounds that have been begun. Written under the monitor. */
   private volatile long rounds;
 
-  /** Used in a turn. It is made beforehand, because a full journal cannot do without it. */
+  /**
+   * The empty round that marks journal files as reusable. It is allocated in advance, because a
+   * full journal cannot continue without it. Only the thread with the write turn uses it.
+   */
   private final JournalRound announcement = new JournalRound(WriteThroughFile.BLOCK_BYTES);
 
-  /** The newest round on the disk. Used in a turn. */
+  /**
+   * The sequence number of the newest durable round. Only the thread with the write turn uses it.
+   */
   private long newestRound;
 
   /**
-   * A journal without files. It makes them when the first log needs them.
+   * Creates a journal without files. They are created when the first log needs them.
    *
-   * @param disk has none of another journal in this directory
-   * @param mark says in the directory that it has a journal
-   * @param onFailure hears of an error of the disk; must not block
+   * @param disk a disk on which this directory has no files of another journal
+   * @param mark records in the directory that it has a journal
+   * @param onFailure is notified of an I/O error, and must not block
    */
   public Journal(
       World world,
@@ -100,8 +108,8 @@ public final class Journal {
   }
 
   /**
-   * The journal's state for a log. It is the same object for as long as the journal may have
-   * entries of this log.
+   * Returns the journal's state for a log, and creates it if necessary. It is the same object for
+   * as long as the journal may have entries of that log.
    */
   public JournalledLog log(Uuid topicId, String folder) {
     monitor.lock();
@@ -113,7 +121,7 @@ public final class Journal {
     }
   }
 
-  /** A log is open from now on, until {@link #close}. */
+  /** Registers an open log, whose owner is notified of durable entries until {@link #close}. */
   public JournalledLog open(Uuid topicId, String folder, JournalledLog.Owner owner) {
     monitor.lock();
     try {
@@ -126,11 +134,13 @@ public final class Journal {
   }
 
   /**
-   * Takes bytes that were just appended to a segment. The caller holds the log's lock.
+   * Adds bytes that were just appended to a segment to the current round. The caller holds the
+   * log's lock.
    *
-   * @param end the log's end with them
-   * @param soon whether the journal's own thread writes them; else the caller calls {@link #write}
-   * @return false if the journal cannot take them now
+   * @param end the log's end including these bytes
+   * @param soon whether the journal's writer thread writes the round. Otherwise the caller calls
+   * {@link #write}
+   * @return false if the journal cannot accept the bytes now, so that the segment must be fsynced
    */
   public boolean add(
       JournalledLog log,
@@ -154,7 +164,7 @@ public final class Journal {
       }
       return true;
     } catch (OutOfMemoryError e) {
-      // This is memory outside the heap: the JVM ends if its heap is full.
+      // Memory outside the heap has run out. A full heap would have ended the JVM.
       return false;
     } finally {
       monitor.unlock();
@@ -172,7 +182,7 @@ public final class Journal {
     return round;
   }
 
-  /** Has the journal's own thread write the entries that are not on the disk yet. */
+  /** Asks the journal's writer thread to write the waiting entries. Returns without waiting. */
   public void writeSoon() {
     if (isUrgent) {
       return;
@@ -217,8 +227,8 @@ public final class Journal {
   }
 
   /**
-   * Writes the waiting entries on this thread, unless another one does so first. When it returns,
-   * all earlier entries are on the disk, unless the journal has failed. Only for platform threads.
+   * Writes the waiting entries on the calling platform thread, unless another thread does so first.
+   * When it returns, all earlier entries are durable, unless the journal has failed.
    */
   public void write() {
     if (!turns.take(rounds)) {
@@ -262,7 +272,10 @@ public final class Journal {
     }
   }
 
-  /** Whether the round is on the disk; if not, the journal has ended. */
+  /**
+   * Writes a round, and first waits for space if the journal is full. Returns false if the journal
+   * has stopped or failed.
+   */
   private boolean write(JournalRound round) {
     try {
       Optional<JournalRing.Place> place = ring.place(round.blockBytes(), newestRound + 1);
@@ -299,7 +312,10 @@ public final class Journal {
     }
   }
 
-  /** Calls files free that no log needs any more; false if there are none. */
+  /**
+   * Writes an empty round that marks fully fsynced journal files as reusable. Returns false if
+   * there are none.
+   */
   private boolean announce() throws IOException {
     Optional<JournalRing.Place> place = ring.placeForAnnouncement();
     if (place.isPresent()) {
@@ -310,9 +326,10 @@ public final class Journal {
   }
 
   /**
-   * The log's own files have all up to an entry on the disk, or they are not wanted any more.
+   * Records that a log's entries up to this number are no longer needed, because its segments are
+   * fsynced or deleted.
    *
-   * @param entry from {@link JournalledLog#newestEntry} before the files were fsynced
+   * @param entry the result of {@link JournalledLog#newestEntry} before the fsync began
    */
   public void fsynced(JournalledLog log, long entry) {
     log.fsynced(entry);
@@ -320,10 +337,10 @@ public final class Journal {
   }
 
   /**
-   * Keeps a replay from writing a log's entries for segments and positions before these. Call it
-   * before anything but an append changes the log's files. When it returns, a crash does not change
-   * that. The caller must hold no lock that fsyncing needs, unless {@link #fsynced} was told of all
-   * entries of this log.
+   * Durably invalidates a log's entries before a segment and position, so that a replay does not
+   * write them. Call this before anything but an append changes the log's files. The caller must
+   * hold no lock that an fsync needs, unless it has already passed all of the log's entries to
+   * {@link #fsynced}.
    *
    * @throws IOException if the journal has failed
    */
@@ -343,8 +360,8 @@ public final class Journal {
   }
 
   /**
-   * Like {@link #forget}, for all entries of a closed log that is to be loaded again: the load may
-   * truncate it. Its files are fsynced first.
+   * Fsyncs the segments of a closed log, and then durably invalidates all of its journal entries.
+   * This precedes reloading the log, because the load may truncate it.
    */
   public void settle(JournalledLog closed) throws IOException {
     if (!closed.isFsynced()) {
@@ -359,7 +376,8 @@ public final class Journal {
     try {
       return ended || filling().add(log.prefix, baseOffset, position, NOTHING);
     } catch (OutOfMemoryError e) {
-      // Outside the heap. A round that has been written brings its memory back.
+      // Memory outside the heap has run out. The buffer of a written round can be reused, so the
+      // caller writes one and retries.
       return false;
     } finally {
       monitor.unlock();
@@ -375,7 +393,9 @@ public final class Journal {
     }
   }
 
-  /** Notes that a log is closed. Its entries are needed until {@link #fsynced}. */
+  /**
+   * Records that a log is closed. Its entries are kept until they are passed to {@link #fsynced}.
+   */
   public void close(JournalledLog log) {
     log.close();
     long oldest = ring.oldestRound();
@@ -389,7 +409,10 @@ public final class Journal {
     }
   }
 
-  /** The known logs, except closed logs without entries. */
+  /**
+   * Returns the logs that the journal tracks, after it has dropped the closed logs that have no
+   * entries left.
+   */
   List<JournalledLog> knownLogs() {
     long oldest = ring.oldestRound();
     monitor.lock();
@@ -401,19 +424,23 @@ public final class Journal {
     }
   }
 
-  /** The bytes that a replay may have to write into the logs' files. */
+  /** Returns an upper bound for the bytes that a replay would have to write into segments. */
   public long usedBytes() {
     return ring.usedBytes();
   }
 
-  /** Takes and writes nothing more: no log is fsynced any more, so there would be no space. */
+  /**
+   * Stops accepting and writing entries. Logs are no longer fsynced from this point, so the journal
+   * could not free any space.
+   */
   public void end() {
     monitor.update(() -> ended = true);
     keeper.end();
   }
 
   /**
-   * Takes nothing more and ends the threads. The journal's files stay for a replay.
+   * Stops accepting entries, and waits until the journal's threads have ended. The files stay for a
+   * replay.
    *
    * @see #remove
    */
@@ -437,10 +464,10 @@ public final class Journal {
   }
 
   /**
-   * Removes the journal, after {@link #stop}, if all logs' own files have all of it. Else the next
-   * start replays it.
+   * Deletes the journal's files after {@link #stop}, if all entries are fsynced in their segments.
+   * Otherwise the next startup replays them.
    *
-   * @return whether it is removed
+   * @return whether the journal was deleted
    */
   public boolean remove() throws IOException {
     boolean isNeeded = !knownLogs().stream().allMatch(JournalledLog::isFsynced);

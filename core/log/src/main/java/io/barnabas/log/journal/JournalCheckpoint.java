@@ -13,26 +13,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a journal had on disk some seconds ago. Without it, a journal that has lost its end or its
- * files would look like a shorter one, or like none. No acknowledgement waits for this file.
+ * A record of the journal's durable state a few seconds ago. Without it, a journal that has lost
+ * its end or its files would look like a shorter journal, or like none. No acknowledgement waits
+ * for this file.
  *
- * <p>It also tells {@link FoundJournal} which journal belongs to the segments. So it names a
- * journal before that has its first file, and stays when the journal is removed.
+ * <p>It also tells {@link FoundJournal} which journal belongs to the segments. It is therefore
+ * written before the journal's first file, and stays when the journal is removed.
  *
- * @param files how many there are, each of {@code fileBytes}
- * @param newestRound 0 if there is none
+ * @param files the number of journal files, each of {@code fileBytes}
+ * @param newestRound the sequence number of the newest durable round, or 0 if there is none
  */
 record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRound) {
-  /** Does not begin like the journal's files, so that a pattern for those does not remove it. */
+  /**
+   * The name of the journal's checkpoint file. It does not begin with {@code journal}, so that
+   * removing the journal files by a pattern does not remove it.
+   */
   static final String FILE = "write-ahead-checkpoint";
 
-  /** Says that the journal was removed. Earlier releases read it as a journal without files. */
+  /**
+   * The checkpoint that states that the journal was removed. Earlier releases read it as a journal
+   * without files.
+   */
   static final JournalCheckpoint NO_JOURNAL = new JournalCheckpoint(0, 0, 0, 0);
 
   private static final Logger LOG = LoggerFactory.getLogger(JournalCheckpoint.class);
   private static final int FIELDS = 5;
 
-  /** Empty if a directory has none, or a corrupt one. */
+  /** Reads a data directory's journal checkpoint. Empty if the file is missing or corrupt. */
   static Optional<JournalCheckpoint> read(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     if (!disk.exists(file)) {
@@ -62,12 +69,12 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
     throw new MalformedFileException(file + " does not match its checksum");
   }
 
-  /** Whether a file belongs to the journal that this describes. */
+  /** Returns whether a journal file belongs to the journal that this checkpoint describes. */
   boolean names(Path file) {
     return !equals(NO_JOURNAL) && JournalFiles.journalId(file) == journalId;
   }
 
-  /** As {@link AtomicFiles#replace}. */
+  /** Atomically and durably replaces the journal checkpoint in a data directory. */
   void write(Disk disk, Path directory) throws IOException {
     AtomicFiles.replace(disk, directory.resolve(FILE), "0\n1\n" + line() + "\n");
   }

@@ -11,28 +11,34 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The content of a journal's file, for people to look at. Changes nothing. */
+/** Reads journal files for the inspection tools, without changing them. */
 public final class JournalContent {
   /**
-   * An entry.
+   * A description of one journal entry.
    *
-   * @param round the round's number. Older rounds stay in the file until they are overwritten
-   * @param oldestNeeded the oldest round that a replay needed when this one was written
-   * @param partition the name of its folder
-   * @param segment the first offset of the segment
-   * @param position where the bytes are in the segment's file
-   * @param bytes how many; 0 if earlier entries of the partition before that place do not count
+   * @param round the sequence number of its round. Older rounds stay in the file until they are
+   * overwritten
+   * @param oldestNeeded the oldest round that a replay needed when this round was written
+   * @param partition the name of the partition's folder
+   * @param segment the base offset of the segment
+   * @param position the position of the bytes in the segment file
+   * @param bytes the number of bytes, or 0 for a marker that invalidates the partition's earlier
+   * entries before that position
    */
   public record Entry(
       long round, long oldestNeeded, String partition, long segment, int position, int bytes) {}
 
   private JournalContent() {}
 
-  /** What recovery would find missing in a directory's journal; empty if nothing. */
+  /**
+   * Describes what recovery would find missing in a data directory's journal, or returns empty if
+   * the journal is intact.
+   */
   public static Optional<String> corruption(Disk disk, Path directory) throws IOException {
     try {
       Optional<String> found = scan(disk, directory);
-      // A running node writes between the reads of two files. That gap is not there twice.
+      // A running node may write between the reads of two files. A second scan does not find the
+      // same gap in that case.
       return found.isEmpty() || found.equals(scan(disk, directory)) ? found : Optional.empty();
     } catch (NoSuchFileException e) {
       // A node has removed the journal meanwhile.
@@ -48,7 +54,7 @@ public final class JournalContent {
     }
   }
 
-  /** All entries of a file whose rounds are whole. */
+  /** Lists the entries of all intact rounds in a journal file, in the order of their rounds. */
   public static List<Entry> read(Disk disk, Path file) throws IOException {
     ByteBuffer content;
     try (DiskFile opened = disk.openForRead(file)) {

@@ -5,29 +5,32 @@ import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One entry of a round: bytes of a segment. Without bytes, it says that earlier entries of this log
- * for segments and positions before this one are not needed: the files have them, or something else
- * took their place.
+ * One journal entry: bytes that were appended to a segment. An entry without bytes is an
+ * invalidation marker. It states that the log's earlier entries before this segment and position
+ * must not be replayed, because they are fsynced or have been replaced.
  *
- * <p>Format: topic id (16 bytes), length of the folder's name (2), the name, base offset of the
+ * <p>Format: topic ID (16 bytes), length of the folder's name (2), the name, base offset of the
  * segment (8), position in its file (4), number of bytes (4), the bytes.
  *
  * @param folder the name of the partition's folder, which is ASCII
- * @param bytes a view, not a copy
+ * @param bytes a view of the round's buffer, not a copy
  */
 record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, ByteBuffer bytes) {
-  /** The size of the fields between the log's name and the data. */
+  /**
+   * The size of an entry's fields between the folder name and the data: base offset, position and
+   * length.
+   */
   static final int PLACE_BYTES = 16;
 
   /**
-   * An entry without bytes is in so many rounds. If corruption took the only one, a replay would
-   * write old records over the newer ones that have their place.
+   * The number of rounds in which each invalidation marker is written. If corruption destroyed a
+   * single copy, a replay would write old records over the newer records that have replaced them.
    */
   static final int FORGETTING_COPIES = 2;
 
   private static final int NAME_BYTES = 18;
 
-  /** The bytes with which all entries of a log begin. */
+  /** Encodes the topic ID and folder name with which all journal entries of a log begin. */
   static byte[] prefix(Uuid topicId, String folder) {
     byte[] name = folder.getBytes(StandardCharsets.US_ASCII);
     return ByteBuffer.allocate(NAME_BYTES + name.length)
@@ -38,7 +41,7 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
         .array();
   }
 
-  /** Reads the entry at the buffer's position, which is behind it then. */
+  /** Reads the entry at the buffer's position, and advances the position past it. */
   static JournalEntry read(ByteBuffer source) {
     Uuid topicId = new Uuid(source.getLong(), source.getLong());
     byte[] folder = new byte[source.getShort()];
@@ -56,7 +59,10 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
     return !bytes.hasRemaining();
   }
 
-  /** Whether a later entry of the same folder says that this one is not needed. */
+  /**
+   * Returns whether a later invalidation marker of the same folder covers this entry, so that it
+   * must not be replayed.
+   */
   boolean isForgottenBy(JournalEntry later) {
     return topicId.equals(later.topicId)
         && (baseOffset < later.baseOffset

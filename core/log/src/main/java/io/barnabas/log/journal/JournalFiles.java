@@ -19,19 +19,28 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files of a directory's journal: {@code journal.ID.NUMBER}. One thread makes them. */
+/**
+ * Creates, lists and removes the files of a data directory's journal, which are named {@code
+ * journal.ID.NUMBER}. Only one thread creates them.
+ */
 final class JournalFiles {
   private static final Logger LOG = LoggerFactory.getLogger(JournalFiles.class);
   private static final Pattern NAME = Pattern.compile("journal\\.([0-9a-f]{16})\\.\\d{1,9}");
   private static final Pattern UNFINISHED = Pattern.compile("journal\\..*\\.tmp");
 
-  /** Ends the name of a file that a replay has emptied. Each release removes such a file. */
+  /**
+   * The name suffix of an unneeded journal file that a replay has emptied to free disk space. Every
+   * release removes such files.
+   */
   private static final String GIVEN_UP = ".spare.tmp";
 
-  /** While it exists, the journal's files are not replayed but removed. */
+  /**
+   * The name of a marker file. While it exists, the journal's files are removed instead of
+   * replayed.
+   */
   private static final String SPENT = "journal.spent";
 
-  /** There is another file only where there is space for so many. */
+  /** A new journal file is created only if the disk has free space for this many such files. */
   private static final int SPACE_IN_FILES = 64;
 
   private final WatchedDisk disk;
@@ -55,9 +64,10 @@ final class JournalFiles {
   }
 
   /**
-   * Names this journal in the checkpoint and sets the mark, before the journal has a file.
+   * Writes this journal's ID into the checkpoint and sets the journal marker. Must precede the
+   * journal's first file.
    *
-   * @throws IOException if the journal must not get files yet
+   * @throws IOException if that fails, so that the journal must not get files yet
    */
   void begin(JournalMarker mark) throws IOException {
     if (checkpointed.isEmpty()) {
@@ -67,9 +77,9 @@ final class JournalFiles {
   }
 
   /**
-   * Makes another file.
+   * Creates and preallocates another journal file.
    *
-   * @throws IOException if it cannot be made, or takes space that records need
+   * @throws IOException if it cannot be created, or would use space that records need
    */
   RingFile make() throws IOException {
     if (disk.usableBytes(directory) < (long) SPACE_IN_FILES * options.fileBytes()) {
@@ -80,7 +90,7 @@ final class JournalFiles {
   }
 
   /**
-   * Writes the {@link JournalCheckpoint}, if it has changed. In the background.
+   * Writes the {@link JournalCheckpoint} if it has changed. No client waits for this write.
    *
    * @throws NotWrittenException if the disk is full
    */
@@ -97,18 +107,23 @@ final class JournalFiles {
     return disk.exists(directory.resolve(SPENT));
   }
 
-  /** The journal's files in a directory that are to be replayed. */
+  /**
+   * Lists the journal files in a data directory, or none if the journal is already marked as spent.
+   */
   static List<Path> in(Disk disk, Path directory) throws IOException {
     return isSpent(disk, directory) ? List.of() : all(disk, directory);
   }
 
-  /** Frees the disk space of files that no replay needs. They do not count as missing. */
+  /**
+   * Frees the disk space of journal files that no replay needs. They are renamed and emptied, so
+   * that they do not count as missing.
+   */
   static void giveUp(Disk disk, Path directory, List<Path> spare) throws IOException {
     for (Path file : spare) {
       disk.rename(file, file.resolveSibling(file.getFileName() + GIVEN_UP));
     }
     disk.fsyncDirectory(directory);
-    // Also those of a start that was interrupted.
+    // This includes the files that an interrupted startup has renamed.
     for (Path name : givenUp(disk, directory)) {
       try (DiskFile opened = disk.openForAppend(directory.resolve(name))) {
         opened.truncate(0);
@@ -117,7 +132,7 @@ final class JournalFiles {
     }
   }
 
-  /** The names of the files that {@link #giveUp} has taken. */
+  /** Lists the names of the journal files that {@link #giveUp} has emptied to free disk space. */
   static List<Path> givenUp(Disk disk, Path directory) throws IOException {
     return disk.list(directory).stream()
         .filter(name -> name.toString().endsWith(GIVEN_UP))
@@ -131,7 +146,7 @@ final class JournalFiles {
         .toList();
   }
 
-  /** The id that all rounds of a file have. */
+  /** Returns the journal ID in a file's name, which all rounds in that file also carry. */
   static long journalId(Path file) {
     Matcher matcher = NAME.matcher(file.getFileName().toString());
     if (!matcher.matches()) {
@@ -140,12 +155,13 @@ final class JournalFiles {
     return HexFormat.fromHexDigitsToLong(matcher.group(1));
   }
 
-  /** Removes the journal's files from a directory, durably, including half-made files. */
+  /** Durably removes all journal files from a data directory, including incomplete files. */
   static void removeAll(Disk disk, Path directory, JournalMarker mark) throws IOException {
     Path spent = directory.resolve(SPENT);
     List<Path> replayed = in(disk, directory);
     if (!replayed.isEmpty()) {
-      // Else a crash could leave old entries without the later ones that make them void.
+      // The journal is first marked as spent. Otherwise a crash could leave old entries without the
+      // later markers that invalidate them.
       disk.rename(replayed.getFirst(), spent);
       disk.fsyncDirectory(directory);
     }
@@ -169,8 +185,8 @@ final class JournalFiles {
   }
 
   /**
-   * Says in the checkpoint and in the mark that there is no journal. A node must start on a full
-   * disk, so then the checkpoint is deleted instead, and the mark may stay set.
+   * Records in the checkpoint and in the journal marker that there is no journal. A node must start
+   * on a full disk, so in that case the checkpoint is deleted instead, and the marker may stay set.
    */
   private static void noteRemoval(Disk disk, Path directory, JournalMarker mark)
       throws IOException {
@@ -191,14 +207,18 @@ final class JournalFiles {
     }
   }
 
-  /** Moves the journal's files out of a directory. {@link #removeAll} must follow. */
+  /**
+   * Moves the journal's files into a set-aside folder. The caller must call {@link #removeAll}
+   * afterwards.
+   */
   static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
     List<Path> replayed = in(disk, directory);
     if (replayed.isEmpty()) {
       return;
     }
     aside.begin();
-    // As for a removal, no crash may leave a part of the files to be replayed.
+    // The journal is first marked as spent, so that a crash cannot leave only some of its files to
+    // be replayed.
     disk.openForAppend(directory.resolve(SPENT)).close();
     disk.fsyncDirectory(directory);
     for (Path file : replayed) {
@@ -207,17 +227,20 @@ final class JournalFiles {
     aside.finish();
   }
 
-  /** Removes these files, durably. */
+  /** Durably removes this journal's files. */
   void remove(JournalMarker mark) throws IOException {
     removeAll(disk, directory, mark);
   }
 
-  /** Fsyncs the files of a log that is closed. */
+  /** Fsyncs the segments of a closed log, and marks its journal entries as no longer needed. */
   void fsync(JournalledLog log) throws IOException {
     fsync(log, disk);
   }
 
-  /** The same when nothing waits for it, so that a slow disk does not count as hung. */
+  /**
+   * Fsyncs the segments of a closed log when no client waits for that. The calls are not measured,
+   * so a slow disk does not count as hung.
+   */
   void fsyncInBackground(JournalledLog log) throws IOException {
     fsync(log, disk.unwatched());
   }

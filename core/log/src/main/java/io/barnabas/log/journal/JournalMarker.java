@@ -3,21 +3,21 @@ package io.barnabas.log.journal;
 import java.io.IOException;
 
 /**
- * The mark of a directory that has a journal. It keeps releases without journals from opening the
- * directory: they would take the records that only the journal has for lost.
+ * The marker of a data directory that has a journal. It prevents releases without a journal from
+ * opening the directory, because they would treat the records that only the journal has as lost.
  */
 public interface JournalMarker {
-  /** What the mark says about the directory. */
+  /** What the journal marker states about its data directory. */
   enum State {
-    /** The directory may have a journal. */
+    /** The data directory may have a journal. */
     SET,
-    /** The directory has no journal. */
+    /** The data directory has no journal. */
     CLEAR,
-    /** The mark is missing, or stays set for another reason. */
+    /** The marker gives no information, because it is missing or stays set for another reason. */
     UNKNOWN
   }
 
-  /** For a directory that no other release opens. */
+  /** A marker that stores nothing, for a data directory that no other release opens. */
   JournalMarker NONE =
       new JournalMarker() {
         @Override
@@ -32,15 +32,15 @@ public interface JournalMarker {
         }
       };
 
-  /** Before the journal has its first file; durably. May be set already. */
+  /** Durably sets the marker, before the journal gets its first file. It may already be set. */
   void set() throws IOException;
 
-  /** After the last file is gone. */
+  /** Clears the marker, after the journal's last file has been removed. */
   void clear() throws IOException;
 
   /**
-   * Reads the mark. It is in a file that every directory has, so a copy over another directory
-   * replaces it, although the copy leaves that directory's journal in place.
+   * Reads the marker. It is stored in a file that every data directory has, so a copy over another
+   * directory replaces it, although that copy leaves the old journal in place.
    */
   State state() throws IOException;
 }

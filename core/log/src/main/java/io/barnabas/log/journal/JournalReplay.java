@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After a crash, writes the journal's records into the logs' own files, fsyncs these, and removes
- * the journal. If that is interrupted, the next restart does it again.
+ * Replays the journal after a crash: it writes the journal's records into their segments, fsyncs
+ * those, and removes the journal. If that is interrupted, the next startup repeats it.
  *
- * <p>Segments that retention removed may come back, too. They are below the log's start, and go
- * when the log is opened.
+ * <p>A replay may recreate segments that retention had removed. They are below the log start
+ * offset, and are removed again when the log is opened.
  */
 public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
@@ -30,16 +30,17 @@ public final class JournalReplay {
           + " free {} MiB on it and restart the node";
 
   /**
-   * What a replay has found and done.
+   * The result of a journal replay.
    *
    * @param isWhole false if the journal is corrupt, so that any log may lack acknowledged records
-   * @param isMixed whether the directory has files of two copies
-   * @param fsynced by folder, the segments' files that are on the disk with all their bytes, and
-   *     with their names
+   * @param isMixed whether the data directory has files of two copies
+   * @param fsynced the segment files whose bytes and names are now durable, by folder
    */
   public record Outcome(boolean isWhole, boolean isMixed, Map<Path, List<Path>> fsynced) {}
 
-  /** An entry after which earlier ones of its log may not be needed. */
+  /**
+   * An invalidation marker with its place in the journal. It cancels earlier entries of its log.
+   */
   private record Forgetting(long sequence, int index, JournalEntry entry) {}
 
   private final World world;
@@ -49,9 +50,9 @@ public final class JournalReplay {
   private final Map<String, List<Forgetting>> forgettings = new HashMap<>();
 
   /**
-   * The replay of a directory's journal.
+   * Creates the replay of a data directory's journal.
    *
-   * @param owners tells which folders are still those of the logs that the journal names
+   * @param owners tells which folders still belong to the topics that the journal names
    */
   public JournalReplay(World world, Disk disk, Path directory, FolderOwners owners) {
     this.world = world;
@@ -61,13 +62,13 @@ public final class JournalReplay {
   }
 
   /**
-   * Replays the journal, if there is one. Once only.
+   * Replays the journal, if there is one. Call this only once.
    *
-   * @param mark helps to tell the directory's journal from one that a copy has left
+   * @param mark helps to distinguish the directory's own journal from one that a copy has left
    * @param isMixed whether other files show that the directory was copied over another one
-   * @param reserve is given up if the replay may need its space
+   * @param reserve the reserved disk space, which is released if the replay may need it
    * @param hasFailed whether an fsync may have failed here, so that the page cache has bytes that
-   *     never reach the disk
+   * will never reach the disk
    * @throws NotWrittenException if the disk is too full. The journal keeps all records
    */
   public Outcome run(JournalMarker mark, boolean isMixed, ReservedSpace reserve, boolean hasFailed)
@@ -81,7 +82,7 @@ public final class JournalReplay {
       if (journal.rounds().isEmpty()) {
         return new Outcome(isWhole, found.isMixed(), Map.of());
       }
-      // A file system that copies on write needs new blocks even for bytes that it has already.
+      // A copy-on-write file system needs new blocks even for bytes that it already has.
       long neededBytes = sortEntries(journal, found.isUnproven()) + target.edgeBytes();
       boolean hasRoom = makeSpace(journal, reserve, neededBytes);
       try {
@@ -94,17 +95,25 @@ public final class JournalReplay {
     }
   }
 
-  /** Keeps all journal files of a corrupt or mixed directory, once that state is noted. */
+  /**
+   * Moves all journal files of a corrupt or mixed data directory into a set-aside folder. That
+   * state must have been recorded before.
+   */
   public static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
     JournalFiles.setAside(disk, directory, aside);
   }
 
-  /** Removes the journal after its replay, once it is noted whether it was corrupt. */
+  /**
+   * Removes the journal after its replay. If it was corrupt, that must have been recorded before.
+   */
   public static void remove(Disk disk, Path directory, JournalMarker mark) throws IOException {
     JournalFiles.removeAll(disk, directory, mark);
   }
 
-  /** Frees disk space if there is little; returns whether there is ample for so many bytes. */
+  /**
+   * Frees disk space if it is short, and returns whether twice the given number of bytes is now
+   * available.
+   */
   private boolean makeSpace(JournalScan journal, ReservedSpace reserve, long bytes)
       throws IOException {
     long ampleBytes = 2 * bytes;
@@ -112,7 +121,8 @@ public final class JournalReplay {
       return true;
     }
     var _ = reserve.giveBack();
-    // Else they may be all that shows the corruption to the next restart.
+    // The unused files of a corrupt journal stay, because they may be the next startup's only
+    // evidence of the corruption.
     if (journal.corruption().isEmpty()) {
       JournalFiles.giveUp(disk, directory, journal.spareFiles());
     }
@@ -120,10 +130,11 @@ public final class JournalReplay {
   }
 
   /**
-   * Passes the needed entries on; returns the bytes of their rounds.
+   * Assigns the entries that must be replayed to their logs, and returns the total size of their
+   * rounds in bytes.
    *
    * @param isUnproven whether the segments may be newer than the journal, so that its entries may
-   *     only fill holes
+   * only fill holes
    */
   private long sortEntries(JournalScan journal, boolean isUnproven) throws IOException {
     List<JournalScan.Place> rounds = journal.rounds();
@@ -150,9 +161,10 @@ public final class JournalReplay {
   }
 
   /**
-   * Passes on the entries of a round that are still needed.
+   * Assigns the entries of one round to their logs, except those that a later marker invalidates.
    *
-   * @param isDoubtful whether an entry may be void unnoticed
+   * @param isDoubtful whether the entries may be stale, because a marker that invalidates them may
+   * be missing
    */
   private void sortEntries(JournalScan.Place place, ByteBuffer entries, boolean isDoubtful) {
     int first = place.round().position() + JournalRound.HEADER_BYTES;

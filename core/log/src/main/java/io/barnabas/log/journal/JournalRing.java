@@ -12,44 +12,53 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
- * The files of a journal, which are used one after the other and again. A file is free once the
- * logs' own files have all that is in it, and a later round on the disk says so: else a crash while
- * it is overwritten would leave a journal that seems to lack its beginning. Thread-safe.
+ * The journal's files, which are written in turn and then reused. A file becomes reusable once all
+ * its entries are fsynced in their segments and a later durable round records that. Otherwise a
+ * crash while the file is overwritten would leave a journal that seems to lack its beginning.
+ * Thread-safe.
  */
 final class JournalRing {
-  /** Where a round goes. */
+  /**
+   * The file and position at which a round is to be written, and the oldest round that a replay
+   * still needs.
+   */
   record Place(WriteThroughFile file, int position, long oldestRound) {}
 
-  /** An fsync of each of more logs than this would be so small that a longer ring is cheaper. */
+  /**
+   * If reusing a journal file would require fsyncs of more logs than this, the ring grows instead,
+   * because those fsyncs would be too small to be efficient.
+   */
   private static final int MANY_LOGS = 32;
 
   private final JournalOptions options;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The files with rounds that a replay needs, the oldest first. The last file is written to. */
+  /**
+   * The files with rounds that a replay needs, the oldest first. New rounds go into the last file.
+   */
   private final Deque<RingFile> used = new ArrayDeque<>();
 
-  /** The files that no round has announced as free yet. */
+  /** The files whose entries are all fsynced, but that no round has marked as reusable yet. */
   private final List<RingFile> unannounced = new ArrayList<>();
 
-  /** The files that the round being written announces as free. */
+  /** The files that become reusable when the round that is being written is durable. */
   private final List<RingFile> announced = new ArrayList<>();
 
   private final Deque<RingFile> free = new ArrayDeque<>();
 
-  /** The oldest round that is needed by the round that is being written. */
+  /** The oldest round that a replay needs, as the header of the round being written states it. */
   private long announcedOldest = Long.MAX_VALUE;
 
-  /** The oldest needed round, as the newest round on the disk names it. */
+  /** The oldest round that a replay needs, as the header of the newest durable round states it. */
   private long oldestOnDisk = Long.MAX_VALUE;
 
   /**
-   * The same, as the round before names it. A replay begins there if the newest round is corrupt,
-   * because that looks like a torn write.
+   * The oldest round that a replay needs, as the round before the newest states it. A replay begins
+   * there if the newest round is corrupt, because that looks like a torn write.
    */
   private long oldestReplayed = Long.MAX_VALUE;
 
-  /** The newest round on the disk; 0 if there is none. */
+  /** The sequence number of the newest durable round, or 0 if there is none. */
   private long newestRound;
 
   JournalRing(JournalOptions options) {
@@ -73,7 +82,9 @@ final class JournalRing {
     locked(() -> free.add(file));
   }
 
-  /** Finds space for a round; empty if there is none now. */
+  /**
+   * Allocates space for a round in the current or the next free file. Empty if the journal is full.
+   */
   Optional<Place> place(int bytes, long round) {
     return locked(() -> {
       reclaim();
@@ -91,8 +102,8 @@ final class JournalRing {
   }
 
   /**
-   * Finds space for a round without entries, whose only use is to call files free; empty if that is
-   * no use now.
+   * Allocates the current file's last block for an empty round that marks other files as reusable.
+   * Empty if no file is waiting for that, or if the block is already used.
    */
   Optional<Place> placeForAnnouncement() {
     return locked(() -> {
@@ -115,7 +126,10 @@ final class JournalRing {
     return used.getFirst().firstRound();
   }
 
-  /** The file that is written to stays, as the newest round is in it. */
+  /**
+   * Removes the oldest files from the used list while all their entries are fsynced. The current
+   * file always stays, because it has the newest round.
+   */
   private void reclaim() {
     while (used.size() > 1 && used.getFirst().isFsynced()) {
       unannounced.add(used.removeFirst());
@@ -123,8 +137,8 @@ final class JournalRing {
   }
 
   /**
-   * A round is on the disk. The files that it announced are free, and its logs have to be fsynced
-   * some time.
+   * Records that a round is durable. The files that it marked become reusable, and its own file
+   * stays in use until the round's logs are fsynced.
    */
   void written(JournalRound round, long sequence) {
     lock.lock();
@@ -142,12 +156,15 @@ final class JournalRing {
     }
   }
 
-  /** The round from which on a replay may read all; above all rounds if there is none. */
+  /**
+   * Returns the oldest round that a replay might read, or {@code Long.MAX_VALUE} if no round has
+   * been written.
+   */
   long oldestRound() {
     return locked(() -> oldestReplayed);
   }
 
-  /** The newest round on the disk; 0 if there is none. */
+  /** Returns the sequence number of the newest durable round, or 0 if there is none. */
   long newestRound() {
     return locked(() -> newestRound);
   }
@@ -156,7 +173,10 @@ final class JournalRing {
     return locked(() -> used.size() + unannounced.size() + announced.size() + free.size());
   }
 
-  /** Whether there should be another file, because none is free or that spares many fsyncs. */
+  /**
+   * Returns whether the journal should get another file, because none is free or because that would
+   * avoid many small fsyncs.
+   */
   boolean wantsMore() {
     return locked(() -> {
       reclaim();
@@ -172,7 +192,10 @@ final class JournalRing {
     return Math.max(1, size() / 2);
   }
 
-  /** The logs to fsync so that half of the journal's space is free; none if it is. */
+  /**
+   * Returns the logs that must be fsynced so that half of the journal's files become free. The list
+   * is empty if they already are.
+   */
   List<JournalledLog> toFsync() {
     return locked(() -> {
       reclaim();
@@ -188,7 +211,10 @@ final class JournalRing {
     });
   }
 
-  /** The bytes that a replay may have to write. */
+  /**
+   * Returns the total size of the journal files in use, which bounds the bytes that a replay would
+   * write.
+   */
   long usedBytes() {
     return locked(() -> (long) used.size() * options.fileBytes());
   }

@@ -8,23 +8,23 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write to the journal: a header, then entries, then zeros to the end of the block. The buffer
- * grows with the entries and is used again.
+ * One write to the journal: a header, the entries, and zeros up to the end of the block. The buffer
+ * grows with the entries, and is reused for later rounds.
  *
  * <p>Header: magic (4 bytes), CRC-32C of all that follows it without the zeros (4), length without
- * the zeros (4), number of entries (4), the journal's id (8), sequence number (8), sequence number
- * of the round before (8), sequence number of the oldest round that a replay still needs (8).
+ * the zeros (4), number of entries (4), the journal's ID (8), sequence number (8), sequence number
+ * of the previous round (8), sequence number of the oldest round that a replay still needs (8).
  */
 final class JournalRound {
   static final int MAGIC = 0x424a524e;
   static final int HEADER_BYTES = 48;
 
-  /** Where the part begins that the checksum covers. */
+  /** The position in a round from which on its checksum covers the bytes. */
   static final int CHECKED_FROM = 8;
 
   private static final int FIRST_BYTES = 64 << 10;
 
-  /** The entries of one log: its owner hears of them when they are on the disk. */
+  /** One log's entries in a round. The log's owner is notified when they are durable. */
   static final class Part {
     private final JournalledLog log;
     private final JournalledLog.@Nullable Owner owner;
@@ -37,7 +37,7 @@ final class JournalRound {
       this.owner = owner;
     }
 
-    /** Takes the log's next entry. */
+    /** Records that the round now includes the log's entries up to this number and this end. */
     void extend(long newestEntry, JournalledLog.End newEnd) {
       entry = newestEntry;
       end = newEnd;
@@ -48,7 +48,7 @@ final class JournalRound {
       file.needs(log, entry);
     }
 
-    /** Tells the owner that the entries are on the disk. */
+    /** Notifies the log's owner that its entries in this round are durable. */
     void acknowledge() {
       if (owner != null) {
         owner.journalled(end);
@@ -69,10 +69,10 @@ final class JournalRound {
   }
 
   /**
-   * Makes the round empty.
+   * Empties the round for reuse.
    *
-   * @param newNumber tells it from all earlier rounds, independent of their sequence numbers on the
-   *     disk
+   * @param newNumber distinguishes it from all earlier rounds in memory. It is independent of the
+   * sequence numbers on disk
    */
   void clear(long newNumber) {
     number = newNumber;
@@ -98,16 +98,16 @@ final class JournalRound {
   }
 
   /**
-   * Adds an entry; false if the round would have too many bytes.
+   * Adds an entry to the round, or returns false if the round would exceed its size limit.
    *
-   * @param prefix as {@link JournalEntry#prefix} makes it
+   * @param prefix the log's topic ID and folder name, from {@link JournalEntry#prefix}
    */
   boolean add(byte[] prefix, long baseOffset, int position, ByteBuffer bytes) {
     if (!reserve((long) prefix.length + JournalEntry.PLACE_BYTES + bytes.remaining())) {
       return false;
     }
     buffer.put(prefix).putLong(baseOffset).putInt(position).putInt(bytes.remaining());
-    // The position of the caller's buffer stays where it is.
+    // The absolute put leaves the position of the caller's buffer unchanged.
     buffer.put(buffer.position(), bytes, bytes.position(), bytes.remaining());
     buffer.position(buffer.position() + bytes.remaining());
     entries++;
@@ -127,15 +127,15 @@ final class JournalRound {
     return true;
   }
 
-  /** Notes a log that is to be told when the round is on the disk. */
+  /** Registers a log that is notified when this round is durable. */
   void add(Part part) {
     parts.add(part);
   }
 
   /**
-   * Completes the round; returns the bytes to write.
+   * Fills in the round's header and padding, and returns the bytes to write.
    *
-   * @param oldest the oldest round that a replay still needs, which may be this one
+   * @param oldest the oldest round that a replay still needs, which may be this round
    */
   ByteBuffer finish(long journalId, long sequence, long previous, long oldest) {
     int length = buffer.position();

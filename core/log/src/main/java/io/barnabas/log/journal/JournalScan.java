@@ -14,22 +14,25 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Finds the rounds of a directory's journal that a replay needs, and tells whether any are missing.
- * Changes nothing. For one thread.
+ * Finds the rounds of a journal that a replay needs, and detects whether any are missing. It
+ * changes nothing, and is not thread-safe.
  *
- * <p>A round that was being written when the power failed is the last one, and no log was told of
- * it. Any other round that is missing is corruption: one before a whole round, one before the
- * remains of a later round, and one that the {@link JournalCheckpoint} names.
+ * <p>A round that was being written when the power failed is the last round, and no log was
+ * notified of it. Any other missing round is corruption: one before an intact round, one before the
+ * remains of a later round, or one that the {@link JournalCheckpoint} names.
  */
 final class JournalScan implements Closeable {
   /**
-   * Where a round is.
+   * The location of a round in the journal.
    *
-   * @param file its number in {@link #files}
+   * @param file the index of its file in {@link #files}
    */
   record Place(int file, RoundHeader round) {}
 
-  /** Hears of a whole round, whose entries are only valid during the call. */
+  /**
+   * A callback for each intact round that the scan finds. The entries' buffer is valid only during
+   * the call.
+   */
   interface Listener {
     void found(RoundHeader round, ByteBuffer entries);
   }
@@ -40,13 +43,13 @@ final class JournalScan implements Closeable {
   private Optional<String> corruption = Optional.empty();
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-  /** The number of the file in the buffer. */
+  /** The index of the journal file whose content is in the buffer, or -1. */
   private int buffered = -1;
 
-  /** The newest round that is known to have been whole on disk. */
+  /** The sequence number of the newest round that is known to have been completely written. */
   private long newestWritten;
 
-  /** Reads the journal, if there is one. Once only. */
+  /** Reads all files of the journal, if there is one, and finds its rounds. Call this only once. */
   void scan(Disk disk, Path directory, FoundJournal found, Listener listener) throws IOException {
     Optional<JournalCheckpoint> checkpoint = found.checkpoint();
     paths.addAll(found.files());
@@ -117,33 +120,36 @@ final class JournalScan implements Closeable {
             : "the rounds %s to %s are missing".formatted(first, last));
   }
 
-  /** What the journal lacks, for a person; empty if it is whole. */
+  /**
+   * Describes the missing files or rounds for an operator, or returns empty if the journal is
+   * intact.
+   */
   Optional<String> corruption() {
     return corruption;
   }
 
-  /** The whole rounds that a replay needs, the oldest first. */
+  /** Returns the intact rounds that a replay needs, the oldest first. */
   List<Place> rounds() {
     return Collections.unmodifiableList(rounds);
   }
 
-  /** How many rounds are missing after the one with this index in {@link #rounds}. */
+  /** Returns how many rounds are missing after the round with this index in {@link #rounds}. */
   long missingAfter(int index) {
     return newestWritten - rounds.get(index).round.sequence() - (rounds.size() - 1 - index);
   }
 
-  /** The entries of a round, valid until the next call. */
+  /** Returns the encoded entries of a round. The buffer is valid only until the next call. */
   ByteBuffer entriesOf(Place place) throws IOException {
     read(place.file);
     return place.round.entriesOf(buffer);
   }
 
-  /** The journal's files, which are open until {@link #close}. */
+  /** Returns the journal's files, which stay open until {@link #close}. */
   List<DiskFile> files() {
     return Collections.unmodifiableList(files);
   }
 
-  /** The files that have none of the {@link #rounds}. */
+  /** Returns the journal files that contain no round that the replay needs. */
   List<Path> spareFiles() {
     return IntStream.range(0, paths.size())
         .filter(file -> rounds.stream().noneMatch(place -> place.file == file))

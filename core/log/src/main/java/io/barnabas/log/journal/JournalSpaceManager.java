@@ -20,16 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that a journal has space: makes its files, and has logs fsynced whose entries take
- * space. One thread does so, from when the first log needs the journal. Thread-safe.
+ * Keeps space available in the journal: it creates the journal's files, and requests fsyncs of the
+ * logs whose entries occupy them. Its thread starts when the first log needs the journal.
+ * Thread-safe.
  */
 final class JournalSpaceManager {
   private static final Logger LOG = LoggerFactory.getLogger(JournalSpaceManager.class);
 
-  /** After this time without a new entry a log's files are fsynced, so that they can be closed. */
+  /**
+   * The time without new journal entries after which a log's segments are fsynced, so that they can
+   * be closed.
+   */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** After this time it is tried again to make a file for which the disk had no space. */
+  /**
+   * The delay before another attempt to create a journal file after the disk had no space for it.
+   */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;
@@ -44,7 +50,7 @@ final class JournalSpaceManager {
   private final RareLog complaints;
   private final Mutex lock = new Mutex();
 
-  // Under the lock.
+  // The lock guards the following fields.
   private Optional<WorldThread> thread = Optional.empty();
   private boolean ended;
 
@@ -52,11 +58,11 @@ final class JournalSpaceManager {
   private volatile boolean ready;
 
   /**
-   * Without a thread at first.
+   * Creates the manager without starting its thread.
    *
-   * @param delayMs as in {@link JournalOptions}
-   * @param logs the logs that have entries, or may get some
-   * @param onFailure hears of an error of the disk, and ends the journal
+   * @param delayMs how long after the first use the journal's files are created
+   * @param logs supplies the logs that have journal entries, or may get some
+   * @param onFailure is notified of an I/O error, and ends the journal
    */
   JournalSpaceManager(
       World world,
@@ -78,7 +84,10 @@ final class JournalSpaceManager {
     complaints = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(10), 1);
   }
 
-  /** Whether the journal has its first files. If not, they are made from now on. */
+  /**
+   * Returns whether the journal has its first files. The first call starts the thread that creates
+   * them.
+   */
   boolean isReady() {
     if (!begun) {
       begin();
@@ -140,10 +149,11 @@ final class JournalSpaceManager {
       files.fsyncInBackground(log);
       room.wake();
     } catch (NoSuchFileException | TooManyFilesException e) {
-      // The log's folder may be renamed meanwhile. The journal keeps the log's entries.
+      // The log's folder may have been renamed meanwhile. The journal keeps the log's entries.
       LOG.info("The fsync of {} is postponed: {}", log.folder, e.getMessage());
     } catch (IOException e) {
-      // A second fsync would succeed without writing, and free the log's entries.
+      // The fsync is not retried: a second one would succeed without writing, and release the log's
+      // entries.
       onFailure.accept(e);
     }
   }
@@ -167,7 +177,7 @@ final class JournalSpaceManager {
       }
       ring.add(files.make());
       room.wake();
-      // With only one file, no file would ever be free.
+      // The journal needs two files, because the file that is being written is never freed.
       if (ring.size() > 1) {
         checkpoint();
         ready = true;
@@ -189,12 +199,14 @@ final class JournalSpaceManager {
     }
   }
 
-  /** A file of the journal is used up. */
+  /**
+   * Wakes the manager's thread because a journal file is full, so that it frees or adds another.
+   */
   void look() {
     work.wake();
   }
 
-  /** Waits until there may be space again; false if the journal has ended. */
+  /** Waits until the journal may have space again. Returns false if the journal has ended. */
   boolean awaitSpace() {
     work.wake();
     room.pause(IDLE_NANOS);
@@ -202,7 +214,8 @@ final class JournalSpaceManager {
   }
 
   /**
-   * A log was fsynced, so there may be space. That counts for a wait that is about to begin, too.
+   * Wakes a writer that waits for space, because a log has been fsynced. It also ends a wait that
+   * is about to begin.
    */
   void hasFsynced() {
     room.wake();
@@ -214,7 +227,7 @@ final class JournalSpaceManager {
     room.close();
   }
 
-  /** Waits for the thread, after {@link #end}. */
+  /** Waits until the manager's thread has ended. Call this after {@link #end}. */
   void join() {
     Optional<WorldThread> last;
     lock.lock();
@@ -226,7 +239,7 @@ final class JournalSpaceManager {
     last.ifPresent(WorldThread::join);
   }
 
-  /** Removes the files, after {@link #join}. */
+  /** Durably removes the journal's files. Call this after {@link #join}. */
   void removeFiles() throws IOException {
     files.remove(mark);
   }

@@ -4,23 +4,26 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log as the journal knows it, by its topic and the name of its folder. It stays known after it
- * is closed, for as long as the journal may have entries of it.
+ * The journal's state for one log, which is identified by its topic ID and folder name. It outlives
+ * the log's close for as long as the journal may have entries of that log.
  */
 public final class JournalledLog {
   /**
-   * Where a log ended when the journal took bytes of it.
+   * The end of a log at the moment when the journal accepted bytes from it.
    *
-   * @param bytes how many had ever been appended
-   * @param truncations how often something had been truncated
+   * @param bytes the total number of bytes appended since the log was opened
+   * @param truncations the number of truncations since the log was opened
    */
   public record End(long offset, long bytes, long truncations) {}
 
   public interface Owner {
-    /** All records up to this end are on the disk, unless the log was truncated since. */
+    /**
+     * Notifies the log that its records up to this end are durable in the journal. That is void if
+     * the log was truncated since.
+     */
     void journalled(End end);
 
-    /** Has the log's files fsynced soon, because the journal needs the space. */
+    /** Asks the log to fsync its segments soon, because the journal needs the space. */
     void fsyncSoon();
   }
 
@@ -30,23 +33,38 @@ public final class JournalledLog {
 
   private volatile @Nullable Owner owner;
 
-  /** The number of its newest entry, counted from 1. Written under the journal's monitor. */
+  /**
+   * The number of the log's newest journal entry, counted from 1. Written under the journal's
+   * monitor.
+   */
   private volatile long newestEntry;
 
-  /** The entries up to this one are not needed: the log's own files have them on the disk. */
+  /**
+   * The number of the newest entry that is fsynced in the log's segments. The entries up to it are
+   * no longer needed.
+   */
   private volatile long fsyncedEntry;
 
-  /** The newest round on the disk with an entry of it. Written by the thread that writes. */
+  /**
+   * The sequence number of the newest durable round with an entry of this log. Only the thread with
+   * the write turn changes it.
+   */
   private volatile long newestRound;
 
-  /** The newest entry on the disk. Written by the thread that writes. */
+  /**
+   * The number of the log's newest entry that is durable in the journal. Only the thread with the
+   * write turn changes it.
+   */
   private volatile long writtenEntry;
 
-  // Under the journal's monitor.
+  // The journal's monitor guards the following two fields.
   private long fillingRound = -1;
   private JournalRound.@Nullable Part part;
 
-  /** Only the keeper's thread uses it. */
+  /**
+   * The number of the log's newest entry at the last idle check. Only the space manager's thread
+   * uses it.
+   */
   private long seenEntry;
 
   JournalledLog(Uuid topicId, String folder) {
@@ -67,12 +85,18 @@ public final class JournalledLog {
     return owner;
   }
 
-  /** The newest entry: if the log's files are fsynced after this call, they have all up to it. */
+  /**
+   * Returns the number of the log's newest journal entry. An fsync of the segments that begins
+   * after this call covers all entries up to it.
+   */
   public long newestEntry() {
     return newestEntry;
   }
 
-  /** The log's own files have this entry and all before on the disk, or they are not wanted. */
+  /**
+   * Records that the log's journal entries up to this number are no longer needed, because its
+   * segments are fsynced or deleted.
+   */
   void fsynced(long entry) {
     if (entry > fsyncedEntry) {
       fsyncedEntry = entry;
@@ -83,7 +107,9 @@ public final class JournalledLog {
     return fsyncedEntry >= entry;
   }
 
-  /** Under the monitor: an entry was added to a round. */
+  /**
+   * Records that an entry of this log was added to a round. The caller holds the journal's monitor.
+   */
   void added(JournalRound round, End end) {
     JournalRound.Part present = part;
     if (present == null || fillingRound != round.number()) {
@@ -102,17 +128,26 @@ public final class JournalledLog {
     writtenEntry = entry;
   }
 
-  /** Whether the log's own files have all of it, or it is not wanted. */
+  /**
+   * Returns whether all of the log's journal entries are fsynced in its segments, or are no longer
+   * needed.
+   */
   boolean isFsynced() {
     return isFsynced(newestEntry);
   }
 
-  /** Whether a replay would find entries of it that begins with this round. */
+  /**
+   * Returns whether a replay that begins at this round would find entries of the log, counting
+   * those that are not written yet.
+   */
   boolean isInJournalSince(long oldestRound) {
     return newestEntry > writtenEntry || newestRound >= oldestRound;
   }
 
-  /** Whether the log has entries to be fsynced, and got none since the last call. */
+  /**
+   * Returns whether the log has entries that are not fsynced, and has received none since the
+   * previous call.
+   */
   boolean isIdle() {
     long newest = newestEntry;
     boolean isIdle = newest == seenEntry && !isFsynced(newest);

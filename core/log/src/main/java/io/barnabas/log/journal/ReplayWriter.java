@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Copies the bytes of logs from a journal to where they were, and fsyncs them. Entries that follow
- * each other in a segment take one write. For one thread.
+ * Copies bytes from the journal back into their segments during a replay, and fsyncs those. Entries
+ * that are adjacent in a segment share one write. Not thread-safe.
  */
 final class ReplayWriter {
   private static final int BUFFER_BYTES = 128 << 10;
@@ -27,22 +27,25 @@ final class ReplayWriter {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private final boolean rewrites;
 
-  /** What the segment has in place of the buffer's bytes. */
+  /** A buffer for the segment's existing bytes, which are compared with the bytes to be written. */
   private final ByteBuffer present;
 
   private Path path = Path.of("");
 
-  /** Where the buffer's bytes belong in the segment. */
+  /** The position in the segment at which the write buffer's bytes belong. */
   private long bufferPosition;
 
-  /** Whether the present log has other bytes than a doubtful entry. It takes no more of those. */
+  /**
+   * Whether the current log has conflicted with a possibly stale entry. No further such entries are
+   * written to it.
+   */
   private boolean hasChanged;
 
   /**
-   * Reads from the files of a journal, which stay open meanwhile.
+   * Creates a writer that reads from the journal's files, which must stay open.
    *
-   * @param rewrites whether it also writes the bytes that a segment has already. That is safe even
-   *     after a failed fsync that left no mark, but it can take disk space
+   * @param rewrites whether to write even the bytes that a segment already has. That is safe after
+   * a failed fsync that left no marker, but it can use disk space
    */
   ReplayWriter(Disk disk, List<DiskFile> journal, boolean rewrites) {
     this.rewrites = rewrites;
@@ -52,9 +55,9 @@ final class ReplayWriter {
   }
 
   /**
-   * Writes the segments of one log, by their base offsets.
+   * Writes the replayed bytes into the segments of one log, which are given by their base offsets.
    *
-   * @return the files that are now on the disk with all their bytes, and with their names
+   * @return the segment files whose bytes and names are now durable
    */
   List<Path> write(Path folder, Map<Long, ReplayedBytes> segments) throws IOException {
     List<Path> fsynced = new ArrayList<>(1);
@@ -81,9 +84,9 @@ final class ReplayWriter {
   }
 
   /**
-   * Whether a segment that a power loss has taken is made again. Not if all before it are gone,
-   * too: the log would seem to begin there, and its replica would never ask for the earlier
-   * records.
+   * Returns whether a segment that a power failure has removed may be recreated. It may not if all
+   * earlier segments are gone too: the log would seem to begin there, and its replica would never
+   * fetch the earlier records.
    */
   private boolean mayMake(Path folder, long baseOffset, ReplayedBytes bytes) throws IOException {
     return bytes.hasBeginning()
@@ -96,10 +99,10 @@ final class ReplayWriter {
   }
 
   /**
-   * Writes the bytes of one segment.
+   * Writes the replayed bytes of one segment.
    *
-   * @param isFollowed whether a later segment may begin where this one was truncated. Doubtful
-   *     bytes must not make it longer then
+   * @param isFollowed whether a later segment may begin where this segment was truncated. Possibly
+   * stale bytes must not extend it then
    */
   private void write(ReplayedBytes bytes, DiskFile file, boolean isFollowed) throws IOException {
     bufferPosition = 0;
@@ -129,11 +132,14 @@ final class ReplayWriter {
       hasChanged = true;
       return false;
     }
-    // A gap before an entry was never fsynced, so no record behind it was acknowledged.
+    // A gap before an entry was never fsynced, so no record after it was acknowledged.
     return piece.position() <= file.size();
   }
 
-  /** Zeros do not count: a file has them where its pages did not reach the disk. */
+  /**
+   * Returns whether the segment has different bytes where a journal entry belongs. Zeros do not
+   * count, because a file has them where its pages did not reach the disk.
+   */
   private boolean hasOtherBytes(ReplayedBytes.Piece piece, DiskFile file) throws IOException {
     ByteBuffer journalled = ByteBuffer.allocate(piece.length());
     ByteBuffer found = ByteBuffer.allocate(piece.length());
@@ -147,7 +153,10 @@ final class ReplayWriter {
     return false;
   }
 
-  /** Reads as much of the rest of a piece as there is space for; returns how much. */
+  /**
+   * Reads as much of the rest of a journal entry as fits into the target buffer, and returns the
+   * number of bytes.
+   */
   private int read(ReplayedBytes.Piece piece, int done, ByteBuffer target) throws IOException {
     int length = Math.min(piece.length() - done, target.remaining());
     ByteBuffer part = target.slice(target.position(), length);
@@ -170,7 +179,7 @@ final class ReplayWriter {
     }
   }
 
-  /** How many of the buffer's first bytes the segment has already. */
+  /** Returns how many of the write buffer's leading bytes the segment already has. */
   private int sameBytes(DiskFile file) throws IOException {
     file.read(present.clear().limit(buffer.limit()), bufferPosition);
     int differing = buffer.mismatch(present.flip());

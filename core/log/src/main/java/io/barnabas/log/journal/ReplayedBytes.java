@@ -3,19 +3,20 @@ package io.barnabas.log.journal;
 import java.util.Arrays;
 
 /**
- * Where a journal has the bytes of one segment, in the order in which they were appended. A journal
- * may have a million entries, so they are kept as numbers in one array.
+ * The locations of one segment's bytes in the journal, in the order in which they were appended. A
+ * journal may have a million entries, so they are stored as numbers in one array.
  */
 final class ReplayedBytes {
   private static final int FIELDS = 4;
 
   /**
-   * The bytes of one entry.
+   * The location of one journal entry's bytes.
    *
-   * @param file the number of the journal's file among those that are replayed
-   * @param from where the bytes are in that file
-   * @param position where they belong in the segment
-   * @param isDoubtful whether the log may have been truncated or compacted since, unnoticed
+   * @param file the index of the journal file among those that are replayed
+   * @param from the position of the bytes in that journal file
+   * @param position the position at which the bytes belong in the segment
+   * @param isDoubtful whether the bytes may be stale, because the log may have been truncated or
+   * compacted since without a surviving marker
    */
   record Piece(int file, int from, int position, int length, boolean isDoubtful) {}
 
@@ -35,7 +36,7 @@ final class ReplayedBytes {
     hasBeginning |= piece.position == 0 && !piece.isDoubtful;
   }
 
-  /** Whether any are doubtful. Those come first. */
+  /** Returns whether any entry of the segment may be stale. Such entries always come first. */
   boolean hasDoubtful() {
     return get(0).isDoubtful;
   }
@@ -51,7 +52,10 @@ final class ReplayedBytes {
     return new Piece(file, fields[at + 1], fields[at + 2], fields[at + 3], isDoubtful);
   }
 
-  /** Whether the segment's first bytes are among them, beyond doubt. Only then is its file made. */
+  /**
+   * Returns whether an entry that is certainly current has the segment's first bytes. Only then may
+   * a missing segment file be recreated.
+   */
   boolean hasBeginning() {
     return hasBeginning;
   }

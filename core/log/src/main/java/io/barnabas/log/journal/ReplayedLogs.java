@@ -21,14 +21,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Sorts the entries of a replay by their logs, so that each file is opened once. Then writes
- * several logs at a time. Folders are not made: without one, the partition is gone.
+ * Groups a replay's entries by log, so that each segment is opened once, and then writes several
+ * logs in parallel. It creates no folders, because a missing folder means that the partition is
+ * gone.
  */
 final class ReplayedLogs {
-  /** A disk takes little longer for so many fsyncs at once than for one. */
+  /**
+   * The maximum number of replay threads. A disk needs hardly longer for that many concurrent
+   * fsyncs than for one.
+   */
   private static final int MOST_THREADS = 64;
 
-  /** A log's segments, by their base offsets. */
+  /** The bytes to replay into one log, by the base offsets of its segments. */
   private record Log(String folder, Uuid topicId, Map<Long, ReplayedBytes> segments) {}
 
   private final Disk disk;
@@ -44,29 +48,33 @@ final class ReplayedLogs {
     this.owners = owners;
   }
 
-  /** Takes the next entry that is needed. */
+  /** Adds the next journal entry that must be replayed to its log and segment. */
   void add(JournalEntry entry, ReplayedBytes.Piece piece) {
     Log log = logs.get(entry.folder());
     if (log == null || !log.topicId.equals(entry.topicId())) {
-      // An earlier topic of this name was gone before this one got the folder.
+      // An earlier topic of this name was deleted before this topic got the folder, so its entries
+      // are dropped.
       log = new Log(entry.folder(), entry.topicId(), new LinkedHashMap<>(2));
       logs.put(entry.folder(), log);
     }
     log.segments.computeIfAbsent(entry.baseOffset(), _ -> new ReplayedBytes()).add(piece);
   }
 
-  /** What whole blocks add to the bytes of the entries, at most. */
+  /**
+   * Returns an upper bound for the extra disk space that the replay needs because writes are
+   * rounded to whole blocks.
+   */
   long edgeBytes() {
     long segments = logs.values().stream().mapToLong(log -> log.segments.size()).sum();
     return 2 * segments * WriteThroughFile.BLOCK_BYTES;
   }
 
   /**
-   * Writes all entries where they were.
+   * Writes all entries back into their segments, and fsyncs those.
    *
-   * @param journal the files that the pieces name
-   * @param rewrites as in {@link ReplayWriter}
-   * @return by folder, the segments' files that are now on the disk
+   * @param journal the journal files that the entries refer to
+   * @param rewrites whether to write even the bytes that a segment already has
+   * @return the segment files that are now durable, by folder
    */
   Map<Path, List<Path>> write(World world, List<DiskFile> journal, boolean rewrites)
       throws IOException {
@@ -99,7 +107,7 @@ final class ReplayedLogs {
     } catch (IOException e) {
       failures.add(e);
     } catch (RuntimeException e) {
-      // The journal must not be removed, whatever has kept a log from being written.
+      // Any failure to write a log must prevent the journal's removal.
       failures.add(new IOException("The journal could not be replayed", e));
     }
   }

@@ -9,14 +9,20 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One file of a journal with the rounds that are in it. Not thread-safe. */
+/**
+ * One file of the journal, with its write position and the log entries that keep it from being
+ * reused. Not thread-safe.
+ */
 final class RingFile {
   private static final Logger LOG = LoggerFactory.getLogger(RingFile.class);
 
   final WriteThroughFile file;
   private final int bytes;
 
-  /** By log: the newest entry in this file, which must be in the log's own files first. */
+  /**
+   * The number of each log's newest entry in this file. The log must be fsynced up to that entry
+   * before the file is reused.
+   */
   private final Map<JournalledLog, Long> needed = new LinkedHashMap<>();
 
   private int position;
@@ -27,7 +33,9 @@ final class RingFile {
     this.bytes = bytes;
   }
 
-  /** Begins at the file's start, over the rounds of before. */
+  /**
+   * Begins to reuse the file from its start with the given round, which overwrites the old rounds.
+   */
   void begin(long round) {
     position = 0;
     firstRound = round;
@@ -37,19 +45,22 @@ final class RingFile {
     return firstRound;
   }
 
-  /** The last block is kept for a round without entries. */
+  /**
+   * Returns whether a round of this size still fits into the file. The last block is reserved for
+   * an empty round.
+   */
   boolean hasRoom(int roundBytes) {
     return position + roundBytes <= bytes - WriteThroughFile.BLOCK_BYTES;
   }
 
-  /** Takes space for a round; the result is where. */
+  /** Allocates space for a round, and returns its position in the file. */
   int take(int roundBytes) {
     int at = position;
     position += roundBytes;
     return at;
   }
 
-  /** Takes the space that is kept. */
+  /** Allocates the file's reserved last block for an empty round, and returns its position. */
   int takeLast() {
     position = bytes;
     return bytes - WriteThroughFile.BLOCK_BYTES;
@@ -59,7 +70,7 @@ final class RingFile {
     needed.put(log, entry);
   }
 
-  /** Whether the logs' own files have all that is here. */
+  /** Returns whether all entries in this file are fsynced in their logs' segments. */
   boolean isFsynced() {
     Iterator<Map.Entry<JournalledLog, Long>> each = needed.entrySet().iterator();
     while (each.hasNext()) {
@@ -72,7 +83,7 @@ final class RingFile {
     return true;
   }
 
-  /** The logs that are to be fsynced. */
+  /** Returns the logs that must be fsynced before this file can be reused. */
   List<JournalledLog> unflushed() {
     return needed.entrySet().stream()
         .filter(need -> !need.getKey().isFsynced(need.getValue()))
@@ -84,7 +95,7 @@ final class RingFile {
     try {
       file.close();
     } catch (IOException e) {
-      // All writes to this file are on the disk already.
+      // All writes to this file are already durable, so nothing is lost.
       LOG.warn("Closing a file of the journal failed", e);
     }
   }

@@ -6,10 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The beginning of a round that was read and is whole; see {@link JournalRound}. */
+/**
+ * The header of a journal round that was read and matches its checksum. {@link JournalRound}
+ * describes the format.
+ */
 record RoundHeader(
     int position, int length, int entries, long sequence, long previous, long oldest) {
-  /** The round that begins at a position; empty if none does, or if it is not whole. */
+  /**
+   * Parses the round at a position of a journal file's content. Empty if no round begins there, or
+   * if it does not match its checksum.
+   */
   static Optional<RoundHeader> at(ByteBuffer content, int position, long journalId) {
     if (!isHeader(content, position, journalId)) {
       return Optional.empty();
@@ -30,7 +36,10 @@ record RoundHeader(
             content.getLong(position + 40)));
   }
 
-  /** All whole rounds in a file's content, in the order of their places. */
+  /**
+   * Returns the headers of all intact rounds in a journal file's content, in the order of their
+   * positions.
+   */
   static List<RoundHeader> all(ByteBuffer content, long journalId) {
     List<RoundHeader> rounds = new ArrayList<>();
     int position = 0;
@@ -43,8 +52,9 @@ record RoundHeader(
   }
 
   /**
-   * The newest round that any header in a file's content names as the one before it; 0 if there is
-   * none. That round was whole on disk, even if the one with this header is not.
+   * Returns the highest sequence number that any header in a file's content names as its
+   * predecessor, or 0 if there is none. That round was completely written, even if the round with
+   * that header is torn.
    */
   static long newestPrevious(ByteBuffer content, long journalId) {
     long newest = 0;
@@ -65,12 +75,17 @@ record RoundHeader(
         && content.getLong(position + 16) == journalId;
   }
 
-  /** Where the next round can begin. */
+  /**
+   * Returns the block-aligned file position after this round, at which the next round can begin.
+   */
   int end() {
     return position + JournalRound.toBlocks(length);
   }
 
-  /** The entries, from the same content. */
+  /**
+   * Returns this round's encoded entries, as a slice of the file content from which the header was
+   * read.
+   */
   ByteBuffer entriesOf(ByteBuffer content) {
     int from = position + JournalRound.HEADER_BYTES;
     return content.slice(from, length - JournalRound.HEADER_BYTES);

@@ -3,13 +3,14 @@ package io.barnabas.log.journal;
 import io.barnabas.world.Monitor;
 
 /**
- * Lets one thread at a time write a round. If another has written its round, a thread goes on at
- * once. With a lock it would write the next round, too, for which only others wait. Thread-safe.
+ * Lets one thread at a time write a journal round. A waiting thread returns as soon as another
+ * thread has written its round. With a plain lock it would go on to write the next round, which
+ * only other threads need. Thread-safe.
  */
 final class WriteTurns {
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private boolean isTaken;
   private long writtenRounds;
 
@@ -18,9 +19,9 @@ final class WriteTurns {
   }
 
   /**
-   * Waits until so many rounds are on the disk, or this thread may write.
+   * Waits until the given number of rounds is durable, or until this thread may write.
    *
-   * @return whether it is this thread's turn, which it must {@link #end}
+   * @return true if this thread now has the write turn, which it must {@link #end}
    */
   boolean take(long wantedRounds) {
     monitor.lock();
@@ -39,9 +40,9 @@ final class WriteTurns {
   }
 
   /**
-   * Ends this thread's turn.
+   * Ends this thread's write turn, and wakes the waiting threads.
    *
-   * @param rounds how many are on the disk now; 0 if it has written none
+   * @param rounds the number of rounds that are durable now, or 0 if this thread has written none
    */
   void end(long rounds) {
     monitor.lock();

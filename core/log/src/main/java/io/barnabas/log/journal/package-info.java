@@ -1,11 +1,25 @@
 /**
- * The journal of a data directory. Records are written here before they are acknowledged. One write
- * takes the records of all waiting partitions. Fsyncing each partition's file would take one access
- * to the disk for each. The files are fsynced later. After a crash {@link
- * io.barnabas.log.journal.JournalReplay} writes into them the records that only the journal has.
+ * The journal: a write-ahead log that all partitions of a data directory share. One synchronous
+ * write, a round, makes the records of all waiting partitions durable, where an fsync of each
+ * segment would need one disk access for each. Start at {@link io.barnabas.log.journal.Journal}.
+ * {@link io.barnabas.log.journal.JournalRound} has the format.
  *
- * <p>Start with {@link io.barnabas.log.journal.Journal}; {@link
- * io.barnabas.log.journal.JournalRound} has the format.
+ * <pre>
+ * append --> segment (page cache) --- later, in the background ---> fsync
+ *    |                                                                |
+ *    +-----> round --> JournalRing --> acknowledgement     journal file is reusable
+ * </pre>
+ *
+ * <p>After a crash, {@link io.barnabas.log.journal.JournalReplay} writes the journal's records back
+ * into their segments. There are two invariants. A journal file is reused only after all of its
+ * records are fsynced in their segments. And before anything but an append changes a log's files,
+ * an invalidation marker for its entries is durable, so that a replay never overwrites newer
+ * records.
+ *
+ * <p>Appending threads add entries to the current round under the journal's monitor. {@code
+ * WriteTurns} lets one thread at a time write a round: an appending platform thread, or the
+ * journal's writer thread. The thread of {@code JournalSpaceManager} creates files and requests
+ * fsyncs of segments.
  */
 @NullMarked
 package io.barnabas.log.journal;

@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the aborted transactions that may have records between two offsets. For one thread. */
+/** Finds the aborted transactions that may have records in an offset range. Not thread-safe. */
 final class AbortedSearch {
   private final List<AbortedTransaction> found = new ArrayList<>();
   private final int enough;
   private long upToOffset;
 
   /**
-   * Searches the transaction indexes.
+   * Searches the transaction indexes of the segments from {@code fromOffset} on.
    *
-   * @param enough the range ends with the marker of so many transactions. Those that are open there
-   *     are found, too
+   * @param enough the number of transactions after whose last marker the range is cut short.
+   * Transactions that are open at that point are still included
    */
   AbortedSearch(LogState log, long fromOffset, long upToOffset, int enough) throws IOException {
     this.upToOffset = upToOffset;
@@ -26,7 +26,10 @@ final class AbortedSearch {
     }
   }
 
-  /** Returns whether a later transaction can have records in the range. */
+  /**
+   * Collects an aborted transaction if it overlaps the range. Returns whether a later index entry
+   * can still overlap it.
+   */
   private boolean take(AbortedTransaction next) {
     if (next.firstOffset() < upToOffset) {
       found.add(next);
@@ -37,12 +40,15 @@ final class AbortedSearch {
     return next.lastStableOffset() < upToOffset;
   }
 
-  /** The transactions, in the order of their markers. */
+  /** Returns the aborted transactions that were found, in the order of their markers. */
   List<AbortedTransaction> found() {
     return found;
   }
 
-  /** The end of the range that they cover. */
+  /**
+   * Returns the offset below which the search result is complete. It is below the requested end if
+   * there were too many transactions.
+   */
   long upToOffset() {
     return upToOffset;
   }

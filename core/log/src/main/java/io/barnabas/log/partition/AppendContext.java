@@ -6,16 +6,18 @@ import io.barnabas.log.producer.VerificationGuard;
 import java.util.Optional;
 
 /**
- * The circumstances of an append.
+ * The parameters of an append to a log.
  *
- * @param leaderEpoch the leadership that appends; written into the batches unless a follower's
+ * @param leaderEpoch the epoch in which the caller leads or follows. It is written into the
+ * batches, except on a follower
  * @param origin the source of the batches
- * @param transactionVersion Kafka's transaction.version by which transactions were ended whose
- *     markers are among them
- * @param fsynced whether another thread is to fsync them soon, if the topic asks for that
- * @param guard for a batch that begins a transaction here: from before its coordinator confirmed
- *     it. For a marker: if the transaction must have been silent since
- * @param check of a client's records, beyond the log's own
+ * @param transactionVersion Kafka's {@code transaction.version} of the transactions whose markers
+ * are among the batches
+ * @param fsynced whether the append asks another thread to flush the batches, if the topic requires
+ * that. Otherwise the caller flushes
+ * @param guard for a batch that begins a transaction, the guard from before its coordinator
+ * confirmed it. For a marker, a guard since which the transaction must have been idle
+ * @param check an additional check of a client's records
  */
 public record AppendContext(
     int leaderEpoch,
@@ -25,7 +27,7 @@ public record AppendContext(
     Optional<VerificationGuard> guard,
     Optional<RecordCheck> check) {
 
-  /** Without a further check. */
+  /** Creates the parameters of an append that has no additional record check. */
   public AppendContext(
       int leaderEpoch,
       Origin origin,
@@ -39,27 +41,41 @@ public record AppendContext(
     return new AppendContext(leaderEpoch, origin, transactionVersion, fsynced, guard, further);
   }
 
-  /** For batches without markers that are fsynced soon. */
+  /**
+   * Creates the parameters for batches without transaction markers, which another thread flushes.
+   */
   public AppendContext(int leaderEpoch, Origin origin) {
     this(leaderEpoch, origin, 0);
   }
 
-  /** For batches that are fsynced soon. */
+  /**
+   * Creates the parameters for batches that may include transaction markers, and that another
+   * thread flushes.
+   */
   public AppendContext(int leaderEpoch, Origin origin, int transactionVersion) {
     this(leaderEpoch, origin, transactionVersion, true, Optional.empty());
   }
 
-  /** For a batch that may begin a transaction. */
+  /**
+   * Creates the parameters for a batch that may begin a transaction, and that another thread
+   * flushes.
+   */
   public AppendContext(int leaderEpoch, Origin origin, Optional<VerificationGuard> guard) {
     this(leaderEpoch, origin, 0, true, guard);
   }
 
-  /** For a caller that fsyncs the log itself, with {@code PartitionLog.flush} for example. */
+  /**
+   * Returns the parameters for an append whose caller flushes the log itself, for example with
+   * {@code PartitionLog.flush}.
+   */
   public static AppendContext unflushed(int leaderEpoch, Origin origin) {
     return unflushed(leaderEpoch, origin, Optional.empty());
   }
 
-  /** The same for a batch that may begin a transaction. */
+  /**
+   * Returns the parameters for a batch that may begin a transaction, and whose caller flushes the
+   * log itself.
+   */
   public static AppendContext unflushed(
       int leaderEpoch, Origin origin, Optional<VerificationGuard> guard) {
     return new AppendContext(leaderEpoch, origin, 0, false, guard);

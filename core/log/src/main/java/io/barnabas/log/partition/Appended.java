@@ -1,11 +1,13 @@
 package io.barnabas.log.partition;
 
 /**
- * The outcome of an append.
+ * The result of an append to a log.
  *
- * @param logAppendTimeMs the time given to the records, or -1 when they kept their own
- * @param logStartOffset the log's first offset at that moment
- * @param duplicate whether the log had the batch already; the offsets are those of the first append
+ * @param logAppendTimeMs the log append time that the records got, or -1 if they kept their own
+ * timestamps
+ * @param logStartOffset the log start offset at the time of the append
+ * @param duplicate whether the log already had the batch. The offsets are then those of the first
+ * append
  */
 public record Appended(
     long firstOffset,

@@ -6,46 +6,53 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How much of a log can be compacted, in whole segments. The segment with the first dirty offset
- * counts in both sums.
+ * The part of a log that can be compacted now, in whole segments. The segment that contains the
+ * first dirty offset counts in both sizes.
  *
- * @param firstDirty the first offset that was not compacted
- * @param upTo the base offset of the first segment that must stay as it is
- * @param cleanBytes of the segments that begin below the first dirty offset
- * @param dirtyBytes of the segments with dirty records that can be compacted
- * @param overdue whether records have waited for longer than max.compaction.lag.ms
+ * @param firstDirty the first offset that has not been compacted
+ * @param upTo the base offset of the first segment that must not be compacted yet
+ * @param cleanBytes the size of the segments that begin below the first dirty offset
+ * @param dirtyBytes the size of the segments with dirty records that can be compacted
+ * @param overdue whether records have waited for longer than {@code max.compaction.lag.ms}
  */
 public record CleanableRange(
     long firstDirty, long upTo, long cleanBytes, long dirtyBytes, boolean overdue) {
-  /** The dirty part of all these bytes. */
+  /**
+   * Returns the dirty bytes as a fraction of the clean and dirty bytes together, or 0 if there are
+   * none.
+   */
   public double dirtyRatio() {
     long all = cleanBytes + dirtyBytes;
     return all == 0 ? 0 : (double) dirtyBytes / all;
   }
 
-  /** Whether the log is due: dirty enough, or overdue. */
+  /**
+   * Returns whether the log should be compacted, because its dirty ratio exceeds {@code
+   * min.cleanable.dirty.ratio} or its dirty records are overdue.
+   */
   public boolean isDue(LogConfig config) {
     return (overdue && dirtyBytes > 0) || dirtyRatio() > config.minCleanableDirtyRatio();
   }
 
   /**
-   * The first offset that was not compacted. The log's start if the known one is outside the log.
+   * Returns the first offset that has not been compacted. That is the log start offset if the
+   * checkpointed offset is missing or outside the log.
    */
   static long firstDirty(LogState state, OptionalLong known) {
     long from = known.orElse(state.startOffset());
     return from < state.startOffset() || from > state.endOffset() ? state.startOffset() : from;
   }
 
-  /** The base offset of the segment that has an offset. */
+  /** Returns the base offset of the segment that contains an offset. */
   public static long segmentAt(LogState state, long offset) {
     return state.segments().get(state.indexOf(offset)).baseOffset;
   }
 
   /**
-   * Computes that for one state of a log.
+   * Computes the cleanable range for one snapshot of a log's state.
    *
-   * @param below the offset from which on records must stay
-   * @param earliestMs the earliest time of a dirty segment
+   * @param below the offset from which on records must not be compacted
+   * @param earliestMs the earliest timestamp of a dirty segment
    */
   static CleanableRange of(
       LogState state, long firstDirty, long below, LogConfig config, long nowMs, long earliestMs) {

@@ -2,13 +2,16 @@ package io.barnabas.log.partition;
 
 import java.io.IOException;
 
-/** Compaction of a log ends early: the cleaner stops, or the log was truncated, closed or moved. */
+/**
+ * Thrown when a compaction ends early, because the cleaner is stopping or the log was truncated,
+ * closed or moved.
+ */
 public final class CleaningAbortedException extends Exception {
   public CleaningAbortedException(String message) {
     super(message);
   }
 
-  /** For an error that would end the next attempt too, until it has passed. */
+  /** Creates the exception for a temporary error that would also abort an immediate retry. */
   public CleaningAbortedException(String message, IOException cause) {
     super(message + ": " + cause.getMessage(), cause);
   }

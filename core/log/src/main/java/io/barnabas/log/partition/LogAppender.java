@@ -21,7 +21,10 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Checks batches and writes them to a log's end. */
+/**
+ * Validates batches, assigns their offsets, and appends them to a log's active segment, which it
+ * rolls when necessary.
+ */
 public final class LogAppender {
   private final LogContext log;
   private final LogSegments segments;
@@ -52,12 +55,18 @@ public final class LogAppender {
     this.maintenance = maintenance;
   }
 
-  /** As {@code PartitionLog.allowReserve}. */
+  /**
+   * Lets this log's appends use half of the disk's reserved space, because other logs need those
+   * records before they can shrink.
+   */
   public void allowReserve() {
     mayUseReserve = true;
   }
 
-  /** As {@code PartitionLog.append}. */
+  /**
+   * Validates batches, recompresses them if the topic requires that, and appends them to the log.
+   * See {@code PartitionLog.append}.
+   */
   public Appended append(ByteBuffer batches, AppendContext context) throws IOException {
     LogConfig settings = log.config();
     long nowMs = log.nowMs();
@@ -75,7 +84,10 @@ public final class LogAppender {
     return append(packed, context, settings, nowMs);
   }
 
-  /** As {@code PartitionLog.endTransaction}. */
+  /**
+   * Appends the marker that commits or aborts a transaction. See {@code
+   * PartitionLog.endTransaction}.
+   */
   public Appended append(TransactionEnd end, int leaderEpoch) throws IOException {
     ControlRecordType type = end.commits() ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
     MemoryRecords marker =
@@ -119,7 +131,10 @@ public final class LogAppender {
     return appended;
   }
 
-  /** Appends batches one by one if their gaps take more offsets than one segment can have. */
+  /**
+   * Appends batches that a follower has fetched. They are appended one by one if their gaps span
+   * more offsets than one segment can hold.
+   */
   private Appended appendFetched(
       ByteBuffer batches, AppendContext context, LogConfig settings, long nowMs)
       throws IOException {
@@ -138,7 +153,10 @@ public final class LogAppender {
     return new Appended(first, last, -1, segments.state().startOffset(), false);
   }
 
-  /** Reads the time of the first of two equal batches from the log. */
+  /**
+   * Returns the result for a duplicate batch with the log append time of the original batch, which
+   * it reads from the log.
+   */
   private Appended withFirstTime(Appended repeated) {
     long first = repeated.firstOffset();
     if (first < segments.state().startOffset()) {
@@ -156,8 +174,8 @@ public final class LogAppender {
       }
       return repeated;
     } catch (OffsetOutOfRangeException | IOException e) {
-      // The first batch was deleted meanwhile, or cannot be read. It was stored, so the response
-      // holds.
+      // The original batch was deleted meanwhile, or cannot be read. It was stored, so the response
+      // is still correct without its time.
       return repeated;
     }
   }
@@ -199,7 +217,10 @@ public final class LogAppender {
     return new Appended(first, next - 1, stamp ? nowMs : -1, old.startOffset(), false);
   }
 
-  /** Gives the batches their offsets; the result is the log's end then. */
+  /**
+   * Writes offsets, the leader epoch and optionally the log append time into the batches. Returns
+   * the offset after the last batch.
+   */
   private static long assign(
       ByteBuffer batches, long firstOffset, int leaderEpoch, boolean stamp, long nowMs) {
     long next = firstOffset;
@@ -250,10 +271,11 @@ public final class LogAppender {
       LogState state, ByteBuffer batches, long nextOffset, LogConfig settings, long nowMs) {
     Segment active = state.active();
     if (active.size() == 0) {
-      // Offsets in the indexes are relative to the segment's, in 31 bits.
+      // Index entries store offsets relative to the segment's base offset, in 31 bits.
       return nextOffset - 1 - active.baseOffset > Integer.MAX_VALUE;
     }
-    // By the records' own times where they have any, so that old data being copied stays together.
+    // The age uses the records' own timestamps if they have any, so that old data that is being
+    // copied stays together.
     long age =
         active.firstTimestamp() >= 0
             ? greatestTimestamp(batches) - active.firstTimestamp()
@@ -270,8 +292,8 @@ public final class LogAppender {
   }
 
   /**
-   * The age at which a segment is full. Each segment subtracts another part of segment.jitter.ms
-   * from the setting, so that not all logs begin a new segment at once.
+   * Returns the age at which a segment is rolled. Each segment subtracts a different part of {@code
+   * segment.jitter.ms} from the configured age, so that not all logs roll at once.
    */
   public long mostAgeMs(Segment segment, LogConfig settings) {
     long most = settings.maxSegmentMs();

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log as the cleaner needs it: finds the segments to compact, and replaces old segments with new
- * ones.
+ * A log's side of compaction: it finds the segments that can be compacted, and replaces old
+ * segments with those that the cleaner has written.
  */
 public final class LogCompaction {
   private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
@@ -34,14 +34,18 @@ public final class LogCompaction {
   private final LogMaintenance maintenance;
 
   /**
-   * The copies in other directories. That of a cancelled move may still be open beside its
-   * successor's. Written under the maintenance lock.
+   * The copies of this log that moves are writing in other data directories. The copy of a
+   * cancelled move may still be open beside that of the next move. Written under the maintenance
+   * lock.
    */
   private volatile List<LogLifecycle> copies = List.of();
 
   private volatile LongSupplier compactedByOthers = () -> Long.MAX_VALUE;
 
-  /** Dirty records below this offset are overdue, whatever their age. */
+  /**
+   * The log end offset at the last explicit request for compaction. Dirty records below it are
+   * overdue, whatever their age.
+   */
   private volatile long requestedEnd;
 
   LogCompaction(
@@ -59,12 +63,15 @@ public final class LogCompaction {
     this.maintenance = maintenance;
   }
 
-  /** Notes that the log is copied to another directory, as long as the copy is usable. */
+  /**
+   * Records that the log is being copied to another data directory, which suspends compaction while
+   * the copy is usable.
+   */
   public void copiedTo(LogLifecycle other) {
     if (copies.contains(other)) {
       return;
     }
-    // So that no replacement of segments is under way.
+    // The lock ensures that no swap of segments is in progress.
     log.maintenance.lock();
     try {
       copies =
@@ -75,14 +82,18 @@ public final class LogCompaction {
   }
 
   /**
-   * Whether the log is copied to another directory, or is such a copy. Neither is compacted. A
-   * tombstone could be removed before it is copied, and the deleted key would come back.
+   * Returns whether the log is being copied to another data directory, or is such a copy. Neither
+   * is compacted, because a tombstone could be removed before it is copied, and the deleted key
+   * would reappear.
    */
   public boolean isMoving() {
     return copies.stream().anyMatch(LogLifecycle::isUsable) || log.isFuture();
   }
 
-  /** As {@code PartitionLog.compactSoon}. */
+  /**
+   * Rolls the active segment and makes all records due for compaction. Returns the log end offset,
+   * up to which the log will be compacted.
+   */
   public long request() throws IOException {
     log.lock.lock();
     try {
@@ -97,7 +108,10 @@ public final class LogCompaction {
     }
   }
 
-  /** The part that can be compacted now, as far as segments and checkpoints tell. */
+  /**
+   * Returns the range of the log that can be compacted now, judging by its segments and the cleaner
+   * checkpoint.
+   */
   public CleanableRange cleanable() throws IOException {
     LogState now = segments.state();
     long firstDirty = firstDirty(now);
@@ -111,8 +125,8 @@ public final class LogCompaction {
   }
 
   /**
-   * As {@link #cleanable}, but waits for neither a lock nor the disk. It may see too late that
-   * max.compaction.lag.ms has passed.
+   * Estimates the range that can be compacted, without waiting for a lock or the disk. Unlike
+   * {@link #cleanable}, it may notice too late that {@code max.compaction.lag.ms} has passed.
    */
   public CleanableRange estimate(LogState now, long lastStableOffset) {
     long firstDirty = firstDirty(now);
@@ -136,22 +150,31 @@ public final class LogCompaction {
     return CleanableRange.firstDirty(now, known);
   }
 
-  /** As {@code PartitionLog.watchCompactedByOthers}. */
+  /**
+   * Sets the supplier of the offset below which all other replicas have been compacted. Tombstones
+   * and transaction markers are kept from that offset on.
+   */
   public void watchCompactedByOthers(LongSupplier offset) {
     compactedByOthers = offset;
   }
 
-  /** The offset from which on other replicas may still need the tombstones and markers. */
+  /**
+   * Returns the offset below which all other replicas have been compacted. They may still need the
+   * tombstones and markers from that offset on.
+   */
   public long compactedByOthers() {
     return compactedByOthers.getAsLong();
   }
 
-  /** The offset below which all records are replicated and no transaction is open. */
+  /** Returns the offset below which all records are replicated and no transaction is open. */
   private long decidedEnd() {
     return Math.min(segments.replicatedEnd(), producers.firstOpenTransaction());
   }
 
-  /** The earliest time at which one of the full, dirty segments begins. */
+  /**
+   * Returns the earliest timestamp among the first batches of the rolled, dirty segments, or {@code
+   * Long.MAX_VALUE} if there is none.
+   */
   private static long earliest(LogState now, long firstDirty) throws IOException {
     List<Segment> segments = now.segments();
     long earliest = Long.MAX_VALUE;
@@ -171,10 +194,10 @@ public final class LogCompaction {
   }
 
   /**
-   * Fsyncs the log and writes the files that recovery needs. After compaction recovery could no
-   * longer learn their contents from the batches.
+   * Fsyncs the log, and writes its indexes, producer snapshots, leader epochs and checkpoint. After
+   * compaction, recovery could no longer rebuild those from the batches.
    *
-   * @return the offset below which all of that is on disk
+   * @return the recovery point, below which all of that is durable
    */
   public long makeDurable() throws IOException {
     maintenance.seal();
@@ -190,13 +213,13 @@ public final class LogCompaction {
   }
 
   /**
-   * Makes an empty segment that is to replace others.
+   * Creates the empty {@code .cleaned} segment that will replace a group of segments.
    *
-   * @param group the segments to replace, without a gap
-   * @throws NotWrittenException if no file can be made for it
+   * @param group the consecutive segments to replace
+   * @throws NotWrittenException if the file cannot be created
    */
   public Segment begin(List<Segment> group) throws IOException, CleaningAbortedException {
-    // The folder must not get another name meanwhile.
+    // The lock keeps the folder from being renamed meanwhile.
     log.maintenance.lock();
     try {
       if (!lifecycle.isUsable()) {
@@ -216,12 +239,13 @@ public final class LogCompaction {
     }
   }
 
-  /** Removes a segment from {@link #begin} that replaces none after all. */
+  /** Deletes a compacted segment from {@link #begin} that will not be swapped in. */
   public void discard(Segment cleaned) throws IOException {
     cleaned.retire();
     log.maintenance.lock();
     try {
-      // The folder of a closed log may belong to another by now. Recovery removes the file.
+      // The folder of a closed log may belong to another log by now. Recovery removes the file in
+      // that case.
       if (lifecycle.isUsable()) {
         log.disk.delete(cleaned.path(SegmentSwap.CLEANED));
         log.disk.delete(cleaned.path(SegmentSwap.CLEANED_TRANSACTIONS));
@@ -232,11 +256,11 @@ public final class LogCompaction {
   }
 
   /**
-   * Replaces segments by a new one.
+   * Replaces old segments by their compacted segment, on disk and for readers.
    *
-   * @param truncationsBefore the number of truncations before the old segments were read
-   * @throws CleaningAbortedException if the log has changed since so that the old segments must
-   *     stay. The caller then discards the new one
+   * @param truncationsBefore the log's truncation count before the old segments were read
+   * @throws CleaningAbortedException if the log has changed since, so that the old segments must
+   * stay. The caller then discards the new segment
    */
   public void exchange(List<Segment> old, Segment cleaned, long truncationsBefore)
       throws IOException, CleaningAbortedException {
@@ -264,7 +288,10 @@ public final class LogCompaction {
     }
   }
 
-  /** Renames the files. If that fails half way, only recovery can complete it. */
+  /**
+   * Renames the files so that the compacted segment replaces the old segments. If that fails half
+   * way, only recovery can complete it, so the data directory fails.
+   */
   private void swap(List<Segment> old, Segment cleaned) throws IOException {
     try {
       SegmentSwap.run(log.disk, log.folder, cleaned, old);
@@ -273,7 +300,10 @@ public final class LogCompaction {
     }
   }
 
-  /** Keeps the old files open. A reader that opened one by its name would get the new file. */
+  /**
+   * Keeps the old segments' files open during a swap. A reader that reopened one by its name would
+   * get the new file.
+   */
   private static List<Segment> hold(List<Segment> old)
       throws IOException, CleaningAbortedException {
     List<Segment> held = new ArrayList<>();
@@ -309,15 +339,15 @@ public final class LogCompaction {
     }
   }
 
-  /** The first offset of the segment behind these segments. */
+  /** Returns the base offset of the segment that follows the given segments. */
   private long baseBehind(List<Segment> old) {
     LogState now = log.locked(segments::state);
     return now.segments().get(now.indexOfFull(old) + old.size()).baseOffset;
   }
 
   /**
-   * Removes the old files and writes the new segment's indexes. Recovery completes that after a
-   * crash.
+   * Writes the compacted segment's indexes, and removes the replaced segments' files. After a
+   * crash, recovery completes that.
    */
   private void tidyUp(List<Segment> old, Segment cleaned) throws IOException {
     maintenance.seal();
@@ -340,7 +370,7 @@ public final class LogCompaction {
       throws IOException, CleaningAbortedException {
     log.maintenance.lock();
     try {
-      // Records that were written after a truncation are not compacted.
+      // After a truncation, the offsets may hold new records that have not been compacted.
       if (!lifecycle.isUsable() || truncations() != truncationsBefore) {
         throw new CleaningAbortedException("the log was truncated or closed");
       }

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * What all parts of an open log need: its place, its topic's settings and its locks. Locks are
- * taken in this order: {@link #maintenance}, {@link #flushing}, {@link #lock}.
+ * What all components of an open log share: its partition, its folder, its topic's settings and its
+ * locks. The locks are taken in this order: {@link #maintenance}, {@link #flushing}, {@link #lock}.
  */
 public final class LogContext {
   public final DirectoryServices directory;
@@ -18,15 +18,22 @@ public final class LogContext {
   final WatchedDisk disk;
   final Path folder;
 
-  /** "The lock": held while the log is changed. Only a truncation or a close fsyncs under it. */
+  /**
+   * The log's lock, which is held while its state changes. Only a truncation or a close fsyncs
+   * while holding it.
+   */
   final ReentrantLock lock = new ReentrantLock();
 
-  /** Held during an fsync of the log. Fair, as a busy log is fsynced without a pause. */
+  /**
+   * The flushing lock, which is held during an fsync of the log. It is fair, because a busy log is
+   * fsynced without a pause.
+   */
   final ReentrantLock flushing = new ReentrantLock(true);
 
   /**
-   * Held while indexes and snapshots are written, segments are removed, or the log is truncated.
-   * Fair, or retention would wait for ever where segments fill all the time.
+   * The maintenance lock, which is held while indexes and snapshots are written, segments are
+   * removed, or the log is truncated. It is fair, because retention would otherwise starve on a log
+   * that rolls constantly.
    */
   final ReentrantLock maintenance = new ReentrantLock(true);
 
@@ -44,7 +51,10 @@ public final class LogContext {
     return config;
   }
 
-  /** Takes new settings, once a recovery would know of them. Returns whether they differ. */
+  /**
+   * Applies new topic settings, after durably recording what recovery must know of them. Returns
+   * whether they differ from the previous settings.
+   */
   public boolean configure(LogConfig changed) {
     if (changed.equals(config)) {
       return false;
@@ -58,12 +68,18 @@ public final class LogContext {
     return directory.world().clock().wallTimeMillis();
   }
 
-  /** Whether this log is a copy that has not yet replaced the log in another directory. */
+  /**
+   * Returns whether this is a future log: a copy that has not yet replaced the log in another data
+   * directory.
+   */
   boolean isFuture() {
     return directory.isFuture(id, folder);
   }
 
-  /** Runs a query under the lock. Appends and reads lock by hand, to allocate nothing. */
+  /**
+   * Evaluates a query under the log's lock. Appends and reads take the lock directly instead, to
+   * avoid allocating a lambda.
+   */
   <T> T locked(Supplier<T> query) {
     lock.lock();
     try {

@@ -11,8 +11,9 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns a log's leader epochs: the one in which it may be written, and the offsets at which those of
- * its records begin. The public methods take the lock; callers of the others hold it.
+ * Owns a log's leader epochs: the current epoch that fences writers, and the offset at which each
+ * epoch's records begin. The public methods take the log's lock. Callers of the other methods hold
+ * it.
  */
 public final class LogEpochs {
   private final LogContext log;
@@ -20,10 +21,16 @@ public final class LogEpochs {
   private final EpochCache starts;
   private final HeapBudget.Account heap;
 
-  /** Appends and truncations in the name of an earlier leadership are refused. */
+  /**
+   * The newest epoch in which this node has led or followed. Appends and truncations of earlier
+   * epochs are refused.
+   */
   private int leaderEpoch = -1;
 
-  /** Whether appends and truncations are refused in every epoch, for the end of a move. */
+  /**
+   * Whether all appends and truncations are refused, because a move to another data directory is
+   * finishing.
+   */
   private boolean held;
 
   LogEpochs(LogContext log, LogSegments segments, EpochCache starts, HeapBudget.Account heap) {
@@ -34,7 +41,10 @@ public final class LogEpochs {
     count();
   }
 
-  /** As {@code PartitionLog.latestEpoch}. */
+  /**
+   * Returns the newest leader epoch that has a start offset in this log, or {@code
+   * LeaderEpoch.NONE}.
+   */
   public LeaderEpoch latest() {
     log.lock.lock();
     try {
@@ -44,7 +54,10 @@ public final class LogEpochs {
     }
   }
 
-  /** As {@code PartitionLog.epochOf}. */
+  /**
+   * Returns the leader epoch of the record at an offset, or of the last record below it. Returns
+   * {@code LeaderEpoch.NONE} if that is unknown.
+   */
   public LeaderEpoch epochOf(long offset) {
     log.lock.lock();
     try {
@@ -54,7 +67,10 @@ public final class LogEpochs {
     }
   }
 
-  /** As {@code PartitionLog.endOffsetForEpoch}. */
+  /**
+   * Returns the offset at which a leader epoch ends in this log, as an OffsetForLeaderEpoch
+   * response reports it.
+   */
   public EpochEnd endOf(int epoch) {
     log.lock.lock();
     try {
@@ -64,7 +80,7 @@ public final class LogEpochs {
     }
   }
 
-  /** A copy of the epochs, by the offsets at which they begin. */
+  /** Returns a copy of the leader epochs, keyed by their start offsets. */
   public NavigableMap<Long, Integer> byStart() {
     log.lock.lock();
     try {
@@ -74,7 +90,10 @@ public final class LogEpochs {
     }
   }
 
-  /** As {@code PartitionLog.assignEpochStart}. */
+  /**
+   * Begins an epoch in which this node leads, and fences writers of earlier epochs. Returns the log
+   * end offset, at which the epoch begins.
+   */
   public long lead(int epoch) {
     log.lock.lock();
     try {
@@ -87,7 +106,10 @@ public final class LogEpochs {
     }
   }
 
-  /** As {@code PartitionLog.beginToFollow}. */
+  /**
+   * Begins an epoch in which this node does not lead, and fences writers of earlier epochs. A
+   * previous epoch without records is forgotten.
+   */
   public void follow(int epoch) {
     log.lock.lock();
     try {
@@ -98,7 +120,7 @@ public final class LogEpochs {
     }
   }
 
-  /** Refuses appends and truncations of every leadership, or allows them again. */
+  /** Blocks or unblocks all appends and truncations, in any leader epoch. */
   public void hold(boolean refuses) {
     log.lock.lock();
     try {
@@ -108,15 +130,16 @@ public final class LogEpochs {
     }
   }
 
-  /** The newest epoch in which this node has led or followed. */
+  /** Returns the newest epoch in which this node has led or followed, or -1. */
   int leaderEpoch() {
     return leaderEpoch;
   }
 
   /**
-   * Fences a writer.
+   * Checks that a writer in this leader epoch may change the log.
    *
-   * @throws NotLeaderOrFollowerException if a later leadership has begun, or the log is held
+   * @throws NotLeaderOrFollowerException if a later epoch has begun, or writes are blocked for a
+   * move
    */
   void checkEpoch(int epoch) {
     if (held) {
@@ -129,8 +152,8 @@ public final class LogEpochs {
   }
 
   /**
-   * Refuses a leader whose epoch is below the log's last one. Recovery would take its batches for
-   * corrupt.
+   * Refuses a leader whose epoch is below the log's newest epoch, because recovery would treat its
+   * batches as corrupt.
    */
   void checkNotBehind(int epoch) {
     if (epoch < starts.latest()) {
@@ -140,12 +163,15 @@ public final class LogEpochs {
     }
   }
 
-  /** As {@link #latest}. */
+  /**
+   * Returns the newest leader epoch that has a start offset in this log, or -1. The caller holds
+   * the log's lock.
+   */
   int latestValue() {
     return starts.latest();
   }
 
-  /** The epoch of the last record below an offset, or -1. */
+  /** Returns the leader epoch of the last record below an offset, or -1 if it is unknown. */
   int epochBefore(long offset) {
     return starts.epochOf(offset - 1);
   }
@@ -175,17 +201,23 @@ public final class LogEpochs {
     heap.set(starts.heapBytes());
   }
 
-  /** Whether the file has all epochs. */
+  /** Returns whether the leader epoch checkpoint on disk is up to date. */
   boolean isSaved() {
     return starts.isSaved();
   }
 
-  /** As {@link EpochCache#takeChanges}. */
+  /**
+   * Returns the new text of the leader epoch checkpoint, or null if the epochs are unchanged since
+   * the last call. The caller must report the outcome of its write to {@link #written}.
+   */
   @Nullable String takeChanges() {
     return starts.takeChanges();
   }
 
-  /** As {@link EpochCache#written}. */
+  /**
+   * Records whether the checkpoint text from the last {@link #takeChanges} was written
+   * successfully.
+   */
   void written(boolean isOnDisk) {
     starts.written(isOnDisk);
   }

@@ -20,15 +20,18 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns how much of a log is durable, and the callbacks that wait for that. Records become durable
- * through the directory's journal or by an fsync of their segment. The acknowledged end follows
- * either; the durable end and the recovery point follow only the fsync.
+ * Tracks how much of a log is durable, and runs the callbacks that wait for that. Records become
+ * durable through the data directory's journal, or by an fsync of their segment. The acknowledged
+ * end advances with either, but the durable end and the recovery point advance only with the fsync.
  */
 public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
-  /** A log that was only opened saves its epochs so much later, when the start is over. */
+  /**
+   * The delay before a log that was opened but not appended to saves its leader epochs. It keeps
+   * that write out of the node's startup.
+   */
   private static final long OPENED_EPOCHS_MS = 15_000;
 
-  /** The pause before an fsync is tried again, if a file could not be opened for it. */
+  /** The delay before an fsync is retried after too many files were open. */
   private static final long RETRY_MS = 1_000;
 
   private final LogContext log;
@@ -42,22 +45,27 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   private final AtomicBoolean retrying = new AtomicBoolean();
   private final LogJournal journal;
 
-  /** How often the log was truncated. An fsync from before a truncation says nothing after it. */
+  /**
+   * How often the log was truncated. An fsync that began before a truncation must not advance any
+   * offset after it.
+   */
   private long truncations;
 
-  // Written under the lock.
+  // The following offsets are written under the log's lock.
   private volatile long durableEnd;
 
-  /** The journal has all from {@link #unjournalledEnd} to here on the disk. */
+  /**
+   * The offset up to which the records from {@link #unjournalledEnd} on are durable in the journal.
+   */
   private long journalledEnd;
 
   /**
-   * Some records below this offset are not in the journal. They are safe only once they are
-   * fsynced.
+   * The offset after the last record that bypassed the journal. Such records are durable only once
+   * their segment is fsynced.
    */
   private long unjournalledEnd;
 
-  /** Whether the caller of an append has to have the files fsynced. */
+  /** Whether an append that bypassed the journal has left it to its caller to request the fsync. */
   private volatile boolean isFsyncDue;
 
   private volatile boolean isBeingTruncated;
@@ -65,7 +73,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   private volatile long recoveryPoint;
   private volatile @Nullable LongConsumer listener;
 
-  /** Where the log begins as its directory's checkpoint has it. */
+  /** The log start offset that the data directory's checkpoint has on disk. */
   private volatile long checkpointedStart;
 
   LogFlushes(
@@ -86,36 +94,38 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   /**
-   * All records below this offset are on the disk, in the files or in the journal. Under the lock.
+   * Returns the offset below which all records are durable, in their segments or in the journal.
+   * The caller holds the log's lock.
    */
   private long safeEnd() {
     return durableEnd < unjournalledEnd ? durableEnd : Math.max(durableEnd, journalledEnd);
   }
 
   /**
-   * The offset below which records may be acknowledged: the log's end, unless too many records are
-   * not on the disk.
+   * Returns the offset below which records may be acknowledged. That is the given log end offset
+   * while fewer than {@code flush.messages} records are not durable, and otherwise the end of the
+   * durable records.
    */
   private long promised(long end) {
     long safe = safeEnd();
     return end - safe >= log.config().flushMessages() ? safe : end;
   }
 
-  /** All records below this offset are on the disk in the log's own files. */
+  /** Returns the offset below which all records are fsynced in the log's segments. */
   public long durableEnd() {
     return durableEnd;
   }
 
   /**
-   * The files beside the data are on disk up to this offset. Recovery has to read the batches above
-   * it.
+   * Returns the offset below which the segments and the leader epoch checkpoint are durable.
+   * Recovery has to read the batches from there on.
    */
   @Override
   public long recoveryPoint() {
     return recoveryPoint;
   }
 
-  /** As {@code PartitionLog.startOnDisk}. */
+  /** Returns the checkpointed log start offset, which the log would have after a crash. */
   public long startOnDisk() {
     return Math.min(checkpointedStart, segments.state().startOffset());
   }
@@ -134,8 +144,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   public OptionalLong highWatermark() {
     OptionalLong watermark = segments.highWatermark();
     long durable = acknowledgedEnd;
-    // The checkpoint has been lowered for a truncation, and must stay so until it is complete. Else
-    // recovery would take the records that it removes for lost ones.
+    // During a truncation, the lowered checkpoint must not be raised again. Otherwise recovery
+    // would treat the truncated records as lost.
     boolean isStartOnDisk = checkpointedStart >= segments.state().segments().getFirst().baseOffset;
     return watermark.isEmpty() || isBeingTruncated || !isStartOnDisk
         ? OptionalLong.empty()
@@ -152,7 +162,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     checkpointedStart = offset;
   }
 
-  /** Below it all is as safe as the topic asks. */
+  /**
+   * Returns the offset below which all records are as durable as the topic's {@code flush.messages}
+   * requires.
+   */
   public long acknowledgedEnd() {
     return acknowledgedEnd;
   }
@@ -161,19 +174,21 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     listener = consumer;
   }
 
-  /** Which way appended records come to the disk. */
+  /** How appended records become durable before they are acknowledged. */
   enum Way {
-    /** No acknowledgement waits for the disk. */
+    /** The records are flushed later, and their acknowledgement does not wait for that. */
     SOME_TIME,
+    /** The acknowledgement waits for a write to the journal. */
     JOURNAL,
     FSYNC
   }
 
   /**
-   * Records were appended, under the lock. The journal takes them if it can.
+   * Offers newly appended batches to the journal, and returns how they will become durable. The
+   * caller holds the log's lock.
    *
-   * @param position where they begin in the newest segment's file
-   * @param soon whether other threads bring them to the disk; else the caller does
+   * @param position the position of the batches in the active segment's file
+   * @param soon whether another thread flushes them. Otherwise the caller does
    */
   Way appended(ByteBuffer batches, int position, long endOffset, boolean soon) {
     boolean isJournalled = journal.add(batches, position, endOffset, soon);
@@ -194,7 +209,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     return Way.FSYNC;
   }
 
-  /** The second step of an append, without the lock. */
+  /**
+   * Completes an append after the log's lock is released. It schedules the fsync if one is needed,
+   * or notifies the listener if the acknowledgement need not wait.
+   */
   void appended(Way way) {
     if (way == Way.FSYNC) {
       log.directory.flusher().add(this);
@@ -214,7 +232,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     flushSoon();
   }
 
-  /** Has a flusher's thread fsync all that was appended before. */
+  /** Asks a flusher thread to fsync all earlier appends. Returns without waiting. */
   public void flushSoon() {
     log.directory.flusher().add(this);
   }
@@ -229,10 +247,11 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   /** Fsyncs all earlier appends, and then runs the callbacks that waited for them. */
   @Override
   public void flush() {
-    // One fsync at a time: a second would find nothing dirty while the first still runs.
+    // Only one fsync runs at a time. A second would find nothing dirty, and return while the first
+    // is still running.
     if (needsFsync() || holdsUpLaterRecords()) {
-      // Counts as a call of the disk: the running fsync may have begun when no producer waited for
-      // it.
+      // The wait is measured as a disk call, because the running fsync may be an unmeasured one
+      // that began when no producer was waiting.
       log.disk.await(() -> {
         log.flushing.lock();
         return true;
@@ -247,13 +266,17 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /** While a flusher has this log's turn, records that come later wait for that same turn. */
+  /**
+   * Returns whether waiting for the flushing lock could delay acknowledgements. While the log is in
+   * the flusher's queue or being flushed by it, later records wait for that same flush.
+   */
   private boolean holdsUpLaterRecords() {
     return turn.get() != Flusher.Turn.NONE && log.config().flushMessages() == 1;
   }
 
   /**
-   * Like {@link #flush}, unless another thread fsyncs or truncates the log. The journal asks again.
+   * Fsyncs the log, unless another thread is fsyncing or truncating it. The journal repeats its
+   * request if necessary.
    */
   void flushUnlessBusy() {
     if (!log.flushing.hasQueuedThreads() && log.flushing.tryLock()) {
@@ -273,7 +296,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /** Under all locks, when the log closes: fsyncs the rest; whether all is on disk. */
+  /**
+   * Fsyncs the remaining records when the log closes, and returns whether all are durable. The
+   * caller holds all of the log's locks.
+   */
   boolean fsyncAlone() {
     Taken taken = take();
     if (taken == null || !fsync(taken)) {
@@ -286,11 +312,12 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   /**
-   * The work of one fsync.
+   * A snapshot of what one fsync of the log covers.
    *
-   * @param journalled the journal's newest entry for these records
-   * @param bytes as {@link LogJournal#fsyncBegins}
-   * @param isAwaited whether records count only once that is done
+   * @param journalled the number of the newest journal entry for these records
+   * @param bytes the total number of bytes appended since the log was opened
+   * @param isAwaited whether some records bypassed the journal, so that they are durable only after
+   * this fsync
    */
   private record Taken(
       List<Segment> dirty,
@@ -301,7 +328,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
       long bytes,
       boolean isAwaited) {}
 
-  /** Takes all that is to be fsynced now; null if nothing can be. */
+  /**
+   * Collects the dirty segments for an fsync, and marks them as clean. Returns null if the log
+   * cannot be fsynced now.
+   */
   private @Nullable Taken take() {
     try {
       return takeAll();
@@ -340,7 +370,9 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /** Marks the segments and the folder as dirty again, so that they are fsynced later. */
+  /**
+   * Marks the segments and the folder as dirty again, and schedules another attempt to fsync them.
+   */
   private void putOff(List<Segment> dirty, boolean folder) {
     log.lock.lock();
     try {
@@ -358,7 +390,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     flushSoon();
   }
 
-  /** Whether the fsync succeeded. If not, the directory has failed, or the fsync is tried again. */
+  /**
+   * Fsyncs the collected segments and the folder, and returns whether that succeeded. Otherwise the
+   * data directory has failed, or a retry is scheduled.
+   */
   private boolean fsync(Taken taken) {
     try {
       for (Segment segment : taken.dirty) {
@@ -368,7 +403,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
         (taken.isAwaited ? log.disk : log.disk.unwatched()).fsyncDirectory(log.folder);
       }
     } catch (TooManyFilesException e) {
-      // Only the folder had to be opened. To fsync a fsynced file again costs nothing.
+      // Only the folder had to be opened. Fsyncing the segments again during the retry costs
+      // nothing.
       putOff(taken.dirty, taken.folder);
       return false;
     } catch (IOException e) {
@@ -380,7 +416,9 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     return true;
   }
 
-  /** Writes the leader epochs if they changed. */
+  /**
+   * Takes the maintenance lock, and writes the leader epoch checkpoint if the epochs have changed.
+   */
   public void saveEpochsAlone() {
     log.maintenance.lock();
     try {
@@ -390,7 +428,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /** Under the maintenance lock: writes the leader epochs if they changed. */
+  /**
+   * Writes the leader epoch checkpoint if the epochs have changed, and then advances the recovery
+   * point. The caller holds the maintenance lock.
+   */
   void saveEpochs() {
     String changes;
     long end;
@@ -442,8 +483,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
       if (epochs.isSaved()) {
         recoveryPoint = end;
       } else if (savingEpochs.compareAndSet(false, true)) {
-        // No caller waits for this: after a crash, the batches above the recovery point give their
-        // epochs.
+        // No caller waits for this, because recovery reads the epochs above the recovery point from
+        // the batches.
         log.directory.later(taken.bytes() == 0 ? OPENED_EPOCHS_MS : 0, this::saveEpochsAlone);
       }
       acknowledgedEnd = Math.max(acknowledgedEnd, promised(segments.state().endOffset()));
@@ -455,7 +496,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     ready.forEach(Runnable::run);
   }
 
-  /** The journal has all that it took up to this end on the disk. */
+  /**
+   * Advances the acknowledged end after the journal has made the log's records durable up to this
+   * end, and runs the waiting callbacks.
+   */
   void journalled(JournalledLog.End end) {
     List<Runnable> ready;
     log.lock.lock();
@@ -480,7 +524,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     ready.forEach(Runnable::run);
   }
 
-  /** Whether some of the log can only be made safe by fsyncing its files. */
+  /**
+   * Returns whether some records bypassed the journal, so that only an fsync of their segments
+   * makes them durable.
+   */
   public boolean needsFsync() {
     log.lock.lock();
     try {
@@ -490,7 +537,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /** Brings records to the disk on this thread, as far as their acknowledgement needs that. */
+  /**
+   * Makes the appended records durable on the calling thread: by an fsync if some bypassed the
+   * journal, and otherwise by a journal write.
+   */
   public void makeSafe() {
     if (needsFsync()) {
       flush();
@@ -499,24 +549,30 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     }
   }
 
-  /** Has other threads do the writing that an append left to its caller. */
+  /**
+   * Asks the journal's or the flusher's thread to do the flush that an append has left to its
+   * caller. Returns without waiting.
+   */
   public void makeSafeSoon() {
     if (acknowledgedEnd >= segments.state().endOffset()) {
       return;
     }
     if (isFsyncDue) {
-      // An append after this sets it again; the fsync takes all appends before.
+      // A later append sets the flag again, and the fsync covers all earlier appends.
       isFsyncDue = false;
       flushSoon();
     }
     journal.writeSoon();
   }
 
-  /** As {@code PartitionLog.whenFlushed}. */
+  /**
+   * Runs a callback when all records below an offset may be acknowledged, or when they never will
+   * be. See {@code PartitionLog.whenFlushed}.
+   */
   public void whenFlushed(long offsetExclusive, Runnable action) {
     log.lock.lock();
     try {
-      // An offset above the log's end was truncated just before.
+      // If the offset is above the log end offset, the records have just been truncated.
       boolean isToCome =
           acknowledgedEnd < offsetExclusive && offsetExclusive <= segments.state().endOffset();
       if (isToCome && lifecycle.isUsable()) {
@@ -529,7 +585,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     action.run();
   }
 
-  /** Runs all waiting callbacks, because nothing will ever be flushed again. */
+  /**
+   * Runs all waiting callbacks and notifies the listener, because the log will never be flushed
+   * again.
+   */
   public void fail() {
     List<Runnable> ready;
     log.lock.lock();
@@ -543,14 +602,16 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   /**
-   * Under the lock: takes the callbacks that wait for records above an offset, which were
-   * truncated.
+   * Removes and returns the callbacks that wait for records above an offset, which were truncated.
+   * The caller holds the log's lock.
    */
   List<Runnable> takeAbove(long offset) {
     return waiters.takeAbove(offset);
   }
 
-  /** How often the log was truncated. Under the lock. */
+  /**
+   * Returns how often the log was truncated since it was opened. The caller holds the log's lock.
+   */
   long truncations() {
     return truncations;
   }
@@ -562,9 +623,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   record OnDisk(long durableEnd, long recoveryPoint) {}
 
   /**
-   * Under the lock, before a truncation: lowers the ends on disk to this offset.
+   * Begins a truncation by lowering the durable end and the recovery point to this offset. The
+   * caller holds the log's lock.
    *
-   * @return the previous ends
+   * @return the previous offsets, which can be restored if the truncation is cancelled
    */
   OnDisk lower(long offset) {
     OnDisk before = new OnDisk(durableEnd, recoveryPoint);
@@ -576,22 +638,27 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     return before;
   }
 
-  /** Under all locks: nothing was truncated after all. */
+  /**
+   * Restores the durable end and the recovery point after a cancelled truncation. The caller holds
+   * all of the log's locks.
+   */
   void restore(OnDisk before) {
     durableEnd = before.durableEnd;
     recoveryPoint = before.recoveryPoint;
     isBeingTruncated = false;
   }
 
-  /** Under all locks: all up to the log's end, which may be lower than it was, is on disk. */
+  /**
+   * Completes a truncation by recording that the log is durable up to its new end offset. The
+   * caller holds all of the log's locks.
+   */
   void allDurable(long endOffset) {
     durableEnd = endOffset;
     unjournalledEnd = endOffset;
     acknowledgedEnd = endOffset;
     isBeingTruncated = false;
-    // If the file cannot be written for lack of space, the recovery point stays where it is.
-    // Recovery
-    // believes the file only below that point.
+    // If a full disk prevents this write, the recovery point stays where it is. Recovery trusts the
+    // epoch file only below that point.
     saveEpochs();
   }
 }

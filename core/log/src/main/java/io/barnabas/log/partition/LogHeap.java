@@ -10,26 +10,37 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a log's segments within its part of the heap. Used under the log's lock. */
+/** Keeps a log's segments and indexes within its heap budgets. Guarded by the log's lock. */
 final class LogHeap {
   private static final Logger LOG = LoggerFactory.getLogger(LogHeap.class);
 
-  /** The objects of a segment, without the entries of its indexes. */
+  /** The estimated heap size of a segment's objects, without its index entries. */
   private static final int SEGMENT_BYTES = 1_024;
 
-  /** Any log may have so many segments, or retention and compaction could not work. */
+  /**
+   * The number of segments that a log may always have, because retention and compaction could not
+   * work with fewer.
+   */
   private static final int LEAST_SEGMENTS = 16;
 
-  /** A log with too many segments begins a new one only at this size. */
+  /** The size at which a log still rolls when its segments have exhausted their heap budget. */
   private static final int LARGE_SEGMENT_BYTES = 256 << 20;
 
-  /** Indexes with less to gain are not worth a copy. */
+  /**
+   * The size below which indexes are never thinned, because the saving would not be worth the copy.
+   */
   private static final int LEAST_INDEX_BYTES = 2 * 1_024;
 
-  /** Snapshots of so many bytes may wait for the disk, however few producers a log has. */
+  /**
+   * The total size of unwritten producer snapshots that a log may always keep in memory, however
+   * few producers it has.
+   */
   private static final int LEAST_SNAPSHOT_BYTES = 16 * 1_024;
 
-  /** A read scans up to so many bytes of a full segment for its first batch. */
+  /**
+   * The maximum distance between the entries of a thinned index. A read may scan that many bytes of
+   * a rolled segment to find its first batch.
+   */
   private static final int WIDEST_INTERVAL_BYTES = 8 << 20;
 
   final HeapBudget.Account producers;
@@ -49,7 +60,10 @@ final class LogHeap {
     this.folder = folder;
   }
 
-  /** Counts the segments, and thins their indexes if those take too much. */
+  /**
+   * Accounts for the heap of the log's segments, and thins the indexes of the active and unsealed
+   * segments if they exceed their budget.
+   */
   void limit(LogState state, List<LogSegments.Unsealed> unsealed) {
     segments.set((long) SEGMENT_BYTES * state.segments().size());
     long bytes = state.active().denseIndexBytes();
@@ -65,8 +79,9 @@ final class LogHeap {
   }
 
   /**
-   * Counts the thinned indexes, and thins those of full segments further if they take too much.
-   * Visits every segment, so it is not for appends. No segment may be being sealed.
+   * Accounts for the heap of the thinned indexes, and thins those of rolled segments further if
+   * they exceed their budget. It visits every segment, so appends do not call it. It must not run
+   * while a segment is being sealed.
    */
   void limitFullIndexes(LogState state) {
     List<Segment> full = state.segments().subList(0, state.segments().size() - 1);
@@ -87,7 +102,10 @@ final class LogHeap {
     return segments.stream().mapToLong(Segment::thinIndexBytes).sum();
   }
 
-  /** Whether a segment that is full by its topic's settings may be followed by a new one. */
+  /**
+   * Returns whether the heap budget allows another segment when the topic's settings call for a
+   * roll.
+   */
   boolean mayRoll(LogState state, int appendedBytes) {
     int count = state.segments().size();
     if (count < LEAST_SEGMENTS
@@ -110,8 +128,8 @@ final class LogHeap {
   }
 
   /**
-   * Drops the producer snapshots that still wait for the disk, if they take more than the producers
-   * themselves. A newer one follows, so a restart needs none of them.
+   * Drops the producer snapshots that are still waiting to be written, if they use more heap than
+   * the producers themselves. A newer snapshot follows, so recovery needs none of them.
    */
   static void limitSnapshots(List<LogSegments.Unsealed> unsealed, long producerBytes) {
     long bytes = 0;

@@ -8,18 +8,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that the state which a log derives from its batches refers to no offset beyond its end.
- * Only a recovery or a truncation could leave such state, so appends and reads pay nothing.
+ * Checks that the state which a log derives from its batches refers to no offset beyond the log's
+ * end. Only a recovery or a truncation could leave such state, so appends and reads are not
+ * checked.
  *
- * <p>A violation is a defect in this program, and the batches themselves are intact. So it is
- * reported to the operator, and the log stays in use.
+ * <p>A violation is a defect in this program, while the batches themselves are intact. It is
+ * therefore reported to the operator, and the log stays in use.
  */
 final class LogInvariants {
   private static final Logger LOG = LoggerFactory.getLogger(LogInvariants.class);
 
   private LogInvariants() {}
 
-  /** The caller holds the log's lock, or has not published the log yet. */
+  /**
+   * Reports any abort marker, leader epoch or producer batch that lies beyond the log end offset.
+   * The caller holds the log's lock, or has not published the log yet.
+   */
   static void check(LogContext log, LogState state, LogEpochs epochs, LogProducers producers) {
     long end = state.endOffset();
     TransactionIndex aborted = state.active().transactions();

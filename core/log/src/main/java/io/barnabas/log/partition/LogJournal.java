@@ -9,31 +9,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A log's use of its directory's journal. A copy that is to take a partition's place does not use
- * it, because no producer waits for its records.
+ * Connects a log to its data directory's journal, and decides which appends go through the journal.
+ * A future log does not use the journal, because no producer waits for its records.
  */
 final class LogJournal {
   private static final long ALL = Long.MAX_VALUE;
 
   /**
-   * If more bytes than this wait for the disk, it takes less time to fsync the file than to write
-   * them twice. Measured: fsyncing another file costs the disk as much as about so many bytes.
+   * If more bytes than this wait to become durable, appends bypass the journal, because an fsync is
+   * then faster than writing them twice. In measurements, one more fsync costs the disk about as
+   * much as this many bytes.
    */
   private static final int MOST_WAITING_BYTES = 96 << 10;
 
   /**
-   * The log's file is fsynced in the background after so many journalled bytes. A write to the
-   * journal waits behind such an fsync, so each must be short.
+   * The number of journalled bytes after which the segment is fsynced in the background. Journal
+   * writes queue behind such an fsync, so each must be short.
    */
   private static final int USUAL_UNSYNCED_BYTES = 1 << 20;
 
-  /** A log that gets those bytes faster than in this time is fsynced in larger parts. */
+  /**
+   * The minimum time between background fsyncs of a busy log, unless it reaches {@link
+   * #MOST_UNSYNCED_BYTES} earlier.
+   */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Measured: with such parts a disk takes an eighth more records, with larger ones no more. */
+  /**
+   * The number of journalled bytes after which the segment is always fsynced. In measurements, this
+   * size raised a disk's throughput by an eighth, and larger sizes added nothing.
+   */
   private static final int MOST_UNSYNCED_BYTES = 4 << 20;
 
-  /** Each has an open file until it is fsynced, and a producer can make every batch begin one. */
+  /**
+   * The number of new segments after which the log is fsynced. Each keeps its file open until then,
+   * and a producer can make every batch roll a segment.
+   */
   private static final int MOST_UNSYNCED_SEGMENTS = 16;
 
   private final LogContext log;
@@ -44,7 +54,7 @@ final class LogJournal {
   private final JournalledLog entries;
   private final boolean isCopy;
 
-  // Under the lock.
+  // The log's lock guards the following fields.
   private long appendedBytes;
   private long safeBytes;
   private long unsyncedBytes;
@@ -52,13 +62,15 @@ final class LogJournal {
   private int unsyncedSegments;
 
   /**
-   * Once so many appended bytes are safe, the last truncation of the log's files is on the disk.
+   * The count of appended bytes that must be durable before the last truncation of the log's files
+   * is durable too. Until then, appends bypass the journal.
    */
   private long truncationBytes;
 
   /**
-   * Whether too many bytes waited for the last fsync. The next one is likely to have as many, and
-   * would write again what the journal took until they have gathered.
+   * Whether so many bytes were waiting at the last fsync that appends bypass the journal. The next
+   * fsync is likely to have as many, and would write again whatever the journal had accepted
+   * meanwhile.
    */
   private boolean isCrowded;
 
@@ -71,7 +83,7 @@ final class LogJournal {
     entries = journal.open(log.id.topicId(), log.folder.getFileName().toString(), owner);
   }
 
-  /** The journal's callbacks to the log. */
+  /** Receives the journal's notifications and fsync requests for this log. */
   private final class Owner implements JournalledLog.Owner, Flusher.Flushable {
     private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
 
@@ -82,7 +94,8 @@ final class LogJournal {
 
     @Override
     public void fsyncSoon() {
-      // Not the flusher that producers wait for: the journal may ask for thousands of logs at once.
+      // This uses the background flusher and not the one that producers wait for, because the
+      // journal may request thousands of fsyncs at once.
       log.directory.backgroundFlusher().add(this);
     }
 
@@ -98,12 +111,13 @@ final class LogJournal {
   }
 
   /**
-   * Has the journal write the batches that were just appended to the newest segment; under the
-   * lock.
+   * Adds the batches that were just appended to the active segment to the journal. The caller holds
+   * the log's lock.
    *
-   * @param position where the batches begin in the segment's file
-   * @param soon whether the journal's own thread does; else the caller does with {@link #write}
-   * @return false if the file has to be fsynced instead
+   * @param position the position of the batches in the segment file
+   * @param soon whether the journal's writer thread writes them. Otherwise the caller calls {@link
+   * #write}
+   * @return false if the batches bypass the journal, so that the segment must be fsynced
    */
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
@@ -153,9 +167,10 @@ final class LogJournal {
   }
 
   /**
-   * Notes that an fsync of the log's files begins; under the lock.
+   * Resets the counters of unsynced data because an fsync of the log begins. The caller holds the
+   * log's lock.
    *
-   * @return how many bytes were ever appended
+   * @return the total number of bytes appended since the log was opened
    */
   long fsyncBegins() {
     unsyncedBytes = 0;
@@ -164,40 +179,49 @@ final class LogJournal {
     return appendedBytes;
   }
 
-  /** Notes that so many of the appended bytes no longer wait for the disk; under the lock. */
+  /**
+   * Records that the first {@code bytes} of all appended bytes are durable. The caller holds the
+   * log's lock.
+   */
   void safe(long bytes) {
     safeBytes = Math.max(safeBytes, bytes);
   }
 
-  /** Writes on this thread all that the journal has taken, also of other logs. */
+  /** Writes all waiting journal entries on the calling thread, including those of other logs. */
   void write() {
     journal.write();
   }
 
-  /** Has the journal's own thread write all that the journal has taken. */
+  /** Asks the journal's writer thread to write all waiting entries. */
   void writeSoon() {
     journal.writeSoon();
   }
 
-  /** The log's newest entry in the journal. An fsync after this call covers it. Under the lock. */
+  /**
+   * Returns the number of the log's newest journal entry, which an fsync that begins after this
+   * call covers. The caller holds the log's lock.
+   */
   long newestEntry() {
     return entries.newestEntry();
   }
 
-  /** The files have all up to this entry on the disk. */
+  /** Tells the journal that the log's entries up to this number are fsynced in its segments. */
   void fsynced(long entry) {
     journal.fsynced(entries, entry);
   }
 
   /**
-   * All segments before this one are about to be removed or replaced: a crash from now on does not
-   * bring back their entries from the journal. Their files are fsynced.
+   * Durably invalidates the journal entries of all segments below a base offset, before those are
+   * removed or replaced. The segments must already be fsynced.
    */
   void forgetBefore(long baseOffset) throws IOException {
     journal.forget(entries, baseOffset, 0);
   }
 
-  /** Like {@link #forgetBefore}, for all segments; under all locks. */
+  /**
+   * Durably invalidates all journal entries of this log, so that a replay cannot restore truncated
+   * records. The caller holds all of the log's locks.
+   */
   void forgetAll() throws IOException {
     journal.fsynced(entries, entries.newestEntry());
     journal.forget(entries, ALL, 0);

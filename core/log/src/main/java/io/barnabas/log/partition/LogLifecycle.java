@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns whether a log can be used. It ends when it is closed, when it is found corrupt, or when its
- * directory fails. Thread-safe.
+ * Tracks whether a log is usable. A log stops being usable when it is closed, when it is found
+ * corrupt, or when its data directory fails. Thread-safe.
  */
 public final class LogLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(LogLifecycle.class);
@@ -35,22 +35,30 @@ public final class LogLifecycle {
     this.segments = segments;
   }
 
-  /** Sets the action that ends all waits for the disk when the log is found corrupt. */
+  /**
+   * Sets the action that releases all callbacks waiting for a flush when the log is found corrupt.
+   */
   void onCorruption(Runnable action) {
     failWaiters = action;
   }
 
-  /** As {@code PartitionLog.isUsable}. */
+  /**
+   * Returns whether the log is open, is not corrupt, and is in a data directory that has not
+   * failed.
+   */
   public boolean isUsable() {
     return !closed && corruption.get().isEmpty() && log.directory.failure().isEmpty();
   }
 
-  /** What has taken the log out of use, if it is corrupt. */
+  /** Returns the corruption that has taken the log out of use, or empty if none was found. */
   public Optional<CorruptLogException> corruption() {
     return corruption.get();
   }
 
-  /** Whether the files can be fsynced. That includes a corrupt log, which may be read again. */
+  /**
+   * Returns whether the log's files can still be fsynced. That includes a corrupt log, whose files
+   * may be read again.
+   */
   boolean isOpen() {
     return !closed && log.directory.failure().isEmpty();
   }
@@ -59,7 +67,7 @@ public final class LogLifecycle {
     return closed;
   }
 
-  /** Under all locks. */
+  /** Marks the log as closed. The caller holds all of the log's locks. */
   void markClosed() {
     closed = true;
   }
@@ -89,20 +97,27 @@ public final class LogLifecycle {
     return new KafkaStorageException("The log of " + log.id + " is corrupt", cause);
   }
 
-  /** Takes the log out of use, and fails its waiters on this thread. */
+  /**
+   * Marks the log as corrupt, and releases the callbacks that wait for a flush on the calling
+   * thread.
+   */
   void foundCorrupt(CorruptLogException found) {
     if (markCorrupt(found)) {
       failWaiters.run();
     }
   }
 
-  /** Tells the directory's listener; false if the log was known to be corrupt. */
+  /**
+   * Marks the log as corrupt, and notifies the data directory's listener. Returns false if the log
+   * was already marked.
+   */
   private boolean markCorrupt(CorruptLogException found) {
     if (!corruption.compareAndSet(Optional.empty(), Optional.of(found))) {
       return false;
     }
     if (log.isFuture()) {
-      // The partition itself is intact.
+      // Only the copy is corrupt and the partition itself is intact, so the listener is not
+      // notified.
       LOG.error("The copy that {} is to move to is corrupt: {}", log.id, found.getMessage());
     } else {
       log.directory.foundCorruption(log.id, found);
@@ -111,8 +126,8 @@ public final class LogLifecycle {
   }
 
   /**
-   * Notes an error of the log's files. Corruption takes only this log out of use. Any other error
-   * fails its directory. The result is for the caller to throw.
+   * Handles an I/O error of the log's files, and returns the exception for the caller to throw.
+   * Corruption takes only this log out of use, and any other error fails its data directory.
    */
   public KafkaStorageException fail(IOException cause) {
     Optional<CorruptLogException> found = corruptionIn(cause);
@@ -120,13 +135,16 @@ public final class LogLifecycle {
       return log.directory.fail(cause);
     }
     if (markCorrupt(found.get())) {
-      // The waiters fail on another thread, because this thread may hold locks.
+      // The waiting callbacks run on another thread, because this thread may hold locks.
       log.directory.later(0, failWaiters::run);
     }
     return corrupt(cause);
   }
 
-  /** As {@code PartitionLog.foundShort}. */
+  /**
+   * Marks the log as corrupt because it lacks acknowledged records from {@code end} up to {@code
+   * belowOffset}. Returns the exception for the caller to throw.
+   */
   public KafkaStorageException foundShort(EpochEnd end, long belowOffset, String what) {
     return fail(
         new CorruptLogException(log.folder, 0, end.endOffset(), belowOffset - 1, what)
@@ -164,9 +182,10 @@ public final class LogLifecycle {
   }
 
   /**
-   * Does some work on the log's files, and hands its errors to {@link #fail}.
+   * Runs a task on the log's files. Corruption takes the log out of use, and other I/O errors fail
+   * the data directory.
    *
-   * @throws NotWrittenException if the disk is full, or no file could be opened
+   * @throws NotWrittenException if the disk is full, or too many files are open
    */
   public void attempt(Housekeeper.Task work) throws NotWrittenException {
     try {

@@ -35,10 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a partition's folder into a state that may be appended to. Below the recovery point all
- * data was fsynced. Missing or unreadable data there is corruption, and stops the load before
- * anything is removed. Above it a crash may have torn the data: the log ends where the first bad
- * batch begins, if {@link LogTail} agrees.
+ * Loads a log's segments from its folder, and recovers them so that the log can be appended to.
+ * Below the recovery point all data was fsynced, so missing or unreadable data there is corruption,
+ * and stops the load before anything is removed. Above that point a crash may have torn the data,
+ * and the log ends at the first bad batch if {@link LogTail} allows that.
  */
 public final class LogLoader {
   private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -54,19 +54,27 @@ public final class LogLoader {
   private final FolderListing found;
   private final BatchJudge judge;
 
-  /** Whether Kafka wrote the folder last. Its compaction leaves gaps between segments. */
+  /**
+   * Whether Apache Kafka wrote the folder last. Kafka's compaction leaves gaps between segments.
+   */
   private final boolean isKafkas;
 
   private boolean truncated;
   private boolean filesRemoved;
 
-  /** The heap for the rebuilt indexes that wait to be written with all their entries. */
+  /**
+   * The heap that the rebuilt indexes of rolled segments use while they wait to be written without
+   * thinning.
+   */
   private long unindexedBytes;
 
-  /** Full segments with bytes behind their last batch, and where those begin. */
+  /**
+   * The rolled segments that have extra bytes after their last batch, each with the position at
+   * which those bytes begin.
+   */
   private final Map<Segment, Integer> excess = new LinkedHashMap<>();
 
-  /** Segments whose index files may point to batches that the data does not have. */
+  /** The segments whose index files may point to batches that the segment does not have. */
   private final List<Segment> misindexed = new ArrayList<>();
 
   private final EpochCache epochs;
@@ -75,17 +83,16 @@ public final class LogLoader {
   private boolean activeIndexed;
   private long logEndOffset;
 
-  /** Where the good batches of the last of {@link #segments} end. */
+  /** The position after the last valid batch in the last segment that was loaded. */
   private int goodBytes;
 
   /**
-   * The knowledge about a log before it is loaded, and the options for the load.
+   * What is known about a log before it is loaded, and the options for the load.
    *
-   * @param readAll whether the whole log is read and checked, and not only the part without index
-   *     entries
-   * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
-   *     be written anew: see {@link FailureMarker}
-   * @param fsynced segments' files that were fsynced since their last change, with their names
+   * @param readAll whether to verify the whole log, and not only the part without index entries
+   * @param endIsDoubtful whether the data above the recovery point must be rewritten, because a
+   * failed fsync may have left it only in the page cache. See {@link FailureMarker}
+   * @param fsynced the segment files whose bytes and names the journal's replay has made durable
    */
   public record Known(
       CheckpointedOffsets evidence,
@@ -95,15 +102,16 @@ public final class LogLoader {
       List<Path> fsynced) {}
 
   /**
-   * A recovered log.
+   * The result of loading and recovering a log.
    *
-   * @param unindexed full segments whose indexes are not on disk
-   * @param activeIndexed whether the last segment's indexes are on disk
-   * @param names the folder's files, but for indexes of batches, which may be gone
-   * @param truncated whether the log's end has changed; the first file of a new log does not count
+   * @param unindexed the rolled segments whose indexes are not on disk
+   * @param activeIndexed whether the active segment's indexes are on disk
+   * @param names the folder's file names. Offset and time indexes among them may have been deleted
+   * @param truncated whether the log's end has changed. Creating a new log's first segment does not
+   * count
    * @param folderDirty whether the flusher has to fsync the folder
-   * @param misleading whether removed segments must be gone on disk before the next append. If a
-   *     power loss brought them back, they would seem to follow the new records
+   * @param misleading whether the folder must be fsynced before the next append. If a power failure
+   * restored the removed segments, they would seem to follow the new records
    */
   record Loaded(
       List<Segment> segments,
@@ -116,7 +124,9 @@ public final class LogLoader {
       boolean folderDirty,
       boolean misleading) {}
 
-  /** Loads the epochs, and looks into the folder. */
+  /**
+   * Reads the leader epoch checkpoint, completes interrupted file operations, and lists the folder.
+   */
   LogLoader(LogContext log, Known known) throws IOException {
     this.log = log;
     this.known = known;
@@ -131,8 +141,8 @@ public final class LogLoader {
     recoveryPoint = evidence.recoveryPoint();
     int leaderEpoch = known.opening().leaderEpoch();
     int newestEpoch = Math.max(leaderEpoch, epochs.latest());
-    // Above the recovery point the batches give the epochs. The file may still name epochs that
-    // were truncated.
+    // Above the recovery point, the epochs are read from the batches, because the file may still
+    // name truncated epochs.
     epochs.truncateFromEnd(recoveryPoint);
     boolean isDense = !isKafkas && !log.config().compacted() && LeaderEpoch.eraOf(leaderEpoch) == 0;
     judge = new BatchJudge(evidence, epochs.byStart(), newestEpoch, isDense);
@@ -149,11 +159,11 @@ public final class LogLoader {
   }
 
   /**
-   * Opens the segments.
+   * Opens and recovers the log's segments.
    *
    * @throws CorruptLogException if records that were durable are missing or have changed
-   * @throws NotWrittenException if the disk has no space for the file of a new log, or for what is
-   *     set aside
+   * @throws NotWrittenException if the disk has no space for a new log's segment, or for files that
+   * are set aside
    */
   Loaded load() throws IOException {
     try {
@@ -180,12 +190,16 @@ public final class LogLoader {
     }
   }
 
-  /** The segments from the log's start on. Removes the others. */
+  /**
+   * Returns the segment files from the log start offset on, and deletes those below it. Throws if a
+   * needed segment is missing.
+   */
   private NavigableMap<Long, Path> findSegments() throws IOException {
     long start = evidence.startOffset();
     NavigableMap<Long, Path> logs = new TreeMap<>(found.segments());
     NavigableSet<Long> indexed = new TreeSet<>(found.indexed());
-    // The index is removed before its data, so that one without data says that data was lost.
+    // An index is always removed before its segment, so an index without a segment proves that the
+    // segment was lost.
     indexed.removeAll(logs.keySet());
     for (long base : indexed) {
       Long next = logs.higherKey(base);
@@ -211,7 +225,10 @@ public final class LogLoader {
     return folder.resolve(Segment.name(baseOffset, ".log"));
   }
 
-  /** Loads segments as long as each continues the log. Returns the base offsets of the others. */
+  /**
+   * Loads segments for as long as each begins where the previous ends. Returns the base offsets of
+   * the remaining segments.
+   */
   private List<Long> loadSegments(NavigableMap<Long, Path> files) throws IOException {
     logEndOffset = files.isEmpty() ? evidence.startOffset() : files.firstKey();
     for (long base : files.keySet()) {
@@ -258,8 +275,8 @@ public final class LogLoader {
 
   private void loadSegment(long base, long next) throws IOException {
     if (!segments.isEmpty() && goodBytes < segments.getLast().size()) {
-      // All records of that segment are there. This one was fsynced, too, or may have been
-      // acknowledged through the journal. It must stay.
+      // The previous segment has all its records, followed by extra bytes. This segment must stay,
+      // because it was fsynced or may have been acknowledged through the journal.
       excess.put(segments.getLast(), goodBytes);
     }
     Segment segment = new Segment(disk, folder, base, nowMs);
@@ -273,7 +290,10 @@ public final class LogLoader {
     }
   }
 
-  /** Thins the indexes at once, because those of all segments together may not fit the heap. */
+  /**
+   * Registers a rolled segment during the load. Its indexes are thinned at once if they are on disk
+   * or too large, because those of all segments together may not fit into the heap.
+   */
   private void noteFull(Segment segment, boolean indexed) {
     if (!indexed) {
       unindexed.add(segment);
@@ -285,10 +305,11 @@ public final class LogLoader {
   }
 
   /**
-   * Reads a segment from where it may be bad, and its indexes, or builds them.
+   * Loads a segment's indexes and verifies the batches that they do not cover, or rebuilds the
+   * indexes by reading the whole segment.
    *
-   * @param next where the next segment begins
-   * @return whether the index files exist and point to no batch that the data may lack
+   * @param next the base offset of the next segment
+   * @return whether the index files exist and point to no batch that the segment may lack
    */
   private boolean recover(Segment segment, long next) throws IOException {
     long knownBelow = Math.min(next, recoveryPoint);
@@ -302,7 +323,8 @@ public final class LogLoader {
     int unread = segment.offsetIndex().lastPosition();
     goodBytes = indexed ? walk(segment, unread, next) : 0;
     if (goodBytes < segment.size() && (goodBytes == 0 || logEndOffset < knownBelow)) {
-      // The index that led to this place may be corrupt, and not the data.
+      // The index entry that led to this position may be corrupt instead of the data, so the whole
+      // segment is read.
       logEndOffset = before;
       segment.forgetIndexes();
       goodBytes = walk(segment, 0, next);
@@ -316,10 +338,11 @@ public final class LogLoader {
   }
 
   /**
-   * Takes good batches from a position on, which raises the log end offset.
+   * Reads valid batches from a position on, adds them to the indexes and leader epochs, and
+   * advances the log end offset.
    *
-   * @param next where the next segment begins
-   * @return where the first bad batch is, or the segment's size
+   * @param next the base offset of the next segment
+   * @return the position of the first invalid batch, or the segment's size
    */
   private int walk(Segment segment, int from, long next) throws IOException {
     BatchCursor cursor = segment.scan(from);
@@ -340,8 +363,9 @@ public final class LogLoader {
   }
 
   /**
-   * Reads the epochs that the file lacks at the beginning of the log. The file loses them when the
-   * log start offset is raised, and a crash before the next checkpoint lowers that offset again.
+   * Reads from the batches the leader epochs that the checkpoint lacks at the beginning of the log.
+   * The checkpoint drops them when the log start offset is raised, and a crash before that offset
+   * is checkpointed lowers it again.
    */
   private void restoreFirstEpochs() throws IOException {
     long notedFrom = Math.min(epochs.firstOffset().orElse(logEndOffset), logEndOffset);
@@ -351,7 +375,8 @@ public final class LogLoader {
     EpochCache earlier = new EpochCache();
     for (Segment segment : segments.stream().takeWhile(it -> it.baseOffset < notedFrom).toList()) {
       BatchCursor cursor = segment.scan(0);
-      // Only the headers are read. Batches without an epoch must not be read at every start.
+      // Only the headers are read. The loop stops at batches without an epoch, so that they are not
+      // read at every startup.
       while (cursor.advance()
           && cursor.baseOffset() < notedFrom
           && cursor.leaderEpoch() >= 0
@@ -362,7 +387,10 @@ public final class LogLoader {
     epochs.prepend(earlier);
   }
 
-  /** Judges what follows the last good batch, and discards it if that is allowed. */
+  /**
+   * Classifies the bytes and segments after the last valid batch. Truncates them if that is
+   * allowed, and otherwise throws.
+   */
   private void checkEnd(List<Long> unread) throws IOException {
     Optional<Segment> last =
         segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());
@@ -376,7 +404,10 @@ public final class LogLoader {
     return log.directory.damaged().forPartition(log.id, reason);
   }
 
-  /** Repairs the segments that stay, once it is known that no records are lost. */
+  /**
+   * Removes extra bytes and outdated index files from the remaining segments, and rewrites their
+   * tails after a failed fsync. It runs once it is known that no records are lost.
+   */
   private void repair() throws IOException {
     for (Map.Entry<Segment, Integer> entry : excess.entrySet()) {
       truncateExcess(entry.getKey(), entry.getValue());
@@ -403,14 +434,18 @@ public final class LogLoader {
       aside.finish();
     }
     segment.truncateTo(position);
-    // Here, as the flusher only goes back to the first segment that is not dirty.
+    // The segment is fsynced here, because the flusher stops at the newest segment that is not
+    // dirty.
     segment.fsync();
     if (next > recoveryPoint) {
       segment.markDirty();
     }
   }
 
-  /** Writes the part of a segment anew that the flusher is to fsync. */
+  /**
+   * Writes the part of a dirty segment above the recovery point again, so that the next fsync
+   * really stores it.
+   */
   private void rewriteEnd(Segment segment) throws IOException {
     long from = Math.max(recoveryPoint, segment.baseOffset);
     BatchCursor first = segment.isDirty() ? segment.find(from, segment.size()) : null;
@@ -419,7 +454,10 @@ public final class LogLoader {
     }
   }
 
-  /** Gives the log an active segment, and fits its epochs to its bounds. */
+  /**
+   * Ensures that the log has an active segment, and trims its leader epochs to its start and end
+   * offsets.
+   */
   private void complete() throws IOException {
     if (evidence.startOffset() > logEndOffset) {
       removeAll();

@@ -18,17 +18,23 @@ import org.slf4j.LoggerFactory;
 public final class LogMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
 
-  /** After a crash, so many bytes may have to be read again beside the batches' headers. */
+  /**
+   * The active segment's indexes and a producer snapshot are written once this many bytes are not
+   * covered by them. Recovery may have to read that much after a crash.
+   */
   private static final int RECOVERY_BYTES = 1 << 20;
 
   /**
-   * A log that grows by so many bytes does not wait for the directory's next checkpoint. Else
-   * recovery would read a minute of the full load. The few fsyncs cost little beside those of so
-   * many records.
+   * Each time the active segment grows by this many bytes, a checkpoint is written without waiting
+   * for the periodic one. Otherwise recovery could have to read a minute of records at full load.
+   * The extra fsyncs cost little beside those of that many records.
    */
   private static final int CHECKPOINT_BYTES = 64 << 20;
 
-  /** Recovery reads so few bytes faster than a close writes the files that spare it. */
+  /**
+   * A clean close writes no indexes or snapshot if fewer bytes than this are not covered by them,
+   * because recovery reads that much faster than they are written.
+   */
   private static final int REREAD_BYTES = 64 * 1024;
 
   private final LogContext log;
@@ -38,7 +44,7 @@ public final class LogMaintenance {
   private final LogTransactions transactions;
   private final LogFlushes flushes;
 
-  // Under the maintenance lock.
+  // The maintenance lock guards the following fields.
   private @Nullable Segment recoverable;
   private int recoverableBytes;
   private long recoverableOffset = -1;
@@ -58,23 +64,26 @@ public final class LogMaintenance {
     this.flushes = flushes;
   }
 
-  /** Notes that the indexes and a snapshot on disk cover this state. */
+  /** Records that the indexes and a producer snapshot on disk cover the log up to this state. */
   void markRecoverable(LogState covered) {
     recoverable = covered.active();
     recoverableBytes = covered.activeBytes();
     recoverableOffset = covered.endOffset();
   }
 
-  /** The bytes at the end of the active segment that the files beside it do not cover. */
+  /**
+   * Returns how many bytes at the end of the active segment are not covered by index files and a
+   * producer snapshot.
+   */
   private int unrecoverableBytes() {
     LogState now = segments.state();
     return now.activeBytes() - (now.active() == recoverable ? recoverableBytes : 0);
   }
 
   /**
-   * Writes the indexes and the producers of segments that are full.
+   * Seals the rolled segments by writing their indexes and producer snapshots.
    *
-   * @return why some are left for the next call
+   * @return the error that has postponed some of them to the next call, if any
    */
   public Optional<NotWrittenException> seal() throws IOException {
     log.maintenance.lock();
@@ -104,7 +113,7 @@ public final class LogMaintenance {
     }
   }
 
-  /** Has the housekeeper seal the full segments. */
+  /** Asks the housekeeper to write the indexes and producer snapshots of the rolled segments. */
   void sealSoon() {
     log.directory.later(0, () -> lifecycle.attempt(this::seal));
   }
@@ -135,7 +144,8 @@ public final class LogMaintenance {
     if (snapshot != null) {
       files.put(snapshotFile(offset), snapshot);
     }
-    // Recovery searches only the batches behind the snapshot for aborted transactions.
+    // The transaction indexes are saved first, because recovery searches only the batches after the
+    // snapshot for aborted transactions.
     transactions.saveWith(files);
     if (snapshot != null) {
       producers.saveTimes();
@@ -146,12 +156,15 @@ public final class LogMaintenance {
     return log.folder.resolve(Segment.name(offset, ".snapshot"));
   }
 
-  /** Writes the files that spare a recovery from reading the active segment, if that has grown. */
+  /**
+   * Writes the active segment's indexes and a producer snapshot if the segment has grown enough, so
+   * that recovery need not read it.
+   */
   public void makeRecoverable() throws IOException {
     log.maintenance.lock();
     try {
       if (log.locked(segments::hasDirtyFullSegment)) {
-        // An unsynced file stays open.
+        // A rolled segment keeps its file open until it is fsynced.
         flushes.flush();
       }
       if (!lifecycle.isUsable()
@@ -173,7 +186,8 @@ public final class LogMaintenance {
       if (flushes.recoveryPoint() < now.endOffset()) {
         return;
       }
-      // No entry of a later batch: a crash could take the batch and leave the entry.
+      // The indexes get no entry of a later batch, because a crash could lose the batch and keep
+      // the entry.
       writeIndexes(now.active(), now.endOffset(), now.endOffset(), snapshot);
       if (recoverableOffset >= 0 && !isSegmentStart(recoverableOffset)) {
         log.disk.delete(snapshotFile(recoverableOffset));
@@ -184,7 +198,10 @@ public final class LogMaintenance {
     }
   }
 
-  /** Notes that an append has changed the size of the active segment. */
+  /**
+   * Is called after an append has grown the active segment, and schedules a checkpoint at every 64
+   * MiB.
+   */
   void grew(int fromBytes, int toBytes) {
     if (fromBytes / CHECKPOINT_BYTES < toBytes / CHECKPOINT_BYTES && log.config().flushes()) {
       log.directory.later(
@@ -201,11 +218,12 @@ public final class LogMaintenance {
   }
 
   /**
-   * Closes the files. A clean close first fsyncs the log and writes the files that spare the next
-   * start a scan. An I/O error fails the directory.
+   * Closes the log's files. A clean close first fsyncs the log and writes its indexes and a
+   * producer snapshot, so that the next startup need not scan it. An I/O error fails the data
+   * directory.
    */
   public void close(boolean clean) {
-    // No other write may be under way then: the folder may get another name next.
+    // No other write may be in progress, because the folder may be renamed next.
     log.maintenance.lock();
     try {
       if (lifecycle.isClosed()) {
@@ -233,7 +251,7 @@ public final class LogMaintenance {
       }
       // Fsyncs the batches that were appended since the flush.
       boolean durable = clean && flushes.fsyncAlone();
-      // Kafka takes the transaction indexes of a cleanly closed log for complete.
+      // Kafka assumes that the transaction indexes of a cleanly closed log are complete.
       boolean write = durable && (unrecoverableBytes() >= REREAD_BYTES || transactions.isUnsaved());
       lifecycle.markClosed();
       segments.releaseHeap();

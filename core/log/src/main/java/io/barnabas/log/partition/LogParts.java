@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The parts of an open log, put together. The first seven own its state; the others are the
- * operations on that state.
+ * The components of an open log. The first seven own its state, and the others are operations on
+ * that state.
  *
- * @param recoveredHighWatermark the checkpointed one from before the log was opened, within its
- *     bounds
+ * @param recoveredHighWatermark the checkpointed high watermark from before the log was opened,
+ * limited to the log's offsets
  */
 public record LogParts(
     LogContext context,
@@ -34,9 +34,9 @@ public record LogParts(
     LogCompaction compaction,
     long recoveredHighWatermark) {
   /**
-   * Opens a log, and recovers it after a crash.
+   * Opens a log, recovers it if necessary, and creates its components.
    *
-   * @throws CorruptLogException if it is corrupt
+   * @throws CorruptLogException if the log is corrupt
    */
   public static LogParts open(
       DirectoryServices directory,
@@ -66,9 +66,11 @@ public record LogParts(
     LogInvariants.check(log, segments.state(), epochs, producers);
     long end = loaded.endOffset();
     long recoveryPoint = known.evidence().recoveryPoint();
-    // A replay may have fsynced the files. The flusher still has to raise the recovery point.
+    // Even if a journal replay has fsynced the files, the flusher still has to raise the recovery
+    // point.
     boolean dirty = segments.isFolderDirty() || (!known.fsynced().isEmpty() && end > recoveryPoint);
-    // Not raised to the start: the files may not be on disk yet.
+    // The durable end is not raised to the log start offset, because the files may not be durable
+    // yet.
     long durable = dirty ? Math.min(recoveryPoint, end) : end;
     LogParts parts = of(log, segments, epochs, producers, durable);
     parts.flushes.startCheckpointed(known.evidence().startOffset());
@@ -81,7 +83,8 @@ public record LogParts(
     if (segments.hasUnsealed() || parts.transactions.isOutdated()) {
       parts.maintenance.sealSoon();
     }
-    // At once, or a node that is killed again and again would never note the times.
+    // The times are saved at once, because a node that is killed repeatedly would otherwise never
+    // save them.
     producers.saveTimes();
     return parts;
   }

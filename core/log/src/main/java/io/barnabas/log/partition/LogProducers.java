@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the state of a log's producers, and the open transactions that readers see. Callers hold the
- * lock, except where a method is public or says otherwise.
+ * Owns the state of a log's producers, and publishes their open transactions to readers. Callers
+ * hold the log's lock, unless a method is public or says otherwise.
  */
 public final class LogProducers {
   private static final Logger LOG = LoggerFactory.getLogger(LogProducers.class);
@@ -35,7 +35,10 @@ public final class LogProducers {
   private final LogEpochs epochs;
   private final ProducerStates states;
 
-  /** Published before the segments' state, so that no reader sees records of an unknown one. */
+  /**
+   * The transactions that determine the last stable offset. They are published before the segments'
+   * state, so that no reader sees records of a transaction that is missing here.
+   */
   private volatile UnstableTransactions unstable = UnstableTransactions.NONE;
 
   LogProducers(LogContext log, LogSegments segments, LogEpochs epochs, HeapBudget.Account heap) {
@@ -45,7 +48,7 @@ public final class LogProducers {
     states = new ProducerStates(heap, log.id.topicPartition().toString());
   }
 
-  /** Loads the producers and the transaction indexes, when the log is opened. */
+  /** Loads the producer state and the transaction indexes when the log is opened. */
   ProducerLoader.Producers load(List<Path> names) throws IOException {
     LogState now = segments.state();
     ProducerLoader.Producers loaded =
@@ -58,7 +61,10 @@ public final class LogProducers {
         loaded.snapshot(), loaded.removed(), loaded.misleading() || hadOtherTimes);
   }
 
-  /** Gives the producers their times; false if it removes a file that describes other records. */
+  /**
+   * Restores each producer's last-seen time from the {@code producer-times} file. Returns false if
+   * that file described other records and was deleted.
+   */
   private boolean restoreTimes(long snapshotOffset) throws IOException {
     Optional<ProducerTimes> found = ProducerTimes.read(log.disk, log.folder);
     if (found.isEmpty()) {
@@ -74,9 +80,9 @@ public final class LogProducers {
   }
 
   /**
-   * Loads the producers anew for a truncated log, before readers see it.
+   * Reloads the producer state for a truncated log, before readers see the truncation.
    *
-   * @param times as they were before the truncation
+   * @param times the producers' last-seen times from before the truncation
    */
   void reload(LogState truncated, ProducerTimes times) throws IOException {
     List<Path> names = log.disk.list(log.folder);
@@ -91,14 +97,20 @@ public final class LogProducers {
     publish();
   }
 
-  /** Replaces all producers by those of an intact snapshot, or none, because the log is emptied. */
+  /**
+   * Replaces the producer state when the log is emptied, with that of an intact snapshot or with no
+   * producers.
+   */
   void reset(Optional<ByteBuffer> snapshot) {
     states.clear();
     snapshot.ifPresent(it -> states.load(it.slice(), log.nowMs()));
     publish();
   }
 
-  /** The snapshot at an earlier offset between two batches. Reads files, while appends go on. */
+  /**
+   * Builds the producer snapshot for an earlier offset, which must be at a batch boundary. It reads
+   * the log's files, and does not block appends.
+   */
   public ByteBuffer snapshotAt(long offset) throws IOException {
     HeapBudget.Account heap = log.directory.heap().producers().open();
     log.maintenance.lock();
@@ -116,7 +128,8 @@ public final class LogProducers {
   }
 
   /**
-   * Makes a leader judge producers by this cluster's records, once no mirrored one is unfinished.
+   * On a leader, drops the producers of an earlier era, such as a mirror's source, once none of
+   * their transactions is open. Sequences are then checked only against this cluster's records.
    */
   private void enterEraOfLeader() {
     if (states.firstOpenTransaction() == Long.MAX_VALUE) {
@@ -124,7 +137,10 @@ public final class LogProducers {
     }
   }
 
-  /** As {@code PartitionLog.guard}. */
+  /**
+   * Returns the guard that a transactional batch needs for its append. It tells whether the
+   * transaction coordinator must first confirm the partition.
+   */
   public VerificationGuard guard(TransactionStart start) {
     log.lock.lock();
     try {
@@ -135,7 +151,9 @@ public final class LogProducers {
     }
   }
 
-  /** As {@code PartitionLog.knowsProducer}. */
+  /**
+   * Returns whether the log has state for a producer, and therefore checks its sequence numbers.
+   */
   public boolean knows(long producerId) {
     log.lock.lock();
     try {
@@ -146,37 +164,44 @@ public final class LogProducers {
     }
   }
 
-  /** As {@code PartitionLog.idleTransactions}. */
+  /**
+   * Returns the open transactions whose producers have not written to this log for {@code forMs}
+   * milliseconds.
+   */
   public List<IdleTransaction> idleTransactions(long forMs) {
     return log.locked(() ->
         states.silent(log.nowMs() - forMs, epochs.leaderEpoch(), segments.state().endOffset()));
   }
 
-  /** As {@code PartitionLog.producers}. */
+  /** Returns the state of every producer that the log knows, as DescribeProducers reports it. */
   public List<ActiveProducer> active() {
     return log.locked(states::active);
   }
 
-  /** The end of each known producer's records. */
+  /** Returns the epoch and the last offset of each known producer, by producer ID. */
   public Map<Long, ProducerStates.Last> last() {
     return log.locked(states::last);
   }
 
-  /** The first offset of an open transaction; Long.MAX_VALUE if there is none. */
+  /**
+   * Returns the first offset of the oldest open transaction, or {@code Long.MAX_VALUE} if there is
+   * none.
+   */
   public long firstOpenTransaction() {
     return log.locked(states::firstOpenTransaction);
   }
 
-  /** As {@code PartitionLog.lastStableOffset}. Takes no lock. */
+  /** Returns the last stable offset for the given high watermark. It takes no lock. */
   public long lastStableOffset(long replicatedEnd) {
     long first = unstable.firstOffset(replicatedEnd);
     return Math.max(Math.min(first, replicatedEnd), segments.state().startOffset());
   }
 
   /**
-   * Refuses batches whose producer is fenced, out of sequence or outside its transaction.
+   * Checks batches against the producer state before an append. Throws if a producer is fenced, out
+   * of sequence, or outside its transaction.
    *
-   * @return the earlier append that the batches repeat; null if they are new
+   * @return the result of the earlier append if the batches are a duplicate, and otherwise null
    */
   @Nullable Appended check(ByteBuffer batches, AppendContext context, long nowMs) {
     if (context.origin() == Origin.FOLLOWER) {
@@ -192,7 +217,8 @@ public final class LogProducers {
         enterEraOfLeader();
         context.guard().ifPresent(guard -> states.checkIdle(guard, epochs.leaderEpoch()));
         if (states.checkMarker(batches, at, context.transactionVersion())) {
-          // The coordinator did not hear that the marker was written. It waits for its replication.
+          // The coordinator has retried a marker that is already written. It still waits for that
+          // marker's replication.
           long last = segments.state().endOffset() - 1;
           return new Appended(last, last, -1, segments.state().startOffset(), true);
         }
@@ -214,12 +240,15 @@ public final class LogProducers {
     return null;
   }
 
-  /** As {@link ProducerStates#note}. Readers learn of it by {@link #publish}. */
+  /**
+   * Updates the producer state for an appended batch, and returns the transaction that it aborts,
+   * or null. Readers see the change after {@link #publish}.
+   */
   @Nullable AbortedTransaction note(ByteBuffer batches, int at, long nowMs) {
     return states.note(batches, at, nowMs);
   }
 
-  /** Shows readers the present transactions. */
+  /** Publishes the current unstable transactions to readers. */
   void publish() {
     if (!unstable.isEmpty() || states.hasUnstable()) {
       unstable = states.unstable(segments.replicatedEnd());
@@ -239,15 +268,15 @@ public final class LogProducers {
     return states.heapBytes();
   }
 
-  /** When each producer was last seen. */
+  /** Returns the time at which each producer last wrote to this log, by this node's clock. */
   ProducerTimes times() {
     long end = segments.state().endOffset();
     return states.times(end, epochs.epochBefore(end));
   }
 
   /**
-   * Writes {@link #times} if they changed. Takes the lock. Under the maintenance lock, once the log
-   * is open.
+   * Writes the producers' last-seen times to their file if they have changed. It takes the log's
+   * lock. Once the log is open, the caller holds the maintenance lock.
    */
   void saveTimes() throws IOException {
     ProducerTimes times;

@@ -13,16 +13,25 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
-/** Finds batches by offset, in an immutable view of a log. */
+/** Reads batches by offset from an immutable snapshot of a log's state. */
 public final class LogReads {
 
-  /** So many aborted transactions fit into any read, however few bytes it may have. */
+  /**
+   * The number of aborted transactions that a read may always return, however small its byte limit
+   * is.
+   */
   private static final int LEAST_ABORTED = 64;
 
-  /** By default an index entry can be so far in front of the batch. */
+  /**
+   * The maximum distance between a batch and the thinned index entry before it, with default
+   * settings.
+   */
   private static final int INDEX_BYTES = 256 * 1024;
 
-  /** Only the beginning of a long read is checked: if it is in memory, the rest mostly is, too. */
+  /**
+   * The maximum number of bytes for which a read checks the page cache. If the beginning of a long
+   * read is cached, the rest usually is too.
+   */
   private static final int MOST_BYTES = 4 << 20;
 
   private final LogContext log;
@@ -44,12 +53,15 @@ public final class LogReads {
     this.verification = verification;
   }
 
-  /** A search in one state of the log. */
+  /** A search that runs against one snapshot of the log's state. */
   interface Look<T> {
     T at(LogState now) throws IOException;
   }
 
-  /** As {@code PartitionLog.read}. */
+  /**
+   * Returns whole batches, beginning with the batch that contains {@code fromOffset} and ending
+   * below {@code upToOffsetExclusive}. See {@code PartitionLog.read}.
+   */
   public LogSlice read(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
@@ -59,7 +71,10 @@ public final class LogReads {
         maxBytes);
   }
 
-  /** As {@code PartitionLog.readCommitted}. */
+  /**
+   * Reads batches for a {@code read_committed} consumer, together with the aborted transactions
+   * that overlap them.
+   */
   public LogSlice readCommitted(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
@@ -71,7 +86,10 @@ public final class LogReads {
         maxBytes);
   }
 
-  /** Each failed read may find another lost index. Under the maintenance lock. */
+  /**
+   * Rebuilds lost transaction indexes and retries a read, repeatedly because each attempt may find
+   * another lost index. The caller holds the maintenance lock.
+   */
   private LogSlice readRebuilding(Look<LogSlice> look) throws IOException {
     for (int left = segments.state().segments().size(); ; left--) {
       transactions.rebuildLost();
@@ -112,7 +130,10 @@ public final class LogReads {
     }
   }
 
-  /** As {@link #readCommitted}, limited by the number of aborted transactions instead of bytes. */
+  /**
+   * Reads batches together with the aborted transactions that overlap them. The result is limited
+   * by the number of those transactions, and not by bytes.
+   */
   public LogSlice readWithAborted(long from, long upTo, int enough) throws IOException {
     return readIndexed(
         now -> readCommitted(now, from, upTo, Integer.MAX_VALUE, true, enough), from, 1);
@@ -123,7 +144,7 @@ public final class LogReads {
     try {
       return read(look, fromOffset, maxBytes);
     } catch (MalformedFileException e) {
-      // A transaction index is lost, or its file was being replaced under this lock.
+      // A transaction index is lost, or its file was being replaced under the maintenance lock.
       log.maintenance.lock();
       try {
         lifecycle.checkUsable();
@@ -142,7 +163,8 @@ public final class LogReads {
   }
 
   /**
-   * Repeats a search if segments came or went meanwhile, because it cannot search a removed one.
+   * Runs a search against the log's current state, and repeats it if segments were added or removed
+   * meanwhile. A removed segment cannot be searched, so the result could be incomplete.
    */
   <T> T inOneState(Look<T> look, Consumer<T> discard) throws IOException {
     lifecycle.checkNotCorrupt();
@@ -154,7 +176,7 @@ public final class LogReads {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // States share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // Unchanged lists are shared.
   private <T> T inLatestState(Look<T> look, Consumer<T> discard) throws IOException {
     LogState before = segments.state();
     T found = look.at(before);
@@ -189,7 +211,10 @@ public final class LogReads {
         : LogSlice.NO_ROOM;
   }
 
-  /** Whether a read needs no disk, as far as the system can tell. */
+  /**
+   * Returns whether the bytes for a read are in the page cache, as far as the operating system can
+   * tell.
+   */
   private static boolean isInMemory(LogState now, long fromOffset, int maxBytes)
       throws IOException {
     if (fromOffset < now.startOffset() || fromOffset >= now.endOffset()) {
@@ -207,7 +232,10 @@ public final class LogReads {
     }
   }
 
-  /** Goes on to the next segment only if all of the previous one had space. */
+  /**
+   * Collects the file regions of the batches in an offset range. It continues with the next segment
+   * only if the rest of the previous segment fitted into the byte limit.
+   */
   private LogSlice collect(LogState now, long from, long upTo, int maxBytes, boolean atLeastOne)
       throws IOException {
     List<FileRegion> regions = new ArrayList<>(1);
@@ -235,14 +263,18 @@ public final class LogReads {
       isFound = true;
       return found;
     } finally {
-      // Also after an OutOfMemoryError for memory outside the heap, which the process survives.
+      // This also runs after an OutOfMemoryError for memory outside the heap, which the process
+      // survives.
       if (!isFound) {
         held.forEach(Segment::release);
       }
     }
   }
 
-  /** An offset behind all batches of a slice; as in Kafka the next one that an index has. */
+  /**
+   * Returns an upper bound for the offsets in a slice. As in Kafka, it is the next offset that the
+   * offset index has, or else the segment's end.
+   */
   private static long endOf(LogState now, LogSlice batches) {
     Segment last = batches.lastSegment();
     FileRegion region = batches.regions().getLast();
@@ -250,7 +282,10 @@ public final class LogReads {
     return known >= 0 ? last.baseOffset + known : now.endOffsetOf(now.indexOf(last.baseOffset));
   }
 
-  /** The batches found in a segment, perhaps none; cut if more batches had no space. */
+  /**
+   * The batches that a read has found in one segment, possibly none. {@code cut} is true if more
+   * batches did not fit into the byte limit.
+   */
   private record Found(FileRegion region, boolean cut) {}
 
   private Found find(

@@ -23,7 +23,7 @@ public final class LogRetention implements RetentionLimits {
   private volatile Supplier<OptionalLong> tieredEnd = () -> OptionalLong.of(0);
   private volatile BooleanSupplier isPostponed = () -> false;
 
-  // Under the log's lock.
+  // The log's lock guards the following fields.
   private long lastSeenEnd = -1;
   private OptionalLong idleRollMs = OptionalLong.empty();
 
@@ -54,7 +54,10 @@ public final class LogRetention implements RetentionLimits {
     isPostponed = condition;
   }
 
-  /** As {@code PartitionLog.raiseStart}. */
+  /**
+   * Raises the log start offset in memory, and returns the result. Throws if the offset is above
+   * the acknowledged end.
+   */
   public long raiseStartTo(long offset) {
     log.lock.lock();
     try {
@@ -75,12 +78,15 @@ public final class LogRetention implements RetentionLimits {
     return segments.state().startOffset();
   }
 
-  /** As {@code PartitionLog.raiseStartByRetention}. */
+  /**
+   * Raises the log start offset as far as the retention settings allow, and expires idle producers.
+   * Returns whether segments may now be removable.
+   */
   public boolean raiseStartByRetention(boolean rollsForUpload) throws IOException {
     log.maintenance.lock();
     try {
       if (lifecycle.isUsable() && retainedFrom(log.nowMs()) > flushes.durableEnd()) {
-        // Only records that are fsynced in the log's own files can be removed.
+        // Only records that are fsynced in their segments can be removed.
         flushes.flush();
       }
       if (lifecycle.isUsable()) {
@@ -100,7 +106,7 @@ public final class LogRetention implements RetentionLimits {
       }
       long nowMs = log.nowMs();
       producers.expire(nowMs);
-      // Other logs may need the heap by now.
+      // Other logs may need more heap by now, which lowers this log's allowance.
       segments.limitHeap();
       segments.limitFullIndexes();
       long before = segments.state().startOffset();
@@ -129,9 +135,9 @@ public final class LogRetention implements RetentionLimits {
   }
 
   /**
-   * Closes a tiered log's active segment if it is due and has not grown since the last call. Unless
-   * {@code segment.ms} asks for more, that happens once in an interval, so that a trickle of
-   * records makes few segments.
+   * Rolls a tiered log's active segment if it is due for upload and has not grown since the last
+   * call. That happens at most once per interval, unless {@code segment.ms} is shorter, so that a
+   * trickle of records creates few segments.
    */
   public void rollIfIdle(long intervalMs) throws IOException {
     log.lock.lock();
@@ -150,7 +156,7 @@ public final class LogRetention implements RetentionLimits {
     }
   }
 
-  /** Whether retention would remove a closed segment from the disk. */
+  /** Returns whether retention would now remove a rolled segment from the disk. */
   public boolean hasSegmentToRemove() throws IOException {
     log.lock.lock();
     try {
@@ -166,7 +172,10 @@ public final class LogRetention implements RetentionLimits {
     maintenance.sealSoon();
   }
 
-  /** Whether a tiered log must close its active segment, although no append may ever fill it. */
+  /**
+   * Returns whether a tiered log must roll its active segment so that it can be uploaded, because
+   * of its age or the local retention.
+   */
   private boolean isDueForUpload(long nowMs) throws IOException {
     LogConfig settings = log.config();
     LogState now = segments.state();
@@ -179,13 +188,17 @@ public final class LogRetention implements RetentionLimits {
         && segments.mayRoll(now, 0);
   }
 
-  /** As {@code PartitionLog.removeBelowStart}. */
+  /**
+   * Removes the segments that are entirely below the checkpointed log start offset, and their
+   * producer snapshots.
+   */
   public void removeBelowStart() throws IOException {
     log.maintenance.lock();
     try {
       flushes.flush();
       List<Segment> gone = takeBelowStart();
-      // Without the lock that appends need, because many files on a slow disk take long.
+      // The log's lock is not held here, because removing many files on a slow disk would block
+      // appends for long.
       for (Segment segment : gone) {
         if (!lifecycle.isUsable()) {
           return;
@@ -201,7 +214,10 @@ public final class LogRetention implements RetentionLimits {
     }
   }
 
-  /** Takes the segments below the start out of the log, so that no new reader finds them. */
+  /**
+   * Removes the segments below the log start offset from the log's state, so that no new reader
+   * finds them, and returns them.
+   */
   private List<Segment> takeBelowStart() {
     log.lock.lock();
     try {
@@ -209,11 +225,11 @@ public final class LogRetention implements RetentionLimits {
       if (!lifecycle.isUsable()) {
         return List.of();
       }
-      // A segment with no fsynced record may have no name on disk yet. A replay makes it again only
-      // if it finds an earlier one.
+      // A segment without an fsynced record may not have a durable name yet. A replay recreates it
+      // only if an earlier segment exists.
       long durable = flushes.durableEnd();
-      // The start may have been raised again since its checkpoint, and recovery would miss the
-      // files.
+      // The log start offset may have been raised again since its checkpoint, and recovery would
+      // treat the removed files as lost.
       long below =
           Math.min(flushes.startOnDisk(), now.endOffset() > durable ? durable - 1 : durable);
       return segments.takeBelow(below);
@@ -223,7 +239,7 @@ public final class LogRetention implements RetentionLimits {
   }
 
   private void remove(Segment segment) throws IOException {
-    // Before its file gets another name, because readers open the file by its name.
+    // The segment is retired before its file is renamed, because readers open the file by its name.
     segment.retire();
     SegmentFiles.markDeleted(log.disk, log.folder, segment.baseOffset);
     log.directory.later(
@@ -232,7 +248,8 @@ public final class LogRetention implements RetentionLimits {
   }
 
   /**
-   * The first offset to keep on disk. Records that are not uploaded expire after all tiered ones.
+   * Returns the first offset that retention keeps on the local disk. For a tiered log, records that
+   * are not uploaded expire only after all tiered records have.
    */
   private long retainedFrom(long nowMs) throws IOException {
     LogConfig settings = log.config();
@@ -247,7 +264,10 @@ public final class LogRetention implements RetentionLimits {
     return retainedFrom(nowMs, settings.retentionMs(), settings.retentionBytes());
   }
 
-  /** The first offset within some limits: the base offset of a segment, or the log's end. */
+  /**
+   * Returns the first offset that the given time and size limits keep. It is the base offset of a
+   * segment, the log start offset, or the log end offset.
+   */
   private long retainedFrom(long nowMs, long retentionMs, long retentionBytes) throws IOException {
     LogState state = segments.state();
     long surplus = retentionBytes < 0 ? -1 : state.sizeBytes() - retentionBytes;

@@ -12,14 +12,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns a log's segments: the {@link LogState} that readers see, and what of the segments is not on
- * disk yet. Callers hold the lock, except for {@link #state} and the high watermark.
+ * Owns a log's segments: the {@link LogState} that readers see, and which segments still need an
+ * fsync or their index files. Callers hold the log's lock, except for {@link #state} and the high
+ * watermark.
  */
 public final class LogSegments {
   /**
-   * A full segment whose indexes are not written yet.
+   * A rolled segment whose index files have not been written yet.
    *
-   * @param producers the snapshot at {@code nextOffset}, if one is to be written
+   * @param producers the producer snapshot at {@code nextOffset}, or null if none is to be written
    */
   record Unsealed(Segment segment, long nextOffset, @Nullable ByteBuffer producers) {}
 
@@ -29,9 +30,9 @@ public final class LogSegments {
   private boolean folderDirty;
 
   /**
-   * Whether a file was shortened or removed without an fsync. Appends then skip the journal until
-   * the next one is fsynced. Else a power loss could bring back the removed bytes, and a replay
-   * would write later records behind them.
+   * Whether a file was shortened or removed without an fsync. Appends then bypass the journal until
+   * the next fsync. Otherwise a power failure could restore the removed bytes, and a replay would
+   * write later records after them.
    */
   private boolean hasUnsyncedTruncation;
 
@@ -49,7 +50,10 @@ public final class LogSegments {
     loaded.unindexed().forEach(segment -> unsealed.add(new Unsealed(segment, -1, null)));
   }
 
-  /** Ends the recovery: idle files may be closed from now on. */
+  /**
+   * Finishes the log's recovery. From now on, idle segment files may be closed and the heap limits
+   * apply.
+   */
   void recovered(boolean filesRemoved) {
     folderDirty |= filesRemoved;
     state.segments().forEach(segment -> segment.file.settle(log.directory.openFiles()));
@@ -61,12 +65,17 @@ public final class LogSegments {
     return state;
   }
 
-  /** As {@code PartitionLog.watchHighWatermark}. */
+  /**
+   * Sets the supplier of the partition's high watermark, which limits retention and is
+   * checkpointed.
+   */
   public void watchHighWatermark(LongSupplier watermark) {
     highWatermark = Optional.of(watermark);
   }
 
-  /** The high watermark, but at most the log end offset; empty while it has no source. */
+  /**
+   * Returns the high watermark, limited to the log end offset. Empty until a supplier has been set.
+   */
   public OptionalLong highWatermark() {
     Optional<LongSupplier> watched = highWatermark;
     return watched.isEmpty()
@@ -74,17 +83,16 @@ public final class LogSegments {
         : OptionalLong.of(Math.min(watched.get().getAsLong(), state.endOffset()));
   }
 
-  /** The offset below which all records are replicated; the log's start while that is unknown. */
+  /** Returns the high watermark, or the log start offset while the high watermark is unknown. */
   public long replicatedEnd() {
     return highWatermark().orElse(state.startOffset());
   }
 
-  // --- appending
 
   /**
-   * Begins a new segment at the log's end.
+   * Creates a new active segment at the log end offset, and queues the old segment for sealing.
    *
-   * @throws NotWrittenException if the disk has no space for its file: nothing changed
+   * @throws NotWrittenException if the disk has no space for the new file. Nothing has changed
    */
   void roll(long nowMs, LogProducers producers) throws IOException {
     LogState old = state;
@@ -100,7 +108,10 @@ public final class LogSegments {
     state = new LogState(segments, old.startOffset(), old.endOffset(), 0);
   }
 
-  /** As {@link LogHeap#mayRoll}. */
+  /**
+   * Returns whether the heap budget allows another segment when the topic's settings call for a
+   * roll.
+   */
   boolean mayRoll(LogState now, int appendedBytes) {
     return heap.mayRoll(now, appendedBytes);
   }
@@ -108,11 +119,12 @@ public final class LogSegments {
   /**
    * Writes batches to the active segment. Readers see them only after {@link #publish}.
    *
-   * @return the state before them
+   * @return the log's state before the write
    */
   LogState write(ByteBuffer batches, int indexIntervalBytes) throws IOException {
     LogState before = state;
-    // The process that made the file may have been killed before the file's name was on disk.
+    // The process that created the empty file may have been killed before the file's name was
+    // durable.
     folderDirty |= before.active().size() == 0;
     try {
       before.active().append(batches, indexIntervalBytes);
@@ -124,33 +136,35 @@ public final class LogSegments {
     return before;
   }
 
-  /** Shows readers the batches of the last {@link #write}. */
+  /** Publishes a new state in which readers see the batches of the last {@link #write}. */
   void publish(LogState before, long endOffset) {
     state =
         new LogState(before.segments(), before.startOffset(), endOffset, before.active().size());
     limitHeap();
   }
 
-  /** Counts the heap of the segments, and lowers it if need be. */
+  /**
+   * Accounts for the heap of the log's segments, and thins their indexes if those exceed the
+   * budget.
+   */
   void limitHeap() {
     heap.limit(state, unsealed);
   }
 
-  /** As {@link LogHeap#limitFullIndexes}. */
+  /** Thins the indexes of rolled segments further if they exceed their heap budget. */
   void limitFullIndexes() {
     heap.limitFullIndexes(state);
   }
 
-  /** Gives the log's part of the heap back to its directory. */
+  /** Returns all of the log's heap to its data directory's budgets. */
   void releaseHeap() {
     heap.close();
   }
 
-  // --- fsync
 
   /**
-   * Adds the dirty segments to a list, the oldest first, holds them and marks them as clean. The
-   * caller releases those in the list, also after an exception.
+   * Adds the dirty segments to a list, the oldest first, keeps their files open, and marks them as
+   * clean. The caller must release the segments in the list, even after an exception.
    */
   void takeDirty(List<Segment> dirty) throws IOException {
     // Only the newest segments can be dirty.
@@ -167,46 +181,53 @@ public final class LogSegments {
     return folderDirty;
   }
 
-  /** Whether the folder needs an fsync, which is then the caller's duty. */
+  /**
+   * Returns whether the log's folder needs an fsync, and clears that flag. The caller must then do
+   * the fsync.
+   */
   boolean takeFolderDirty() {
     boolean was = folderDirty;
     folderDirty = false;
     return was;
   }
 
-  /** Gives back what was taken for an fsync that did not happen. */
+  /**
+   * Marks segments, and optionally the folder, as dirty again after an fsync that did not happen.
+   */
   void markDirty(List<Segment> dirty, boolean folder) {
     dirty.forEach(Segment::markDirty);
     folderDirty |= folder;
   }
 
-  /** Whether a file was truncated without an fsync since the last call. */
+  /** Returns whether a file was truncated without an fsync since the last call. */
   boolean takeUnsyncedTruncation() {
     boolean had = hasUnsyncedTruncation;
     hasUnsyncedTruncation = false;
     return had;
   }
 
-  /** Whether a full segment is dirty, because its topic's settings ask for no fsync. */
+  /**
+   * Returns whether the newest rolled segment is not fsynced, as happens if the topic's settings
+   * require no fsync.
+   */
   boolean hasDirtyFullSegment() {
     List<Segment> segments = state.segments();
     return segments.size() > 1 && segments.get(segments.size() - 2).isDirty();
   }
 
-  // --- sealing
 
   boolean hasUnsealed() {
     return !unsealed.isEmpty();
   }
 
-  /** Takes the full segments whose indexes the caller is to write. */
+  /** Removes and returns the rolled segments whose index files the caller must now write. */
   List<Unsealed> takeUnsealed() {
     List<Unsealed> taken = unsealed;
     unsealed = new ArrayList<>();
     return taken;
   }
 
-  /** Gives back a segment whose indexes could not be written. */
+  /** Queues a segment for sealing again, after its index files could not be written. */
   void sealLater(Unsealed one) {
     unsealed.add(one);
   }
@@ -217,9 +238,8 @@ public final class LogSegments {
     unsealed.removeIf(one -> segments.indexOf(one.segment()) >= index);
   }
 
-  // --- removing and replacing
 
-  /** Raises the log start offset; false if it is that high already. */
+  /** Raises the log start offset in memory. Returns false if it is already at least that high. */
   boolean raiseStart(long offset) {
     LogState old = state;
     if (offset <= old.startOffset()) {
@@ -229,7 +249,10 @@ public final class LogSegments {
     return true;
   }
 
-  /** Takes the full segments that end at or below an offset out of the log, and returns them. */
+  /**
+   * Removes the rolled segments that end at or below an offset from the log's state, and returns
+   * them.
+   */
   List<Segment> takeBelow(long offset) {
     LogState now = state;
     int count = now.indexOf(offset);
@@ -241,7 +264,7 @@ public final class LogSegments {
     return gone;
   }
 
-  /** Puts a compacted segment into the place of full ones, which must be in the log. */
+  /** Replaces consecutive rolled segments in the log's state by their compacted segment. */
   void replace(List<Segment> old, Segment cleaned) {
     LogState now = state;
     int first = now.indexOfFull(old);
@@ -253,7 +276,10 @@ public final class LogSegments {
     unsealed.add(new Unsealed(cleaned, -1, null));
   }
 
-  /** Shows readers the log as a truncation leaves it. Under all locks. */
+  /**
+   * Publishes the log's state after a truncation to readers. The caller holds all of the log's
+   * locks.
+   */
   void publishTruncated(LogState truncated) {
     state = truncated;
   }

@@ -5,12 +5,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The state of a log that readers see. Immutable: each change replaces it.
+ * An immutable snapshot of a log's segments and offsets, which readers use without a lock. Each
+ * change replaces it.
  *
- * @param segments at least one, in the order of their offsets
+ * @param segments at least one segment, in offset order
  * @param startOffset the first offset that may be read
  * @param endOffset the offset that the next record gets
- * @param activeBytes the size of the last segment up to its last complete append
+ * @param activeBytes the size of the active segment up to its last complete append
  */
 public record LogState(List<Segment> segments, long startOffset, long endOffset, int activeBytes) {
   public LogState {
@@ -33,7 +34,10 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
     return bytes;
   }
 
-  /** The last segment that begins at or below an offset, or the first. */
+  /**
+   * Returns the index of the last segment whose base offset is at most the given offset, or 0 if
+   * there is none.
+   */
   public int indexOf(long offset) {
     int low = 0;
     int high = segments.size() - 1;
@@ -48,12 +52,15 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
     return low;
   }
 
-  /** The index of the first of some full segments; -1 unless they are all here, in this order. */
+  /**
+   * Returns the index at which a list of consecutive rolled segments begins in this state, or -1 if
+   * they are not all there in this order.
+   */
   int indexOfFull(List<Segment> full) {
     return Collections.indexOfSubList(segments.subList(0, segments.size() - 1), full);
   }
 
-  /** The offset behind the records of a segment. */
+  /** Returns the offset after the last record of the segment with this index. */
   public long endOffsetOf(int index) {
     return index == segments.size() - 1 ? endOffset : segments.get(index + 1).baseOffset;
   }
@@ -66,7 +73,7 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
     return new LogState(segments, offset, endOffset, activeBytes);
   }
 
-  /** Whether the segments still have records below the start offset. */
+  /** Returns whether the first segment still contains records below the log start offset. */
   public boolean hasDeletedRecords() {
     return segments.getFirst().baseOffset < startOffset;
   }

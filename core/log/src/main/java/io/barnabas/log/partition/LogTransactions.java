@@ -22,8 +22,8 @@ public final class LogTransactions {
   private final LogLifecycle lifecycle;
 
   /**
-   * Whether an index was rebuilt or truncated since the last checkpoint. Under the maintenance
-   * lock.
+   * Whether a transaction index was rebuilt or truncated since the last transaction checkpoint.
+   * Guarded by the maintenance lock.
    */
   private boolean isOutdated;
 
@@ -34,24 +34,30 @@ public final class LogTransactions {
     noteChanges();
   }
 
-  /** After the indexes were loaded, rebuilt or truncated. */
+  /**
+   * Marks the transaction checkpoint as outdated if an index has unsaved changes. Called after the
+   * indexes were loaded, rebuilt or truncated.
+   */
   void noteChanges() {
     isOutdated |= isUnsaved();
   }
 
-  /** Whether the file of an index differs from its entries. */
+  /** Returns whether any transaction index has changes that are not durable in its file. */
   boolean isUnsaved() {
     return segments.state().segments().stream().anyMatch(s -> s.transactions().isUnsaved());
   }
 
-  /** Whether the next restart would have to rebuild an index that is right. */
+  /**
+   * Returns whether the transaction checkpoint is outdated, so that the next startup would
+   * needlessly rebuild an index.
+   */
   boolean isOutdated() {
     return isOutdated;
   }
 
   /**
-   * Saves the indexes, and then their checkpoint with some other files of the folder. Under the
-   * maintenance lock.
+   * Saves the transaction indexes, and then replaces their checkpoint together with the given other
+   * files of the folder. The caller holds the maintenance lock.
    *
    * @throws NotWrittenException if the disk has no space
    */
@@ -73,7 +79,10 @@ public final class LogTransactions {
     isOutdated = false;
   }
 
-  /** Rebuilds the indexes whose files were found missing or corrupt. Appends wait meanwhile. */
+  /**
+   * Rebuilds the transaction indexes whose files were found missing or corrupt. Appends wait
+   * meanwhile.
+   */
   public void rebuildLost() throws IOException {
     log.maintenance.lock();
     log.lock.lock();

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the end of a log, durably. Holds all of the log's locks meanwhile. Writes the checkpoints
- * first, so that a full disk leaves the log as it was.
+ * Durably truncates a log, while it holds all of the log's locks. It lowers the checkpoints first,
+ * so that a full disk leaves the log unchanged.
  */
 public final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
@@ -35,7 +35,10 @@ public final class LogTruncation {
   private final LogTransactions transactions;
   private final LogFlushes flushes;
 
-  /** Records below it count as acknowledged, whatever the high watermark says. */
+  /**
+   * The offset below which records are presumed to be acknowledged after a crash, whatever the high
+   * watermark is.
+   */
   private volatile long presumedEnd;
 
   LogTruncation(
@@ -55,11 +58,11 @@ public final class LogTruncation {
     this.flushes = flushes;
   }
 
-  /** What becomes of the acknowledged records that a truncation removes. */
+  /** What it means when a truncation removes acknowledged records. */
   private enum Removed {
-    /** The leader does not have them. */
+    /** The records are lost, because the leader does not have them. */
     LOST,
-    /** The leader has them, and this replica fetches them again. */
+    /** The leader has the records, and this replica will fetch them again. */
     FETCHED_AGAIN
   }
 
@@ -68,19 +71,26 @@ public final class LogTruncation {
   }
 
   /**
-   * Has truncations set aside any of the present records. After a crash the high watermark is
-   * seconds old, and the records above it may have been acknowledged.
+   * Treats all current records as possibly acknowledged, so that a truncation sets them aside
+   * instead of deleting them. After a crash the checkpointed high watermark is seconds old, and
+   * records above it may have been acknowledged.
    */
   public void presumeAcknowledged() {
     presumedEnd = segments.state().endOffset();
   }
 
-  /** As {@code PartitionLog.truncateTo}. */
+  /**
+   * Durably removes all records from an offset on. Acknowledged records among them are set aside
+   * and reported as lost.
+   */
   public void truncateTo(long offset, int leaderEpoch) throws IOException {
     truncateTo(offset, leaderEpoch, Removed.LOST);
   }
 
-  /** As {@code PartitionLog.truncateEndToFetchAgain}. */
+  /**
+   * Durably removes all records from an offset on so that they can be fetched again. No loss is
+   * reported, because the leader has them.
+   */
   public void truncateEndToFetchAgain(long offset, int leaderEpoch) throws IOException {
     truncateTo(offset, leaderEpoch, Removed.FETCHED_AGAIN);
   }
@@ -101,7 +111,10 @@ public final class LogTruncation {
         });
   }
 
-  /** As {@code PartitionLog.truncateFullyAndStartAt}. */
+  /**
+   * Durably removes all records, and restarts the log at an offset with the producer state of the
+   * optional snapshot.
+   */
   public void truncateFullyAndStartAt(long offset, Optional<ByteBuffer> snapshot, int leaderEpoch)
       throws IOException {
     if (snapshot.isPresent() && !ProducerStates.isIntact(snapshot.get())) {
@@ -111,14 +124,18 @@ public final class LogTruncation {
     alone(leaderEpoch, () -> restart(offset, snapshot, Removed.LOST));
   }
 
-  /** As {@code PartitionLog.truncateToFetchAgain}. */
+  /**
+   * Durably removes all records and restarts the log at an offset, so that they can be fetched
+   * again. No loss is reported.
+   */
   public void truncateToFetchAgain(long offset, int leaderEpoch) throws IOException {
     alone(leaderEpoch, () -> restart(offset, Optional.empty(), Removed.FETCHED_AGAIN));
   }
 
   private void alone(int leaderEpoch, Truncation truncation) throws IOException {
     List<Runnable> waitInVain = List.of();
-    // A flush or a seal that is under way must not describe removed records afterwards.
+    // All locks are needed, so that no running flush or seal describes the removed records
+    // afterwards.
     log.maintenance.lock();
     log.flushing.lock();
     log.lock.lock();
@@ -149,7 +166,8 @@ public final class LogTruncation {
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
     Segment cut = old.segments().get(keep);
     Optional<SetAsideFiles> aside = keepAcknowledged(old, end, removed);
-    // The recovery point must not be above the end that a crash during this leaves.
+    // The recovery point must not exceed the log end offset that a crash during the truncation
+    // would leave.
     announce(cut.baseOffset, endBelow(cut, end), aside);
     leaveJournal(old, keep);
     SegmentFiles.deleteIndexes(log.disk, log.folder, old.segments().get(keep).baseOffset);
@@ -158,7 +176,10 @@ public final class LogTruncation {
     rebuildActive(old, keep, offset);
   }
 
-  /** The offset behind the last batch of a segment below an offset. Compaction leaves gaps. */
+  /**
+   * Returns the offset after a segment's last batch that ends below the given offset. It can be
+   * lower than that offset, because compaction leaves gaps.
+   */
   private static long endBelow(Segment segment, long offset) throws IOException {
     long end = segment.baseOffset;
     int from = offset > end ? segment.positionAtOrBefore(offset - 1) : 0;
@@ -170,8 +191,9 @@ public final class LogTruncation {
   }
 
   /**
-   * Copies the records from an offset to the end of their segment, if any may have been
-   * acknowledged. The later segments are to be moved into the same folder.
+   * Creates a set-aside folder if records that a truncation removes may have been acknowledged, and
+   * copies those in the first affected segment into it. The caller moves the later segments into
+   * the same folder.
    *
    * @throws NotWrittenException if the disk is full
    */
@@ -214,8 +236,8 @@ public final class LogTruncation {
   }
 
   /**
-   * Fsyncs the records that stay in the log's own files. Keeps a replay of the journal from
-   * bringing back the others.
+   * Fsyncs the segments that survive a truncation, and invalidates the log's journal entries so
+   * that a replay cannot restore the truncated records.
    */
   private void leaveJournal(LogState old, int keep) throws IOException {
     fsyncBefore(old, keep + 1);
@@ -226,11 +248,11 @@ public final class LogTruncation {
   }
 
   /**
-   * Removes the part that will go from the directory's files.
+   * Lowers the data directory's checkpoints of this log before a truncation.
    *
-   * @param recoveryPoint the offset below which nothing changes
-   * @param end the lowest log end offset that a crash during the truncation leaves
-   * @throws NotWrittenException if the disk is full; the log is unchanged
+   * @param recoveryPoint the offset below which the truncation changes nothing
+   * @param end the lowest log end offset that a crash during the truncation can leave
+   * @throws NotWrittenException if the disk is full. The log is unchanged
    */
   private void announce(long recoveryPoint, long end, Optional<SetAsideFiles> aside)
       throws IOException {
@@ -249,14 +271,16 @@ public final class LogTruncation {
   }
 
   /**
-   * Removes the segments from an index on.
+   * Durably removes the segments from an index on, the newest first.
    *
-   * @param firstAside the index from which on they are moved into that folder, if there is one
+   * @param firstAside the index from which on segments are moved into the set-aside folder, if
+   * there is one, instead of being deleted
    */
   private void dropFrom(LogState old, int index, Optional<SetAsideFiles> aside, int firstAside)
       throws IOException {
     for (int i = old.segments().size() - 1; i >= index; i--) {
-      // Before the file is removed, because readers open it by its name.
+      // The segment is retired before its file is removed, because readers open the file by its
+      // name.
       old.segments().get(i).retire();
       if (aside.isPresent() && i >= firstAside) {
         aside.get().moveSegment(log.folder, old.segments().get(i).baseOffset);
@@ -271,15 +295,16 @@ public final class LogTruncation {
           log.id.topicPartition(),
           aside.get().folder());
     }
-    // It would make new producers at the same offsets look like forgotten ones.
+    // The old producer times would make new producers at the same offsets look as if they had
+    // expired.
     log.disk.delete(log.folder.resolve(ProducerTimes.FILE));
     segments.cancelSealingFrom(index - 1);
     log.disk.fsyncDirectory(log.folder);
   }
 
   /**
-   * Fsyncs the segments that stay as they are, if no flush has done so. Begins with the oldest,
-   * because no segment may be on disk before an older one.
+   * Fsyncs the dirty segments before an index. It begins with the oldest, because no segment may
+   * become durable before an older segment.
    */
   private static void fsyncBefore(LogState old, int index) throws IOException {
     for (Segment segment : old.segments().subList(0, index)) {
@@ -290,12 +315,12 @@ public final class LogTruncation {
   }
 
   /**
-   * Truncates a segment and opens it again, so that its indexes are built from the remaining
-   * batches.
+   * Truncates a segment and reopens it as the active segment, with indexes that are rebuilt from
+   * its remaining batches.
    */
   private void rebuildActive(LogState old, int index, long offset) throws IOException {
     Segment last = old.segments().get(index);
-    // Its readers keep the open file, which is shorter from now on.
+    // The old segment's readers keep its open file, which is shorter from now on.
     boolean held = last.hold();
     try {
       BatchCursor found = last.find(offset, last.size());
@@ -337,8 +362,8 @@ public final class LogTruncation {
     LogState old = segments.state();
     Optional<SetAsideFiles> aside = keepAcknowledged(old, offset, removed);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
-    // No checkpoint has anything to take back of a log that ends at 0. A mirror starts thousands of
-    // those at once, and each checkpoint lists all logs.
+    // A log that ends at offset 0 has nothing to lower in the checkpoints. A mirror restarts
+    // thousands of such logs at once, and each checkpoint lists all logs.
     boolean isNewCopy = old.endOffset() == 0 && LeaderEpoch.eraOf(epochs.leaderEpoch()) > 0;
     try {
       if (isNewCopy) {
@@ -379,13 +404,16 @@ public final class LogTruncation {
     }
   }
 
-  /** Precedes the new segment, so that no crash leaves that without its producers. */
+  /**
+   * Writes the producer snapshot for a restarted log. This precedes the new segment, so that a
+   * crash cannot leave that segment without its producer state.
+   */
   private void writeSnapshot(long offset, ByteBuffer snapshot) throws IOException {
     try {
       AtomicFiles.replace(
           log.disk, log.folder.resolve(Segment.name(offset, ".snapshot")), snapshot.slice());
     } catch (NotWrittenException e) {
-      // The old segments are gone, so the log cannot stay as it was.
+      // The old segments are already gone, so this must not count as a write that changed nothing.
       throw new IOException(e.getMessage(), e);
     }
   }

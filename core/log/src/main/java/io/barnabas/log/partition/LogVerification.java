@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares the batches of a log with their checksums, its indexes and its leader epochs. */
+/** Verifies a log's batches against their checksums, the offset indexes and the leader epochs. */
 public final class LogVerification {
   private static final Logger LOG = LoggerFactory.getLogger(LogVerification.class);
 
@@ -30,7 +30,10 @@ public final class LogVerification {
     this.epochs = epochs;
   }
 
-  /** As {@code PartitionLog.verify}. */
+  /**
+   * Verifies about {@code mostBytes} of batches from an offset on, and returns the offset at which
+   * to continue. A mismatch marks the log as corrupt.
+   */
   public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
     try {
       return compare(fromOffset, mostBytes);
@@ -41,12 +44,12 @@ public final class LogVerification {
   }
 
   /**
-   * How far a walk through a segment came.
+   * The result of verifying a range of a segment.
    *
-   * @param next the offset behind the last good batch
-   * @param at the position behind that batch
-   * @param problem with the next batch, or null
-   * @param lastBad the last unreadable offset; the segment's last one if that is lower
+   * @param next the offset after the last valid batch
+   * @param at the file position after that batch
+   * @param problem what is wrong with the following batch, or null
+   * @param lastBad the last unreadable offset, which the caller limits to the segment's last offset
    */
   private record Walked(long next, int at, @Nullable String problem, long lastBad) {
     Walked(long next, int at, @Nullable String problem) {
@@ -55,7 +58,8 @@ public final class LogVerification {
   }
 
   private long compare(long fromOffset, int mostBytes) throws CorruptLogException {
-    // Against truncation and removal of segments. Appends go on behind the batches that are read.
+    // The lock prevents truncation and the removal of segments. Appends continue after the batches
+    // that are read.
     log.maintenance.lock();
     try {
       LogState now = segments.state();
@@ -97,7 +101,8 @@ public final class LogVerification {
   }
 
   /**
-   * Whether the segment's file can be opened. Too many open files, for example, are not corruption.
+   * Keeps a segment's file open for verification, and returns false if it cannot be opened now. A
+   * missing or replaced file is corruption, but too many open files are not.
    */
   private static boolean hold(Segment segment, long segmentEnd) throws CorruptLogException {
     try {
@@ -112,12 +117,12 @@ public final class LogVerification {
   }
 
   /**
-   * Compares batches from before the node's start with their checksums, before a reader gets them
-   * for the first time. Takes no lock unless one is bad.
+   * Verifies the checksums of batches that were written before the node started, before a reader
+   * gets them for the first time. It takes the maintenance lock only if a batch is bad.
    *
-   * @param fromOffset the offset that the reader asked for
-   * @param stop the position up to which the reader has searched or gets batches
-   * @param end the position behind the segment's last batch
+   * @param fromOffset the offset that the reader requested
+   * @param stop the position up to which the reader has searched or will get batches
+   * @param end the position after the segment's last batch
    * @throws CorruptLogException if the log is corrupt
    */
   void beforeReading(Segment segment, long fromOffset, int stop, int end)
@@ -128,7 +133,8 @@ public final class LogVerification {
     int start = segment.positionAtOrBefore(fromOffset);
     if (segment.unverified.isIn(start, stop)
         && walk(segment, start, end, segment.baseOffset, stop - start).problem != null) {
-      // Finds nothing if the segment was truncated or removed meanwhile. The reader notices that.
+      // This finds nothing if the segment was truncated or removed meanwhile, which the reader then
+      // notices itself.
       var _ = verify(segment.baseOffset, Integer.MAX_VALUE);
     }
   }
@@ -146,7 +152,7 @@ public final class LogVerification {
           return new Walked(next, at, "has no batch");
         }
         if (checkedFrom >= 0 && at - checkedFrom >= mostBytes) {
-          // The next batch has shown that the last one ends before it.
+          // The header of the next batch has confirmed the offsets of the last verified batch.
           break;
         }
         long last = cursor.lastOffset();
@@ -172,7 +178,10 @@ public final class LogVerification {
     return new Walked(next, at, null);
   }
 
-  /** Whether a batch has the last offset that the index has for its position, if any. */
+  /**
+   * Returns whether a batch's last offset agrees with the offset index entry for its position. True
+   * if there is no such entry.
+   */
   private static boolean isIndexed(Segment segment, BatchCursor batch) {
     int indexed = segment.offsetIndex().offsetAt(batch.position());
     return indexed < 0 || segment.baseOffset + indexed == batch.lastOffset();

@@ -3,10 +3,10 @@ package io.barnabas.log.partition;
 import java.util.Optional;
 
 /**
- * A record that was searched by its time.
+ * The result of a search for a record by timestamp.
  *
- * @param offset of the record, or -1
- * @param timestampMs of the record, or -1
- * @param leaderEpoch of its batch
+ * @param offset the record's offset, or -1 if none was found
+ * @param timestampMs the record's timestamp, or -1 if none was found
+ * @param leaderEpoch the leader epoch of the record's batch
  */
 public record OffsetAndTimestamp(long offset, long timestampMs, Optional<Integer> leaderEpoch) {}

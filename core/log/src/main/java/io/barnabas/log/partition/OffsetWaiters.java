@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
-/** Callbacks that wait for an offset, in the order of offsets. Guarded by the owner's lock. */
+/**
+ * A queue of callbacks that each wait for an offset, ordered by offset. The owner's lock guards it.
+ */
 public final class OffsetWaiters<C> {
-  /** With fewer callbacks, those that have given up are not removed. */
+  /** The queue size below which abandoned callbacks are not purged. */
   private static final int FEW = 256;
 
   private record Waiter<C>(long offset, long number, C callback) implements Comparable<Waiter<C>> {
@@ -22,10 +24,13 @@ public final class OffsetWaiters<C> {
   private final Predicate<C> hasGivenUp;
   private long number;
 
-  /** At this number of callbacks, those that have given up are removed again. */
+  /** The queue size at which abandoned callbacks are purged next. */
   private int many = FEW;
 
-  /** Has no callback yet, and forgets those for which the predicate holds. */
+  /**
+   * Creates an empty queue. Callbacks that match the predicate count as abandoned, and may be
+   * dropped without being returned.
+   */
   public OffsetWaiters(Predicate<C> hasGivenUp) {
     this.hasGivenUp = hasGivenUp;
   }
@@ -34,17 +39,18 @@ public final class OffsetWaiters<C> {
     return waiters.isEmpty();
   }
 
-  /** Adds a callback behind those that wait for the same offset. */
+  /** Adds a callback that waits for an offset. Callbacks with the same offset keep their order. */
   public void add(long offset, C callback) {
     if (waiters.size() >= many) {
-      // The offset may be reached late, and clients that time out send their requests again.
+      // Abandoned callbacks accumulate if the offset is reached late, because clients that time out
+      // resend their requests.
       waiters.removeIf(each -> hasGivenUp.test(each.callback));
       many = Math.max(FEW, 2 * waiters.size());
     }
     waiters.add(new Waiter<>(offset, number++, callback));
   }
 
-  /** Removes and returns the callbacks up to an offset, in order. */
+  /** Removes and returns the callbacks that wait for at most this offset, in order. */
   public List<C> takeUpTo(long offset) {
     List<C> ready = new ArrayList<>();
     for (Waiter<C> w = waiters.peek(); w != null && w.offset <= offset; w = waiters.peek()) {
@@ -54,7 +60,7 @@ public final class OffsetWaiters<C> {
     return ready;
   }
 
-  /** Removes and returns the callbacks above an offset, in order. */
+  /** Removes and returns the callbacks that wait for a higher offset, in order. */
   List<C> takeAbove(long offset) {
     List<C> above =
         waiters.stream().filter(w -> w.offset > offset).sorted().map(Waiter::callback).toList();

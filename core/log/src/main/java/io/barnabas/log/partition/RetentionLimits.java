@@ -4,14 +4,20 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Lets a log's owner keep records that retention would remove. No source may block. */
+/**
+ * Lets a log's owner keep records that retention would otherwise remove. The suppliers must not
+ * block.
+ */
 public interface RetentionLimits {
   /**
-   * Sets the source of the offset below which local retention may remove a tiered log's records. It
-   * gives none if no records are tiered, so that the total retention applies.
+   * Sets the supplier of the offset below which local retention may remove a tiered log's records.
+   * The supplier returns empty if no records are tiered, and the total retention then applies.
    */
   void watchTieredEnd(Supplier<OptionalLong> end);
 
-  /** Each retention check tests the condition once, under the log's lock, and is skipped if so. */
+  /**
+   * Sets a condition under which retention is skipped. Each retention check evaluates it once,
+   * under the log's lock.
+   */
   void postponeIf(BooleanSupplier condition);
 }

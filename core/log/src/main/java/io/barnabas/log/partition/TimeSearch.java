@@ -21,13 +21,19 @@ public final class TimeSearch {
     this.verification = verification;
   }
 
-  /** As {@code PartitionLog.offsetForTimestamp}. */
+  /**
+   * Returns the log's first record whose timestamp is at least the given one, or empty if there is
+   * none.
+   */
   public Optional<OffsetAndTimestamp> first(long timestampMs) throws IOException {
     return reads.inOneState(
         now -> first(now.segments(), now.startOffset(), timestampMs), found -> {});
   }
 
-  /** As {@code PartitionLog.maxTimestamp}. */
+  /**
+   * Returns the first record with the greatest timestamp below an offset. The result's offset and
+   * timestamp are -1 if there is none.
+   */
   public OffsetAndTimestamp greatest(long belowOffset) throws IOException {
     return reads.inOneState(
         now -> {
@@ -37,7 +43,10 @@ public final class TimeSearch {
         found -> {});
   }
 
-  /** The first record at or above an offset whose timestamp is not below another. */
+  /**
+   * Returns the first record at or above the offset {@code from} whose timestamp is at least the
+   * given one.
+   */
   private Optional<OffsetAndTimestamp> first(List<Segment> segments, long from, long timestampMs)
       throws IOException {
     for (Segment segment : segments) {
@@ -56,7 +65,7 @@ public final class TimeSearch {
     return Optional.empty();
   }
 
-  /** The first record with the greatest timestamp from one offset on and below another. */
+  /** Returns the first record with the greatest timestamp in an offset range. */
   private OffsetAndTimestamp greatest(List<Segment> segments, long from, long below)
       throws IOException {
     OffsetAndTimestamp found = new OffsetAndTimestamp(-1, -1, Optional.empty());
@@ -79,7 +88,8 @@ public final class TimeSearch {
     if (likely.isPresent() && likely.get().offset() < below) {
       return likely.get();
     }
-    // The greatest one is out of bounds, and only the batches tell the next greatest.
+    // The record with the segment's greatest timestamp is outside the range, so the batches must be
+    // scanned.
     OffsetAndTimestamp found = before;
     BatchCursor cursor = segment.find(Math.max(segment.baseOffset, from), segment.size());
     boolean more = cursor != null;
@@ -109,7 +119,10 @@ public final class TimeSearch {
         : MemoryRecords.readableRecords(whole.slice(cursor.at(), cursor.size())).batches();
   }
 
-  /** Verifies the batches from an offset up to the cursor's. */
+  /**
+   * Verifies the checksums of the batches from an offset up to the cursor's batch, unless they are
+   * already verified.
+   */
   private void checkUpTo(Segment segment, long fromOffset, BatchCursor cursor)
       throws CorruptLogException {
     int stop = cursor.position() + cursor.size();

@@ -4,13 +4,17 @@ import io.barnabas.log.producer.VerificationGuard;
 import java.util.Optional;
 
 /**
- * The end of a transaction, as its coordinator has decided.
+ * A transaction coordinator's decision to commit or abort, from which a log writes the transaction
+ * marker.
  *
- * @param producerEpoch of the marker: from transaction.version 2 on one more than its records have
- * @param coordinatorEpoch in which the coordinator decided
- * @param commits whether the transaction is committed, not aborted
- * @param transactionVersion Kafka's transaction.version by which it was written
- * @param guard if the transaction must have been silent since
+ * @param producerEpoch the marker's producer epoch. From {@code transaction.version} 2 on, it is
+ * one higher than that of the records
+ * @param coordinatorEpoch the epoch in which the coordinator decided
+ * @param commits true for a commit, and false for an abort
+ * @param transactionVersion Kafka's {@code transaction.version} under which the transaction was
+ * written
+ * @param guard if present, the marker is written only if the transaction has been idle since this
+ * guard was created
  */
 public record TransactionEnd(
     long producerId,
@@ -19,7 +23,7 @@ public record TransactionEnd(
     boolean commits,
     int transactionVersion,
     Optional<VerificationGuard> guard) {
-  /** An end without a condition on the producer's activity. */
+  /** Creates a decision whose marker is written regardless of the producer's recent activity. */
   public TransactionEnd(
       long producerId,
       short producerEpoch,

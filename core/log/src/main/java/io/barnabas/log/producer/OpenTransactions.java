@@ -4,31 +4,32 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open transactions of a log, and the markers that move its last stable offset once they are
- * replicated. The cost of a change does not grow with their number. Under the log's lock.
+ * Tracks a log's open transactions, and the markers that advance its last stable offset once they
+ * are replicated. The cost of a change does not grow with their number. Guarded by the log's lock.
  *
- * <p>Only a marker that ends the oldest open transaction is kept. At any other marker an older
- * transaction stays open, and holds readers back for longer.
+ * <p>Only a marker that ends the oldest open transaction is kept. At any other marker, an older
+ * transaction stays open and holds readers back for longer.
  */
 final class OpenTransactions {
   private static final long[] NO_OFFSETS = {};
   private static final int MIN_CAPACITY = 4;
 
-  // The ends of a list that runs through the producers, in the order of their transactions' starts.
+  // The two ends of a linked list of the producers with open transactions, ordered by the
+  // transactions' first offsets.
   private @Nullable Producer oldest;
   private @Nullable Producer newest;
 
-  // The kept markers, and the first offsets of their transactions. Both rise. Readers share the
-  // arrays, so each place in them is written only once.
+  // The offsets of the kept markers, and the first offsets of their transactions, both ascending.
+  // Readers share the arrays, so each element is written only once.
   private long[] markers = NO_OFFSETS;
   private long[] starts = NO_OFFSETS;
   private int from;
   private int to;
 
-  /** The view that readers have; null if it is out of date. */
+  /** The immutable view that was last given to readers, or null if it is outdated. */
   private @Nullable UnstableTransactions published = UnstableTransactions.NONE;
 
-  /** Opens a producer's transaction. It must begin after all that are open. */
+  /** Opens a producer's transaction, which must begin after all other open transactions. */
   void begin(Producer producer, long firstOffset) {
     producer.beginTransaction(firstOffset, newest);
     if (newest == null) {
@@ -65,7 +66,10 @@ final class OpenTransactions {
     published = null;
   }
 
-  /** The first offset of the oldest open transaction; Long.MAX_VALUE if there is none. */
+  /**
+   * Returns the first offset of the oldest open transaction, or {@code Long.MAX_VALUE} if there is
+   * none.
+   */
   long firstOffset() {
     return oldest == null ? Long.MAX_VALUE : oldest.transactionStart();
   }
@@ -74,7 +78,10 @@ final class OpenTransactions {
     return oldest != null || from < to;
   }
 
-  /** The view for readers. Forgets the markers below the replicated end. */
+  /**
+   * Drops the markers below the high watermark {@code replicatedEnd}, and returns an immutable view
+   * of the remaining transactions for readers.
+   */
   UnstableTransactions unstable(long replicatedEnd) {
     while (from < to && markers[from] < replicatedEnd) {
       from++;

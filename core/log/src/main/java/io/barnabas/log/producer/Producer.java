@@ -8,17 +8,18 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log's state for one producer. Under the log's lock. Each replica has one for each of its
- * producers, so a producer with one batch needs no other object.
+ * A log's state for one producer: its epoch, its last batches and its open transaction. Guarded by
+ * the log's lock. Each replica has an instance for each producer, so a producer with a single batch
+ * needs no further object.
  */
 final class Producer {
-  /** How many of its last batches are remembered. */
+  /** How many of a producer's last batches are remembered to detect duplicates. */
   static final int KEPT_BATCHES = 5;
 
-  /** The object, and its place among the log's producers. */
+  /** The estimated heap size of a producer's object and its slot in the log's list of producers. */
   private static final int BYTES = 112;
 
-  /** An earlier batch, and its part of the array. */
+  /** The estimated heap size of one remembered earlier batch, including its array element. */
   private static final int EARLIER_BYTES = 48;
 
   private static final Written[] NO_BATCHES = {};
@@ -27,28 +28,31 @@ final class Producer {
   private short epoch = -1;
   private long lastTimestamp = -1;
 
-  /** By this node's clock, because records can have old timestamps. */
+  /**
+   * The time of the producer's last write by this node's clock, which is used because records can
+   * have old timestamps.
+   */
   private long lastSeenMs;
 
   private int coordinatorEpoch = -1;
 
-  /** The first offset of its open transaction, or -1. */
+  /** The first offset of the producer's open transaction, or -1 if it has none. */
   private long transactionStart = -1;
 
-  /** The offset of its last marker since the log was opened. */
+  /** The offset of the producer's last transaction marker since the log was opened, or -1. */
   private long markerOffset = -1;
 
-  // Its neighbours in the list of open transactions.
+  // This producer's neighbours in the linked list of open transactions.
   private @Nullable Producer older;
   private @Nullable Producer newer;
 
-  // The last batch. There is none while its last offset is -1.
+  // The following fields describe the producer's last batch. It has none while lastOffset is -1.
   private int firstSequence;
   private int lastSequence = -1;
   private int offsetDelta;
   private long lastOffset = -1;
 
-  /** The batches before the last one, the oldest first. */
+  /** The producer's remembered batches before its last batch, the oldest first. */
   private Written[] earlier = NO_BATCHES;
 
   Producer(long id) {
@@ -83,22 +87,28 @@ final class Producer {
     return newer;
   }
 
-  /** The last sequence of its last batch, or -1. */
+  /** Returns the last sequence number of the producer's last batch, or -1 if it has none. */
   int lastSequence() {
     return lastSequence;
   }
 
-  /** The last offset of its last batch, or -1. */
+  /** Returns the last offset of the producer's last batch, or -1 if it has none. */
   long lastOffset() {
     return lastOffset;
   }
 
-  /** The offset of its last batch or marker. A snapshot does not have that of a marker. */
+  /**
+   * Returns the offset of the producer's last batch or transaction marker. A marker's offset is
+   * unknown if the state came from a snapshot.
+   */
   long lastKnownOffset() {
     return Math.max(lastOffset, markerOffset);
   }
 
-  /** Whether a marker may follow {@link #lastKnownOffset}. */
+  /**
+   * Returns whether the producer may have a transaction marker after {@link #lastKnownOffset},
+   * which a snapshot did not record.
+   */
   boolean mayHaveLaterMarker() {
     return markerOffset < 0 && (coordinatorEpoch >= 0 || lastOffset < 0);
   }
@@ -107,7 +117,7 @@ final class Producer {
     return BYTES + (long) EARLIER_BYTES * earlier.length;
   }
 
-  /** The remembered batches before the last one, the oldest first. */
+  /** Returns the producer's remembered batches before its last batch, the oldest first. */
   List<Written> earlierBatches() {
     return List.of(earlier);
   }
@@ -116,7 +126,10 @@ final class Producer {
     return new Written(firstSequence, lastSequence, lastOffset - offsetDelta, lastOffset);
   }
 
-  /** The remembered batch with these sequences; null if there is none. */
+  /**
+   * Returns the remembered batch with this first and last sequence number, or null if there is
+   * none.
+   */
   @Nullable Written batch(int first, int last) {
     for (Written written : earlier) {
       if (written.firstSequence() == first && written.lastSequence() == last) {
@@ -126,7 +139,9 @@ final class Producer {
     return lastOffset >= 0 && firstSequence == first && lastSequence == last ? lastBatch() : null;
   }
 
-  /** Remembers the next batch, if need be in place of the oldest one. */
+  /**
+   * Remembers a new last batch, and drops the oldest remembered batch if there are already five.
+   */
   void add(Written next) {
     if (lastOffset >= 0) {
       if (earlier.length < KEPT_BATCHES - 1) {
@@ -142,7 +157,10 @@ final class Producer {
     lastOffset = next.lastOffset();
   }
 
-  /** Notes a batch or a marker. A new epoch forgets the batches of the old one. */
+  /**
+   * Updates the producer's epoch and times for a batch or marker that was written. A new epoch
+   * discards the remembered batches.
+   */
   void wrote(short batchEpoch, long timestamp, long nowMs) {
     if (batchEpoch != epoch) {
       epoch = batchEpoch;
@@ -155,7 +173,10 @@ final class Producer {
     lastTimestamp = timestamp;
   }
 
-  /** Notes a marker, which is null if compaction has emptied its batch. */
+  /**
+   * Records the offset and coordinator epoch of a transaction marker. The marker is null if
+   * compaction has emptied its batch.
+   */
   void wroteMarker(@Nullable EndTransactionMarker marker, long offset) {
     markerOffset = offset;
     if (marker != null) {
@@ -163,12 +184,15 @@ final class Producer {
     }
   }
 
-  /** Takes the time at which it was last seen before the log was loaded. */
+  /** Lowers the producer's last-seen time to the time that was saved before the log was loaded. */
   void seenNoLaterThan(long ms) {
     lastSeenMs = Math.min(lastSeenMs, ms);
   }
 
-  /** Opens its transaction, at the end of a list whose newest member is given. */
+  /**
+   * Opens the producer's transaction, and links it into the list of open transactions after {@code
+   * newest}.
+   */
   void beginTransaction(long firstOffset, @Nullable Producer newest) {
     transactionStart = firstOffset;
     older = newest;
@@ -177,7 +201,7 @@ final class Producer {
     }
   }
 
-  /** Ends its transaction, and leaves the list. */
+  /** Ends the producer's transaction, and unlinks it from the list of open transactions. */
   void endTransaction() {
     if (older != null) {
       older.newer = newer;
@@ -198,7 +222,7 @@ final class Producer {
     return transactionStart >= 0 && epoch == ofEpoch;
   }
 
-  /** Its open transaction, seen at the moment of the guard. */
+  /** Describes the producer's open transaction as idle since the guard was created. */
   IdleTransaction silent(VerificationGuard guard) {
     return new IdleTransaction(id, epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
   }
@@ -208,13 +232,16 @@ final class Producer {
         id, epoch, lastSequence, lastTimestamp, coordinatorEpoch, transactionStart);
   }
 
-  /** Writes its entry of a {@link ProducerSnapshot}. */
+  /** Writes this producer's entry of a {@link ProducerSnapshot} into the buffer. */
   void writeEntry(ByteBuffer file) {
     file.putLong(id).putShort(epoch).putInt(lastSequence).putLong(lastOffset).putInt(offsetDelta);
     file.putLong(lastTimestamp).putInt(coordinatorEpoch).putLong(transactionStart);
   }
 
-  /** Reads what follows the id in such an entry. The earlier batches must have been added. */
+  /**
+   * Reads the fields after the producer ID in a snapshot entry. The producer's earlier batches must
+   * already have been added.
+   */
   void readEntry(ByteBuffer file, long nowMs) {
     epoch = file.getShort();
     int sequence = file.getInt();

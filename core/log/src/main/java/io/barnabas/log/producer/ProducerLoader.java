@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the states of the producers and their transactions at a log's end, from the newest snapshot
- * and the batches behind it. The transaction indexes are written before a snapshot, so that they
- * have every aborted transaction below it.
+ * Loads the producer state at a log's end, from the newest snapshot and the batches after it. The
+ * transaction indexes are written before a snapshot, so they contain every aborted transaction
+ * below it.
  */
 public final class ProducerLoader {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerLoader.class);
@@ -40,9 +40,9 @@ public final class ProducerLoader {
   private boolean misleading;
 
   /**
-   * Loads nothing yet.
+   * Creates a loader, without reading any file.
    *
-   * @param names of the files in the folder
+   * @param names the names of the files in the log's folder
    */
   public ProducerLoader(
       Disk disk,
@@ -71,16 +71,18 @@ public final class ProducerLoader {
   }
 
   /**
-   * The outcome of loading.
+   * The result of loading a log's producer state.
    *
-   * @param snapshot the offset of the snapshot that was used; the log's start if there is none
-   * @param removed whether files were removed, so that the folder must be fsynced later
-   * @param misleading whether a removed file described records that are gone. The folder must be
-   *     fsynced before the next append: a power loss could bring the file back beside other records
+   * @param snapshot the offset of the snapshot that was used, or the log start offset if there was
+   * none
+   * @param removed whether files were deleted, so that the folder must be fsynced later
+   * @param misleading whether a deleted file described records that are gone. The folder must then
+   * be fsynced before the next append, or a power failure could restore the file beside other
+   * records
    */
   public record Producers(long snapshot, boolean removed, boolean misleading) {}
 
-  /** Loads the transaction indexes, too, when a log is opened. */
+  /** Loads the producer state and the transaction indexes when a log is opened. */
   public Producers open(long logStartOffset, long logEndOffset) throws IOException {
     removeOrphans();
     long from = loadSnapshot(logStartOffset, logEndOffset);
@@ -88,12 +90,18 @@ public final class ProducerLoader {
     return noteFrom(from, logEndOffset);
   }
 
-  /** Loads the states after a truncation. The transaction indexes are right. */
+  /**
+   * Reloads the producer state after a truncation. The transaction indexes are already correct, and
+   * are not reloaded.
+   */
   public Producers afterTruncation(long logStartOffset, long logEndOffset) throws IOException {
     return noteFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
   }
 
-  /** Loads the states as they were at an offset between two batches. Changes no file or index. */
+  /**
+   * Loads the producer state as it was at an earlier batch boundary, without changing any file or
+   * index.
+   */
   public void replayTo(long logStartOffset, long offset) throws IOException {
     long from = logStartOffset;
     for (Map.Entry<Long, Path> snapshot :
@@ -134,9 +142,9 @@ public final class ProducerLoader {
   }
 
   /**
-   * Loads the newest snapshot at or below an offset, and returns the snapshot's offset. Ignores a
-   * snapshot from before the first segment: a transaction that ended between the two would seem
-   * open.
+   * Loads the newest intact snapshot at or below an offset, and returns its offset, or else the log
+   * start offset. Unusable snapshots are deleted. That includes any from before the first segment,
+   * in which a transaction that has since ended would seem open.
    */
   private long loadSnapshot(long logStartOffset, long notAbove) throws IOException {
     producers.clear();
@@ -194,7 +202,10 @@ public final class ProducerLoader {
     return producers.note(cursor.header(), cursor.at(), nowMs);
   }
 
-  /** Reads the whole batch into the cursor's buffer if it is a marker. */
+  /**
+   * Reads the whole batch into the cursor's buffer and verifies its checksum, if it is a control
+   * batch.
+   */
   static void readMarker(Segment segment, BatchCursor cursor) throws IOException {
     boolean control =
         (BatchFormat.attributes(cursor.header(), cursor.at()) & BatchFormat.CONTROL) != 0;

@@ -13,15 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a log's producers within its part of the heap, because a client can invent any number of
- * them. At the limit, idle producers expire early, and a leader refuses new ones. So a producer
- * that may still repeat a batch stays known. Followers cannot refuse; far above the limit, a log
- * forgets active producers, too. Open transactions always stay. Used under the log's lock.
+ * Keeps a log's producer state within its heap budget, because a client can invent any number of
+ * producers. At the limit, idle producers expire early and a leader refuses new producers, so that
+ * a producer that may still retry a batch stays known. Followers cannot refuse, so far above the
+ * limit a log also forgets active producers. Producers with open transactions always stay. Guarded
+ * by the log's lock.
  */
 final class ProducerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerMemory.class);
 
-  /** By default, no common client repeats a batch for longer than this. */
+  /**
+   * The idle time after which a producer may expire early when heap is short. By default, no common
+   * client retries a batch for longer.
+   */
   private static final long IDLE_MS = 300_000;
 
   private static final long PAUSE_MS = 1_000;
@@ -36,16 +40,17 @@ final class ProducerMemory {
   private final String name;
 
   /**
-   * The lowest sequences with which transactions were to begin here, by producers that are unknown.
+   * For each unknown producer, the lowest sequence number with which it has tried to begin a
+   * transaction in this log.
    */
   private final Map<Long, Integer> firstSequences = new HashMap<>();
 
   private long producerBytes;
 
-  /** When idle producers were last looked for. */
+  /** The time of the last search for idle producers to expire. */
   private long searchedMs = -PAUSE_MS;
 
-  /** What was left when active producers were last forgotten. */
+  /** The heap in bytes that the producers still used after active producers were last evicted. */
   private long leftBytes;
 
   private boolean hasWarned;
@@ -60,7 +65,10 @@ final class ProducerMemory {
     return producerBytes + (long) FIRST_SEQUENCE_BYTES * firstSequences.size();
   }
 
-  /** Notes that a producer was added or has changed. */
+  /**
+   * Updates the heap accounting after a producer was added or has changed, and enforces the budget
+   * if it has grown.
+   */
   void changed(Producer producer, long bytesBefore, long nowMs) {
     firstSequences.remove(producer.id);
     producerBytes += producer.heapBytes() - bytesBefore;
@@ -82,9 +90,9 @@ final class ProducerMemory {
   }
 
   /**
-   * Checks that the log can take another producer.
+   * Checks that the log's heap budget has space for another producer.
    *
-   * @throws ThrottlingQuotaExceededException if it cannot; the producer tries again
+   * @throws ThrottlingQuotaExceededException if it does not, which makes the producer retry
    */
   void checkCapacity(long nowMs) {
     limit(nowMs);
@@ -97,16 +105,21 @@ final class ProducerMemory {
     }
   }
 
-  /** Forgets producers if they take too much. */
+  /**
+   * Evicts producers if they exceed the log's heap budget: idle producers at the limit, and active
+   * producers far above it.
+   */
   void limit(long nowMs) {
     long allowed = account.allowedBytes();
     if (bytes() >= allowed && Math.abs(nowMs - searchedMs) >= PAUSE_MS) {
       searchedMs = nowMs;
       forgetOldest(allowed - allowed / 4, nowMs - IDLE_MS);
     }
-    // Other shares of the heap must not make a log forget active producers.
+    // This limit ignores the other heap shares, whose use must not make a log evict active
+    // producers.
     long part = account.partBytes();
-    // Open transactions may be all that is left, and each append must not search them again.
+    // Only open transactions may be left, so the state must grow by an eighth before the next
+    // search.
     if (bytes() > Math.max(HeapBudget.PARTS * part, leftBytes + leftBytes / 8)) {
       warn();
       firstSequences.clear();
@@ -132,7 +145,7 @@ final class ProducerMemory {
     forget(gone::contains);
   }
 
-  /** Forgets some producers. None of them may have an open transaction. */
+  /** Removes the producers that match a predicate. None of them may have an open transaction. */
   void forget(Predicate<Producer> isGone) {
     producers.removeIf(isGone);
     producerBytes = producers.all().stream().mapToLong(Producer::heapBytes).sum();

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Kafka's producer snapshot, version 1, followed by the batches before each producer's last one.
- * Kafka keeps only the last one. It would refuse a producer that repeats five batches because a
- * restart lost their acknowledgements. Kafka's readers stop after Kafka's entries. A log that was
- * mirrored ends the file with its era, unless that is 0.
+ * Encodes and decodes producer snapshots. The format is Kafka's version 1, followed by a trailer
+ * with the batches before each producer's last batch, which Kafka's readers ignore. Kafka keeps
+ * only the last batch, and would refuse a producer that retries five batches after a restart. The
+ * file of a mirrored log ends with its era, unless that is 0.
  */
 final class ProducerSnapshot {
   private static final int HEADER_BYTES = 10;
@@ -54,7 +54,7 @@ final class ProducerSnapshot {
     return file;
   }
 
-  /** The era of an intact snapshot. */
+  /** Returns the era that an intact producer snapshot records, or 0 if it records none. */
   static int era(ByteBuffer file) {
     return hasEra(file) ? file.getInt(file.limit() - Integer.BYTES) : 0;
   }
@@ -70,7 +70,10 @@ final class ProducerSnapshot {
     return (int) crc.getValue();
   }
 
-  /** The first offsets of the open transactions by their producers, the oldest first. */
+  /**
+   * Reads the first offsets of a snapshot's open transactions by producer ID, the oldest first.
+   * Empty if the snapshot is corrupt.
+   */
   static Optional<SequencedMap<Long, Long>> openTransactions(ByteBuffer file) {
     List<Producer> open = new ArrayList<>();
     boolean isIntact =
@@ -88,7 +91,7 @@ final class ProducerSnapshot {
     return isIntact ? Optional.of(starts) : Optional.empty();
   }
 
-  /** Hands the producers to a reader one by one; false if the snapshot is corrupt. */
+  /** Passes each producer in a snapshot to a callback. Returns false if the snapshot is corrupt. */
   static boolean read(ByteBuffer file, long nowMs, Consumer<Producer> reader) {
     if (file.remaining() < HEADER_BYTES
         || file.getShort() != VERSION
@@ -101,7 +104,7 @@ final class ProducerSnapshot {
     }
     ByteBuffer earlier = file.duplicate().position(HEADER_BYTES + entries * ENTRY_BYTES);
     earlier.limit(file.limit() - (hasEra(file) ? Integer.BYTES : 0));
-    // A file that Kafka wrote ends here.
+    // A file that Kafka wrote ends here, without a trailer.
     if (earlier.hasRemaining()
         && (earlier.remaining() < Integer.BYTES
             || earlier.getInt() * (long) EARLIER_BYTES != earlier.remaining())) {
@@ -113,7 +116,10 @@ final class ProducerSnapshot {
     return !earlier.hasRemaining();
   }
 
-  /** Reads a producer. The earlier batches are in the order of their producers' entries. */
+  /**
+   * Reads one producer's entry and its earlier batches. The trailer lists those batches in the same
+   * order as the entries.
+   */
   private static Producer readEntry(ByteBuffer file, ByteBuffer earlier, long nowMs) {
     Producer p = new Producer(file.getLong());
     while (earlier.hasRemaining() && earlier.getLong(earlier.position()) == p.id) {

@@ -27,21 +27,21 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last batches of each producer and its open transaction. They tell a repeated batch from a new
- * one, and show gaps. Used under the log's lock.
+ * The last batches and the open transaction of each producer of a log. This state detects duplicate
+ * batches, gaps in sequence numbers and fenced producers. Guarded by the log's lock.
  */
 public final class ProducerStates {
   private final ProducersById producers = new ProducersById();
   private final ProducerMemory memory;
   private OpenTransactions open = new OpenTransactions();
 
-  /** The {@link LeaderEpoch era} in which the producers have their ids. */
+  /** The {@link LeaderEpoch era} in which the current producers' IDs are valid. */
   private int era;
 
-  /** Whether a producer was seen since the last {@link #takeNewTimes}. */
+  /** Whether a producer's last-seen time has changed since the last {@link #takeNewTimes}. */
   private boolean hasNewTimes;
 
-  /** Knows no producer yet. The name is for messages. */
+  /** Creates a state without producers. The name identifies the partition in messages. */
   public ProducerStates(HeapBudget.Account heap, String name) {
     memory = new ProducerMemory(producers, heap, name);
   }
@@ -49,13 +49,16 @@ public final class ProducerStates {
   public record Written(int firstSequence, int lastSequence, long firstOffset, long lastOffset) {}
 
   /**
-   * The end of a producer's records.
+   * The producer epoch and the position of a producer's last batch.
    *
-   * @param offset of its last record; -1 if unknown
+   * @param offset the offset of the producer's last record, or -1 if unknown
    */
   public record Last(short epoch, long offset) {}
 
-  /** Forgets the producers of another era, because their ids may be given out again in this one. */
+  /**
+   * Switches to the era of a leader epoch. If the era changes, producers without an open
+   * transaction are forgotten, because their IDs may be assigned again.
+   */
   public void enterEraOf(int leaderEpoch) {
     if (LeaderEpoch.eraOf(leaderEpoch) != era) {
       era = LeaderEpoch.eraOf(leaderEpoch);
@@ -63,7 +66,10 @@ public final class ProducerStates {
     }
   }
 
-  /** The batch that this one repeats, if it is one of its producer's last five. */
+  /**
+   * Returns the earlier batch that this batch duplicates, if that is among its producer's last
+   * five, and otherwise null.
+   */
   public @Nullable Written duplicateOf(ByteBuffer buffer, int at) {
     Producer producer = producers.get(buffer.getLong(at + BatchFormat.PRODUCER_ID));
     if (producer == null || producer.epoch() != buffer.getShort(at + BatchFormat.PRODUCER_EPOCH)) {
@@ -73,7 +79,10 @@ public final class ProducerStates {
     return producer.batch(first, BatchFormat.lastSequence(buffer, at));
   }
 
-  /** As {@code PartitionLog.guard}. */
+  /**
+   * Checks a transactional producer's epoch, and returns the guard for its append. The guard tells
+   * whether the transaction coordinator must first confirm the partition.
+   */
   public VerificationGuard guard(
       TransactionStart start, int leaderEpoch, long endOffset, long nowMs) {
     long id = start.producerId();
@@ -86,7 +95,9 @@ public final class ProducerStates {
     return new VerificationGuard(start, this, leaderEpoch, endOffset, isOpen);
   }
 
-  /** Whether a producer has an epoch here, and so its sequences are checked. */
+  /**
+   * Returns whether the log has an epoch for a producer, and therefore checks its sequence numbers.
+   */
   public boolean knows(long producerId) {
     return !isUnknown(producers.get(producerId));
   }
@@ -95,14 +106,17 @@ public final class ProducerStates {
     return producer == null || producer.epoch() < 0;
   }
 
-  /** Refuses a client's batch if its producer is new, and the log has no heap for another one. */
+  /**
+   * Refuses a client's batch if its producer is new and the log's heap budget has no space for
+   * another producer.
+   */
   public void checkCapacity(ByteBuffer buffer, int at, long nowMs) {
     if (producers.get(buffer.getLong(at + BatchFormat.PRODUCER_ID)) == null) {
       memory.checkCapacity(nowMs);
     }
   }
 
-  /** Refuses a batch of an earlier epoch of its producer. */
+  /** Refuses a batch whose producer epoch is below the latest that the log has seen. */
   public void checkEpoch(ByteBuffer buffer, int at) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);
     checkEpoch(id, buffer.getShort(at + BatchFormat.PRODUCER_EPOCH), producers.get(id));
@@ -116,7 +130,9 @@ public final class ProducerStates {
     }
   }
 
-  /** Refuses a client's batch that is not the next one of its producer. */
+  /**
+   * Refuses a client's batch whose first sequence number does not follow its producer's last batch.
+   */
   public void checkSequence(ByteBuffer buffer, int at, Optional<VerificationGuard> guard) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);
     Producer producer = producers.get(id);
@@ -134,9 +150,10 @@ public final class ProducerStates {
   }
 
   /**
-   * Refuses records of a transaction whose earlier records are missing: their verification failed,
-   * and the producer will repeat them. A transaction with its own epoch begins with sequence 0. The
-   * last sequence of another producer may be forgotten.
+   * Refuses an unknown producer's transactional batch if earlier batches are missing, because their
+   * verification failed and the producer will retry them. A transaction with its own epoch must
+   * begin at sequence 0. For other producers the last sequence may have expired, so the lowest
+   * sequence that was attempted counts.
    */
   private void checkFirstSequence(TransactionStart start, int first) {
     int expected = start.hasOwnEpoch() ? 0 : memory.firstSequence(start.producerId(), first);
@@ -152,12 +169,12 @@ public final class ProducerStates {
   }
 
   /**
-   * Refuses records without a transaction from a producer that is in one, and records that begin a
-   * transaction which its coordinator has not confirmed.
+   * Refuses a non-transactional batch from a producer with an open transaction, and a batch that
+   * begins a transaction which its coordinator has not confirmed.
    *
-   * @throws InvalidTxnStateException if the records are refused
-   * @throws NotLeaderOrFollowerException if a new leader epoch has begun since the guard was given.
-   *     The producer repeats the batch, and the coordinator is asked again
+   * @throws InvalidTxnStateException if the batch is refused
+   * @throws NotLeaderOrFollowerException if a new leader epoch has begun since the guard was
+   * created. The producer then retries, and the coordinator is asked again
    */
   public void checkTransaction(
       ByteBuffer buffer, int at, Optional<VerificationGuard> guard, int leaderEpoch) {
@@ -184,12 +201,13 @@ public final class ProducerStates {
   }
 
   /**
-   * Refuses a late marker: one from before the latest epoch of the producer or of its coordinator.
+   * Refuses a transaction marker whose producer epoch or coordinator epoch is outdated.
    *
-   * @param transactionVersion from 2 on each transaction ends with a new epoch, so that its marker
-   *     can never end the next transaction. The marker may be repeated until the next one begins.
-   *     Transactions in the greatest epoch share it
-   * @return whether the marker repeats the producer's last one, so that it need not be written
+   * @param transactionVersion from 2 on, each transaction ends with a new producer epoch, so its
+   * marker can never end the next transaction. The marker may be repeated until the next
+   * transaction begins. Transactions in the highest possible epoch share that epoch
+   * @return whether the marker duplicates the producer's last marker, so that it need not be
+   * written
    */
   public boolean checkMarker(ByteBuffer buffer, int at, int transactionVersion) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);
@@ -214,7 +232,10 @@ public final class ProducerStates {
     return transactionVersion >= 2 && epoch == producer.epoch() && !producer.hasOpenTransaction();
   }
 
-  /** The marker in a control batch; null if compaction has emptied the batch. */
+  /**
+   * Parses the transaction marker in a control batch. Returns null if compaction has emptied the
+   * batch.
+   */
   static @Nullable EndTransactionMarker marker(ByteBuffer buffer, int at) {
     Iterator<Record> records =
         MemoryRecords.readableRecords(buffer.slice(at, BatchFormat.size(buffer, at)))
@@ -224,10 +245,10 @@ public final class ProducerStates {
   }
 
   /**
-   * Notes a batch that was written to the log.
+   * Updates the producer state for a batch that was written to the log.
    *
-   * @param buffer has the whole batch if it is a marker, else at least its header
-   * @return the transaction that the batch aborts; null if there is none
+   * @param buffer contains the whole batch if it is a marker, and otherwise at least its header
+   * @return the transaction that the batch aborts, or null if there is none
    */
   public @Nullable AbortedTransaction note(ByteBuffer buffer, int at, long nowMs) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);
@@ -235,7 +256,8 @@ public final class ProducerStates {
       return null;
     }
     if ((BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL) == 0) {
-      // The first markers of an era may still end the transactions of the one before.
+      // Only data batches switch the era, because the first markers of an era may still end
+      // transactions of the previous era.
       enterEraOf(buffer.getInt(at + BatchFormat.LEADER_EPOCH));
     }
     Producer known = producers.get(id);
@@ -293,8 +315,8 @@ public final class ProducerStates {
   }
 
   /**
-   * The transactions that are open or have a marker at or above the replicated end. Forgets the
-   * others.
+   * Returns the transactions that are open or whose marker is not below the high watermark {@code
+   * replicatedEnd}. Older markers are dropped.
    */
   public UnstableTransactions unstable(long replicatedEnd) {
     return open.unstable(replicatedEnd);
@@ -309,28 +331,38 @@ public final class ProducerStates {
     return memory.bytes();
   }
 
-  /** When each producer was last seen. The log ends at this offset, in this leader epoch. */
+  /**
+   * Returns each producer's last-seen time, labelled with the log's current end offset and last
+   * leader epoch.
+   */
   public ProducerTimes times(long endOffset, int lastEpoch) {
     return ProducerTimes.of(producers.all(), endOffset, lastEpoch);
   }
 
-  /** Whether {@link #times} has changed since the last call. */
+  /**
+   * Returns whether any producer's last-seen time has changed since the last call, and clears that
+   * flag.
+   */
   public boolean takeNewTimes() {
     boolean had = hasNewTimes;
     hasNewTimes = false;
     return had;
   }
 
-  /** Has the next {@link #takeNewTimes} say yes, because the times are not in their file. */
+  /**
+   * Marks the producers' last-seen times as not saved, so that the next {@link #takeNewTimes}
+   * returns true.
+   */
   public void timesUnsaved() {
     hasNewTimes = true;
   }
 
   /**
-   * After a load, gives the producers their earlier times unless they have written since. Forgets
-   * those that were forgotten then. An open transaction counts as just seen.
+   * Restores the producers' saved last-seen times after a load, unless they have written since.
+   * Producers that had already expired when the times were saved are removed. A producer with an
+   * open transaction counts as just seen.
    *
-   * @param snapshotOffset of the snapshot that was loaded
+   * @param snapshotOffset the offset of the snapshot that was loaded
    */
   public void restore(ProducerTimes times, long snapshotOffset) {
     Set<Producer> forgotten = new HashSet<>();
@@ -350,7 +382,7 @@ public final class ProducerStates {
     return producers.all().stream().map(Producer::describe).toList();
   }
 
-  /** The open transactions whose producers have written nothing since a time. */
+  /** Returns the open transactions whose producers have written nothing since the given time. */
   public List<IdleTransaction> silent(long sinceMs, int leaderEpoch, long endOffset) {
     List<IdleTransaction> silent = new ArrayList<>();
     for (Producer p : producers.all()) {
@@ -363,9 +395,10 @@ public final class ProducerStates {
   }
 
   /**
-   * Refuses a marker for a silent transaction that has gone on or ended.
+   * Checks that a transaction is still open and has been idle since the guard was created, before a
+   * marker ends it.
    *
-   * @throws InvalidTxnStateException if it has
+   * @throws InvalidTxnStateException if the transaction has continued or ended
    */
   public void checkIdle(VerificationGuard guard, int leaderEpoch) {
     Producer producer = producers.get(guard.start.producerId());
@@ -378,14 +411,17 @@ public final class ProducerStates {
     }
   }
 
-  /** The end of each producer's records. */
+  /** Returns the epoch and the last offset of each producer, by producer ID. */
   public Map<Long, Last> last() {
     Map<Long, Last> last = new HashMap<>();
     producers.all().forEach(p -> last.put(p.id, new Last(p.epoch(), p.lastOffset())));
     return last;
   }
 
-  /** The first offset of a transaction that has not ended; Long.MAX_VALUE if there is none. */
+  /**
+   * Returns the first offset of the oldest open transaction, or {@code Long.MAX_VALUE} if there is
+   * none.
+   */
   public long firstOpenTransaction() {
     return open.firstOffset();
   }
@@ -394,7 +430,9 @@ public final class ProducerStates {
     return ProducerSnapshot.write(producers.all(), era);
   }
 
-  /** Loads a snapshot; false if it is corrupt. */
+  /**
+   * Replaces the state with that of a producer snapshot. Returns false if the snapshot is corrupt.
+   */
   public boolean load(ByteBuffer file, long nowMs) {
     clear();
     boolean isIntact =
@@ -413,12 +451,15 @@ public final class ProducerStates {
     return isIntact;
   }
 
-  /** Whether {@link #load} would take a snapshot. */
+  /** Returns whether a producer snapshot is well-formed and matches its checksum. */
   public static boolean isIntact(ByteBuffer snapshot) {
     return ProducerSnapshot.read(snapshot.slice(), 0, _ -> {});
   }
 
-  /** The first offsets of a snapshot's open transactions by producer; empty if it is corrupt. */
+  /**
+   * Returns the first offsets of a snapshot's open transactions by producer ID, or empty if the
+   * snapshot is corrupt.
+   */
   public static Optional<SequencedMap<Long, Long>> openTransactionsOf(ByteBuffer snapshot) {
     return ProducerSnapshot.openTransactions(snapshot.slice());
   }

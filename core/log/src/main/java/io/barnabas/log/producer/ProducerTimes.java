@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * When the node last saw each producer of a log, so that a restart does not renew their lifetimes.
- * Snapshots and batches have only the clients' timestamps, which may be old. Immutable.
+ * The time at which the node last saw each producer of a log. It is saved so that a restart does
+ * not renew the producers' lifetimes, because snapshots and batches have only the clients'
+ * timestamps, which may be old. Immutable.
  */
 public final class ProducerTimes {
   public static final String FILE = "producer-times";
@@ -35,7 +36,7 @@ public final class ProducerTimes {
     timesMs = new long[count];
   }
 
-  /** The producers are in the order of their ids. */
+  /** Captures the last-seen times of producers, which must be sorted by ID. */
   static ProducerTimes of(List<Producer> producers, long endOffset, int lastEpoch) {
     ProducerTimes times = new ProducerTimes(endOffset, lastEpoch, producers.size());
     for (int i = 0; i < producers.size(); i++) {
@@ -45,23 +46,26 @@ public final class ProducerTimes {
     return times;
   }
 
-  /** The end of the log when the times were taken. */
+  /** Returns the log end offset at which these times were captured. */
   public long endOffset() {
     return endOffset;
   }
 
-  /** The leader epoch of the log's last record then. It tells that log from a truncated one. */
+  /**
+   * Returns the leader epoch of the log's last record when these times were captured. It reveals
+   * whether the log has been truncated and rewritten since.
+   */
   public int lastEpoch() {
     return lastEpoch;
   }
 
-  /** Empty if the producer was forgotten, or had not written yet. */
+  /** Returns when a producer was last seen, or empty if it had expired or had not written yet. */
   OptionalLong lastSeenMs(long producerId) {
     int place = Arrays.binarySearch(ids, producerId);
     return place < 0 ? OptionalLong.empty() : OptionalLong.of(timesMs[place]);
   }
 
-  /** Reads a folder's file; empty if it is missing or corrupt. */
+  /** Reads the {@code producer-times} file of a log's folder. Empty if it is missing or corrupt. */
   public static Optional<ProducerTimes> read(Disk disk, Path folder) throws IOException {
     return ChecksummedFile.read(disk, folder.resolve(FILE))
         .filter(file -> file.remaining() % ENTRY_BYTES == HEADER_BYTES)
@@ -76,8 +80,8 @@ public final class ProducerTimes {
   }
 
   /**
-   * Replaces a folder's file, without an fsync. If a power loss takes it, the producers only stay
-   * known for longer.
+   * Replaces the {@code producer-times} file of a log's folder, without an fsync. If a power
+   * failure loses the file, producers merely expire later.
    *
    * @throws NotWrittenException if the disk is full, or too many files are open
    */

@@ -10,18 +10,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The producers of a log, in the order of their ids. A hash map would take 40 bytes more for each.
- * A cluster gives out rising ids, so a new producer's place is near the end. Under the log's lock.
+ * The producers of a log, in a list that is sorted by ID. A hash map would need 40 more bytes for
+ * each. A cluster assigns ascending IDs, so a new producer is usually inserted near the end.
+ * Guarded by the log's lock.
  */
 final class ProducersById {
   private static final Comparator<Producer> BY_ID = Comparator.comparingLong(each -> each.id);
 
-  /** An insertion shifts at most this many producers. */
+  /** The maximum number of producers that an insertion shifts in the sorted list. */
   private static final int MOST_MOVED = 1_024;
 
   private final ArrayList<Producer> sorted = new ArrayList<>();
 
-  /** A new producer waits here if its insertion would shift too many. See {@link #sortInLate}. */
+  /**
+   * New producers whose insertion into the sorted list would have shifted too many others. {@link
+   * #sortInLate} merges them later.
+   */
   private Map<Long, Producer> late = Map.of();
 
   @Nullable Producer get(long id) {
@@ -55,7 +59,7 @@ final class ProducersById {
     return place < sorted.size() && sorted.get(place).id == id;
   }
 
-  /** The number of producers with a lower id. */
+  /** Returns the index at which a producer ID is, or belongs, in the sorted list. */
   private int placeOf(long id) {
     int low = 0;
     int high = sorted.size();

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the transaction indexes of a log, and rebuilds those from the batches that its checkpoint
- * does not confirm. A rebuild leaves the producers' states alone: in a compacted log, an old
- * snapshot may have an open transaction whose marker is gone. For one thread, while the log does
- * not change.
+ * Loads a log's transaction indexes, and rebuilds from the batches those that the transaction
+ * checkpoint does not confirm. A rebuild does not change the producer state, because in a compacted
+ * log an old snapshot may have an open transaction whose marker is gone. Not thread-safe, and the
+ * log must not change meanwhile.
  */
 public final class TransactionIndexLoader {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionIndexLoader.class);
@@ -32,10 +32,10 @@ public final class TransactionIndexLoader {
   private final Path folder;
   private final List<Segment> segments;
 
-  /** The first offsets of the open transactions by their producers, the oldest first. */
+  /** The first offsets of the open transactions by producer ID, the oldest first. */
   private SequencedMap<Long, Long> open = new LinkedHashMap<>();
 
-  /** The index of the segment at whose beginning these transactions are open. */
+  /** The index of the segment at whose beginning the transactions in {@code open} are open. */
   private int next;
 
   public TransactionIndexLoader(Disk disk, Path folder, List<Segment> segments) {
@@ -44,7 +44,10 @@ public final class TransactionIndexLoader {
     this.segments = segments;
   }
 
-  /** Gives the empty indexes of the segments the entries whose markers are below an offset. */
+  /**
+   * Fills the segments' empty transaction indexes with the entries whose markers are below an
+   * offset, from their files or from the batches.
+   */
   void load(long belowOffset) throws IOException {
     TransactionCheckpoint checkpoint = TransactionCheckpoint.read(disk, folder);
     if (checkpoint.belowOffset() <= segments.getFirst().baseOffset
@@ -70,7 +73,10 @@ public final class TransactionIndexLoader {
     }
   }
 
-  /** Rebuilds the indexes whose files were found missing or corrupt while the log was open. */
+  /**
+   * Rebuilds the transaction indexes whose files were found missing or corrupt while the log was
+   * open.
+   */
   public void rebuildLost() throws IOException {
     for (int i = 0; i < segments.size(); i++) {
       if (segments.get(i).transactions().isLost()) {
@@ -100,7 +106,10 @@ public final class TransactionIndexLoader {
     segment.replaceTransactions(rebuilt);
   }
 
-  /** Finds the open transactions at a segment's beginning, from the nearest snapshot before it. */
+  /**
+   * Determines the transactions that are open at a segment's beginning, by scanning from the
+   * nearest earlier producer snapshot.
+   */
   private void findOpenAt(int index) throws IOException {
     int from = index;
     while ((from > next || from == 0) && !loadSnapshot(segments.get(from)) && from > 0) {

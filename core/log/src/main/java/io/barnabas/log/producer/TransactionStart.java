@@ -4,15 +4,18 @@ import io.barnabas.log.batch.BatchFormat;
 import java.nio.ByteBuffer;
 
 /**
- * A batch with which a producer may begin its transaction in a partition.
+ * Identifies a batch with which a producer may begin its transaction in a partition.
  *
- * @param sequence of its first record; 0 for batches without sequences
- * @param hasOwnEpoch whether each transaction of the producer has an epoch of its own
- *     (transaction.version 2)
+ * @param sequence the sequence number of the batch's first record, or 0 if it has none
+ * @param hasOwnEpoch whether each transaction of the producer has its own epoch, as with {@code
+ * transaction.version} 2
  */
 public record TransactionStart(
     long producerId, short producerEpoch, int sequence, boolean hasOwnEpoch) {
-  /** Of the first batch in a buffer, whose header must be whole. */
+  /**
+   * Reads the producer ID, epoch and first sequence number from the first batch in a buffer, whose
+   * header must be complete.
+   */
   public static TransactionStart of(ByteBuffer batches, boolean hasOwnEpoch) {
     int at = batches.position();
     return new TransactionStart(

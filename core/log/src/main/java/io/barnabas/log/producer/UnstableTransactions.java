@@ -3,7 +3,8 @@ package io.barnabas.log.producer;
 import java.util.Arrays;
 
 /**
- * The transactions of a log that are open, or whose markers may not be replicated yet. Immutable.
+ * The transactions of a log that are open, or whose markers may not be replicated yet. They
+ * determine the last stable offset. Immutable.
  */
 public final class UnstableTransactions {
   public static final UnstableTransactions NONE =
@@ -16,11 +17,11 @@ public final class UnstableTransactions {
   private final int to;
 
   /**
-   * Shares a range of two arrays, which must not change any more.
+   * Creates a view of a range of two arrays, whose elements in that range must never change.
    *
-   * @param firstOpen the first offset of the oldest open transaction, or Long.MAX_VALUE
-   * @param markers the rising offsets of the markers that ended the oldest open transaction
-   * @param starts the first offsets of these transactions
+   * @param firstOpen the first offset of the oldest open transaction, or {@code Long.MAX_VALUE}
+   * @param markers the ascending offsets of the markers that each ended the oldest open transaction
+   * @param starts the first offsets of those transactions
    */
   UnstableTransactions(long firstOpen, long[] markers, long[] starts, int from, int to) {
     this.firstOpen = firstOpen;
@@ -35,8 +36,8 @@ public final class UnstableTransactions {
   }
 
   /**
-   * The first offset of the first transaction whose marker is not below an offset; Long.MAX_VALUE
-   * if there is none.
+   * Returns the first offset of the oldest transaction that is open or whose marker is not below
+   * the high watermark {@code replicatedEnd}. Returns {@code Long.MAX_VALUE} if there is none.
    */
   public long firstOffset(long replicatedEnd) {
     int found = Arrays.binarySearch(markers, from, to, replicatedEnd);

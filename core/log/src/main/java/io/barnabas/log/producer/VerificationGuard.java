@@ -1,9 +1,9 @@
 package io.barnabas.log.producer;
 
 /**
- * A log's state when a transactional batch came. The append of the batch brings the guard. A marker
- * or a new leader epoch since then voids the response of the log or of the transaction's
- * coordinator.
+ * Captures a log's state when a transactional batch arrives, and is passed to that batch's append.
+ * A transaction marker or a new leader epoch in between invalidates the verification by the log or
+ * by the transaction coordinator.
  */
 public final class VerificationGuard {
   final TransactionStart start;
@@ -26,29 +26,33 @@ public final class VerificationGuard {
   }
 
   /**
-   * Whether the transaction's coordinator must confirm the partition before the append. It need not
-   * if the transaction was open here.
+   * Returns whether the transaction coordinator must confirm the partition before the append. That
+   * is unnecessary if the transaction was already open in this log.
    */
   public boolean needsCoordinator() {
     return !isOpen;
   }
 
-  /** Whether this node has led the partition in one epoch since. */
+  /**
+   * Returns whether the guard was created for this open log in this leader epoch, so that the
+   * leadership has not changed since.
+   */
   boolean isOfEpoch(ProducerStates now, int epoch) {
     return producers == now && leaderEpoch == epoch;
   }
 
-  /** Whether a record was there already. */
+  /** Returns whether the guard was created after the record at this offset was appended. */
   boolean isAfter(long offset) {
     return offset < endOffset;
   }
 
   /**
-   * Whether the coordinator was asked about a producer in this epoch, and no marker can have ended
-   * that transaction since. Where each transaction has an epoch of its own, the marker of the one
-   * before may still come, and one that ends this transaction raises the producer's epoch.
+   * Returns whether the coordinator's confirmation applies to this producer and epoch, and no
+   * marker can have ended the transaction since. If each transaction has its own epoch, the
+   * previous transaction's marker may still arrive, and a marker that ends this transaction raises
+   * the producer's epoch.
    *
-   * @param markerOffset of the producer's last marker, or -1
+   * @param markerOffset the offset of the producer's last marker, or -1
    */
   boolean covers(long producerId, short producerEpoch, long markerOffset) {
     return needsCoordinator()

@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.util.NavigableMap;
 
 /**
- * Tells whether a batch continues a log that is being loaded. A batch's checksum leaves out its
- * offsets and its leader epoch. So these are compared with the checkpoints, and with the next
- * batch.
+ * Decides whether a batch validly continues a log that is being loaded. A batch's checksum does not
+ * cover its offsets or its leader epoch, so those are compared with the checkpoints and with the
+ * next batch.
  *
- * @param notedEpochs the epochs below the recovery point, by where they begin
- * @param newestEpoch no batch is expected to have a later one
+ * @param notedEpochs the checkpointed leader epochs below the recovery point, by start offset
+ * @param newestEpoch the highest leader epoch that a batch is expected to have
  * @param isDense whether the log is neither compacted nor mirrored, so that it skips no offsets
  */
 public record BatchJudge(
@@ -22,11 +22,11 @@ public record BatchJudge(
     boolean isDense) {
 
   /**
-   * The place of a batch in its log.
+   * The context in which a batch is expected in its log.
    *
-   * @param offset behind the batch before it
-   * @param epoch of the batch before it
-   * @param nextBase the base offset of the next segment; {@link Long#MAX_VALUE} if there is none
+   * @param offset the offset after the previous batch
+   * @param epoch the leader epoch of the previous batch
+   * @param nextBase the base offset of the next segment, or {@link Long#MAX_VALUE} if there is none
    */
   public record Place(long offset, int epoch, long nextBase) {}
 
@@ -36,7 +36,8 @@ public record BatchJudge(
       return false;
     }
     if (place.offset < recoveryPoint) {
-      // A batch ended at the recovery point when that was noted, and this boundary stays for ever.
+      // A batch ended exactly at the recovery point when that was recorded, so no batch can span
+      // it.
       return batch.lastOffset() < recoveryPoint
           && EpochCache.isNoted(notedEpochs, batch)
           && batch.crcHolds();
@@ -66,9 +67,10 @@ public record BatchJudge(
   }
 
   /**
-   * Epochs do not go down. A file that was truncated and came back after a power loss can fit the
-   * newer records by its offsets, but not by its epochs. An epoch that the metadata does not know
-   * is believed only if two batches have it: then the metadata is older than the log.
+   * Returns whether a batch's leader epoch is plausible. Epochs never decrease, which reveals
+   * truncated data that a power failure has restored even if its offsets fit. An epoch above that
+   * in the metadata is accepted only if the next batch confirms it, which means that the metadata
+   * is older than the log.
    */
   private boolean hasItsEpoch(Segment segment, BatchCursor batch, Place place) throws IOException {
     int epoch = batch.leaderEpoch();

@@ -6,11 +6,11 @@ import io.barnabas.log.recovery.SetAsideFiles.Range;
 import java.nio.file.Path;
 
 /**
- * Readable batches of one leader epoch that follow each other in a file.
+ * Consecutive readable batches of one leader epoch in a file.
  *
- * @param fromOffset the first offset that the run accounts for, including a gap that compaction has
- *     left before its first batch
- * @param endOffset behind its last batch
+ * @param fromOffset the first offset that the run covers, including a gap that compaction has left
+ * before its first batch
+ * @param endOffset the offset after its last batch
  */
 record BatchRun(
     Path file,
@@ -35,7 +35,7 @@ record BatchRun(
     return next.bytes.from() == bytes.to() && next.leaderEpoch == leaderEpoch;
   }
 
-  /** This run together with one that continues it. */
+  /** Returns the run that results from appending the directly following run to this run. */
   BatchRun and(BatchRun next) {
     return new BatchRun(
         file,

@@ -4,15 +4,27 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The files of another replica of a damaged log. Its methods wait for the disk or the network. */
+/**
+ * Another replica's log, from which a damaged log copies batches during a repair. Its methods wait
+ * for the disk or the network.
+ */
 public interface BatchSource {
-  /** The first readable batches within some offsets; empty if there are none. */
+  /**
+   * Returns the first stretch of readable batches within an offset range, or empty if there is
+   * none.
+   */
   Optional<ReadableBatches> find(OffsetRange offsets) throws IOException;
 
-  /** Reads a part of the batches that were found, or less if their file has become shorter. */
+  /**
+   * Reads a part of the bytes of batches that {@link #find} has returned. The result is shorter if
+   * their file has shrunk.
+   */
   ByteBuffer read(ReadableBatches batches, int skippedBytes, int sizeBytes) throws IOException;
 
-  /** A source that also offers what only a replica's set-aside folder has. */
+  /**
+   * Returns a source that prefers this source's batches, and uses a replica's set-aside folder for
+   * the offsets that this source lacks.
+   */
   default BatchSource orElse(BatchSource setAside) {
     BatchSource live = this;
     return new BatchSource() {

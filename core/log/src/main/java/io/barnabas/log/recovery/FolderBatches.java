@@ -16,23 +16,26 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Offers the readable batches in a partition's folder to other replicas. It reads the files
- * directly, so that a log that is corrupt itself can still supply what another one lacks. The
- * receiver checks what it gets, because the files of an open log may change meanwhile.
+ * Offers the readable batches in a partition's folder to other replicas for their repair. It reads
+ * the files directly, so that even a corrupt log can supply what another log lacks. The receiver
+ * verifies the batches, because the files of an open log may change meanwhile.
  *
- * @param highWatermark of this replica
- * @param isSetAside whether the replica has set the folder aside to copy its log again
+ * @param highWatermark this replica's high watermark
+ * @param isSetAside whether the replica has set the folder aside in order to copy its log again
  */
 public record FolderBatches(
     Disk disk, Path folder, KnownBatches known, long highWatermark, boolean isSetAside)
     implements BatchSource {
-  /** Limits the time of one search. */
+  /**
+   * The maximum size of the batches that one search returns, which limits the time of the search.
+   */
   private static final int MAX_STRETCH_BYTES = 64 << 20;
 
   @Override
   public Optional<ReadableBatches> find(OffsetRange offsets) throws IOException {
     NavigableMap<Long, Path> files = FolderListing.segmentsIn(disk, folder);
-    // The scan begins with the segment of the batch before, whose epoch the receiver compares.
+    // The scan begins in the segment of the preceding batch, whose leader epoch the receiver
+    // compares.
     long first = Objects.requireNonNullElse(files.floorKey(offsets.fromOffset() - 1), 0L);
     SegmentScanner scanner = new SegmentScanner(disk, known);
     for (Map.Entry<Long, Path> file : files.tailMap(first, true).entrySet()) {
@@ -48,9 +51,9 @@ public record FolderBatches(
   }
 
   /**
-   * The position of a batch that ends below an offset, by the segment's index. A scan from the
-   * beginning could take longer than a request may. The index may be missing or wrong, so its entry
-   * is compared with the batch.
+   * Returns the position of a batch that ends below an offset, according to the segment's offset
+   * index, or else 0. A scan from the beginning could exceed a request's timeout. The index may be
+   * missing or wrong, so its entry is checked against the batch.
    */
   private int positionBefore(long baseOffset, long offset) throws IOException {
     Path indexFile = folder.resolve(Segment.name(baseOffset, ".index"));
@@ -85,7 +88,10 @@ public record FolderBatches(
     }
   }
 
-  /** Collects the first stretch of one segment that lies within the offsets. */
+  /**
+   * Collects the first stretch of readable batches in one segment that lies within the requested
+   * offsets.
+   */
   private final class Search implements SegmentScanner.Visitor {
     private final long segmentBaseOffset;
     private final OffsetRange offsets;

@@ -14,12 +14,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The files in a partition's folder when its log is opened. The folder is listed once, because that
- * is much of what a start does for a small log.
+ * The files in a partition's folder when its log is opened. The folder is listed only once, because
+ * that is a large part of a small log's startup time.
  *
- * @param names of all files
- * @param segments the data files, by their base offsets
- * @param indexed the base offsets that have an offset index
+ * @param names the names of all files
+ * @param segments the segment files, by base offset
+ * @param indexed the base offsets for which an offset index exists
  */
 public record FolderListing(
     List<Path> names, NavigableMap<Long, Path> segments, NavigableSet<Long> indexed) {
@@ -27,7 +27,10 @@ public record FolderListing(
   private static final Pattern OF_OFFSET = Pattern.compile("\\d{20}\\.\\w+");
   private static final Pattern NAME = Pattern.compile("\\d{20}\\.(log|index)");
 
-  /** Looks into a folder, after it has ended what a crash left half done. */
+  /**
+   * Completes an interrupted segment swap, deletes temporary and deleted files, and lists the
+   * folder.
+   */
   public static FolderListing tidied(WatchedDisk disk, Path folder, long nowMs) throws IOException {
     List<Path> listed = disk.list(folder);
     if (SegmentSwap.isUnfinished(listed)) {
@@ -54,7 +57,7 @@ public record FolderListing(
     return found;
   }
 
-  /** The data files of a folder by their base offsets. Changes nothing, so the log may be open. */
+  /** Lists a folder's segment files by base offset. It changes nothing, so the log may be open. */
   static NavigableMap<Long, Path> segmentsIn(Disk disk, Path folder) throws IOException {
     NavigableMap<Long, Path> segments = new TreeMap<>();
     for (Path name : disk.list(folder)) {
@@ -66,7 +69,10 @@ public record FolderListing(
     return segments;
   }
 
-  /** The highest offset that a file is named after. The log has had the offsets below it. */
+  /**
+   * Returns the highest offset that any file in the folder is named after. The log has had all
+   * offsets below it.
+   */
   long highestOffset() {
     return names.stream()
         .map(Path::toString)
@@ -75,7 +81,7 @@ public record FolderListing(
         .reduce(0, Math::max);
   }
 
-  /** Whether any segment has files that describe its batches. */
+  /** Returns whether the folder contains any index file or index checksum file. */
   public boolean hasIndexFiles() {
     for (Path name : names) {
       String text = name.toString();

@@ -12,20 +12,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fills offsets that no segment has with segments of one empty batch. Every segment then ends where
- * the next one begins, so a gap that appears later is a lost file.
+ * Fills a gap between segments with segments that each hold one empty batch. Every segment then
+ * ends where the next begins, so a gap that appears later proves a lost file.
  *
- * @param epoch of the batch before the gap
- * @param timestampMs the greatest before the gap, so that retention removes both together
+ * @param epoch the leader epoch of the batch before the gap
+ * @param timestampMs the greatest timestamp before the gap, so that retention removes the filler
+ * together with those records
  */
 public record GapSegments(Disk disk, Path folder, int epoch, long timestampMs) {
-  /** Each spans 31 bits of offsets. So many span two trillion. */
+  /**
+   * The maximum number of segments that fill one gap. Each spans 31 bits of offsets, so together
+   * they span two trillion.
+   */
   private static final int MOST_SEGMENTS = 1_024;
 
   /**
-   * Writes the segments durably, in place of an empty one that begins with the gap.
+   * Durably writes the segments that fill an offset range. They replace an empty segment at the
+   * beginning of the range.
    *
-   * @return their base offsets
+   * @return the base offsets of the new segments
    */
   public List<Long> fill(long fromOffset, long toOffset) throws IOException {
     if ((toOffset - fromOffset) / Integer.MAX_VALUE >= MOST_SEGMENTS) {
@@ -35,7 +40,8 @@ public record GapSegments(Disk disk, Path folder, int epoch, long timestampMs) {
     for (long base = fromOffset; base < toOffset; ) {
       long end = base + Math.min(toOffset - base, Integer.MAX_VALUE);
       SegmentFiles.deleteIndexes(disk, folder, base);
-      // Only the last offset: a follower cannot fetch a batch that begins below its log end offset.
+      // The batch covers only the last offset, because a follower cannot append a batch that begins
+      // below its log end offset.
       AtomicFiles.replace(
           disk,
           folder.resolve(Segment.name(base, ".log")),

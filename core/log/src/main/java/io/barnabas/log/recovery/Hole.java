@@ -5,14 +5,15 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * Offsets for which a damaged log has no readable batch.
+ * An offset range for which a damaged log has no readable batch.
  *
- * @param toOffset not included; {@link Long#MAX_VALUE} if the log has lost its end
- * @param epochBefore of the batch before the hole; empty at the beginning of the log
- * @param epochAfter of the batch behind the hole; empty at the end of the log
+ * @param toOffset the exclusive end, or {@link Long#MAX_VALUE} if the log has lost its tail
+ * @param epochBefore the leader epoch of the batch before the hole, or empty at the beginning of
+ * the log
+ * @param epochAfter the leader epoch of the batch after the hole, or empty at the end of the log
  */
 record Hole(long fromOffset, long toOffset, OptionalInt epochBefore, OptionalInt epochAfter) {
-  /** What is left of the hole before and behind batches that fill a part of it. */
+  /** Returns the holes that remain before and after batches that fill a part of this hole. */
   List<Hole> without(ReadableBatches batches) {
     OptionalInt epoch = OptionalInt.of(batches.leaderEpoch());
     return Stream.of(

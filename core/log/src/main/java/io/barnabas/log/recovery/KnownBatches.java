@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is known of a log's batches besides their own bytes. A batch's checksum covers neither its
- * offsets nor its leader epoch, so a scan compares those with this.
+ * What is known about a log's batches apart from their own bytes. A batch's checksum covers neither
+ * its offsets nor its leader epoch, so a scan checks those against this record.
  *
- * @param evidence of the checkpoints
- * @param epochs the leader epochs by the offsets at which they begin
+ * @param evidence the log's checkpointed offsets
+ * @param epochs the leader epochs, by start offset
  * @param epochsBelow the offset below which these epochs are certain
- * @param newestEpoch no batch can have a later one
+ * @param newestEpoch the highest leader epoch that a batch can have
  * @param isDense whether the log is neither compacted nor mirrored, so that it skips no offsets
  */
 public record KnownBatches(
@@ -30,7 +30,10 @@ public record KnownBatches(
     boolean isDense) {
   private static final Logger LOG = LoggerFactory.getLogger(KnownBatches.class);
 
-  /** Reads the leader epochs of a log that is not open. */
+  /**
+   * Reads the leader epoch checkpoint of a log that is not open, and combines it with the log's
+   * checkpointed offsets.
+   */
   public static KnownBatches read(
       Disk disk, Path folder, CheckpointedOffsets evidence, int leaderEpoch, boolean isCompacted)
       throws IOException {
@@ -50,18 +53,18 @@ public record KnownBatches(
         !epochs.isKafkas() && !isCompacted && LeaderEpoch.eraOf(leaderEpoch) == 0);
   }
 
-  /** The same with other epochs, such as those of the open log. */
+  /** Returns a copy with other leader epochs, such as those of the open log. */
   public KnownBatches withEpochs(NavigableMap<Long, Integer> other, long certainBelow) {
     return new KnownBatches(evidence, other, certainBelow, newestEpoch, isDense);
   }
 
-  /** The epoch that is noted for an offset; -1 if there is none. */
+  /** Returns the recorded leader epoch of an offset, or -1 if there is none. */
   int epochAt(long offset) {
     Map.Entry<Long, Integer> noted = epochs.floorEntry(offset);
     return noted == null ? -1 : noted.getValue();
   }
 
-  /** Whether a batch is known to have ended right before an offset. */
+  /** Returns whether a batch is known to have ended directly before an offset. */
   boolean isBatchEnd(long offset) {
     return offset == epochsBelow
         || offset == evidence.recoveryPoint()

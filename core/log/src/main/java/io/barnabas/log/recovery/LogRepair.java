@@ -21,19 +21,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Repairs a damaged log in place. Every readable batch stays where it is, and only the holes are
- * filled from other replicas. So two replicas that are damaged in different places repair each
- * other.
+ * Repairs a damaged log in place. Every readable batch stays, and only the holes are filled from
+ * other replicas, so two replicas that are damaged in different places can repair each other.
  *
  * <ol>
- *   <li>{@link #survey} finds the holes.
- *   <li>{@link #fetchFrom} copies what another replica has of them into temporary files.
- *   <li>{@link #rewrite} puts those batches into the log, and skips the offsets that are still
- *       missing.
+ * <li>{@link #survey} finds the holes.
+ * <li>{@link #fetchFrom} copies another replica's batches for the holes into temporary files.
+ * <li>{@link #rewrite} puts those batches into the log, and skips the offsets that are still
+ * missing.
  * </ol>
  *
- * <p>The segments do not change before the last step, so a repair can be dropped at any time. The
- * log must be closed. For one thread at a time.
+ * <p>The segments do not change before the last step, so a repair can be abandoned at any time. The
+ * log must be closed, and only one thread at a time may use the repair.
  */
 public final class LogRepair {
   private static final int READ_BYTES = 1 << 20;
@@ -45,23 +44,23 @@ public final class LogRepair {
   private final OffsetRange suspect;
   private final long knownEndOffset;
 
-  /** The batches that were copied from other replicas, by their first offsets. */
+  /** The batches that were copied from other replicas into temporary files, by first offset. */
   private final NavigableMap<Long, BatchRun> patches = new TreeMap<>();
 
-  /** What is still missing, by the first offsets. */
+  /** The holes that are not filled yet, by first offset. */
   private final NavigableMap<Long, Hole> holes = new TreeMap<>();
 
-  /** The gaps that were copied from a replica which has lost those records too. */
+  /** The offset ranges that were copied as gaps from a replica which has lost those records too. */
   private final Set<OffsetRange> copiedLosses = new HashSet<>();
 
   private KnownBatches known;
   private Optional<LogSurvey> survey = Optional.empty();
 
   /**
-   * Reads nothing yet.
+   * Creates a repair, without reading any file.
    *
    * @param suspect the offsets in which damage was found
-   * @param leastEndOffset up to which the log is known to have had records
+   * @param leastEndOffset the offset up to which the log is known to have had records
    */
   public LogRepair(
       WatchedDisk disk,
@@ -80,9 +79,9 @@ public final class LogRepair {
   }
 
   /**
-   * Scans the log, unless that has been done.
+   * Scans the log for holes, unless that has already been done.
    *
-   * @param checkNotStopping is called often, and throws to end the scan
+   * @param checkNotStopping is called frequently, and throws to abort the scan
    */
   public void survey(Runnable checkNotStopping) throws IOException {
     if (survey.isEmpty()) {
@@ -100,7 +99,10 @@ public final class LogRepair {
     }
   }
 
-  /** What the log's own files have. Before the survey, the checkpoints stand in for the scan. */
+  /**
+   * Summarizes what the damaged log's own files contain, for a comparison with other replicas.
+   * Before the survey, the summary is based on the checkpoints.
+   */
   public ReplicaLog summary(LogCondition condition) {
     EpochEnd end =
         survey
@@ -116,17 +118,25 @@ public final class LogRepair {
         condition, end, 0, 0, Math.max(knownEndOffset, end.endOffset()), unreadable);
   }
 
-  /** The offsets that the log has had, and for which no batch was found so far. */
+  /**
+   * Returns the offset ranges that the log once had, and for which no batch has been found so far.
+   */
   public List<OffsetRange> missing() {
     return holes.values().stream().map(this::wanted).filter(range -> range.count() > 0).toList();
   }
 
-  /** As {@link #missing}, with the offsets that the supplying replicas have lost too. */
+  /**
+   * Returns the offset ranges for which no batch has been found, together with those that the
+   * supplying replicas have lost too.
+   */
   public List<OffsetRange> lost() {
     return withCopiedLosses(missing().stream());
   }
 
-  /** As {@link #lost}, without a lost end of the log. */
+  /**
+   * Returns the lost offset ranges that are followed by readable records. Unlike {@link #lost}, it
+   * omits a lost tail.
+   */
   public List<OffsetRange> lostBeforeEnd() {
     return withCopiedLosses(
         holes.values().stream().filter(hole -> hole.epochAfter().isPresent()).map(this::wanted));
@@ -140,7 +150,10 @@ public final class LogRepair {
         .toList();
   }
 
-  /** The part of a hole that is above the log start offset, and that is known to have existed. */
+  /**
+   * Returns the part of a hole that is at or above the log start offset, and that is known to have
+   * had records.
+   */
   private OffsetRange wanted(Hole hole) {
     long to = hole.epochAfter().isPresent() ? hole.toOffset() : knownEndOffset;
     return new OffsetRange(
@@ -148,7 +161,8 @@ public final class LogRepair {
   }
 
   /**
-   * Whether the survey has found nothing wrong, so that it does not explain the reported damage.
+   * Returns whether the survey has found neither holes nor unreadable bytes, so that it does not
+   * explain the reported damage.
    */
   public boolean hasFoundNothing() {
     LogSurvey made = survey.orElseThrow();
@@ -156,19 +170,22 @@ public final class LogRepair {
         && made.scanned().values().stream().allMatch(it -> it.unreadable().isEmpty());
   }
 
-  /** Whether the unreadable records are intact in a format that only Kafka reads. */
+  /**
+   * Returns whether the survey has found intact records in the formats v0 or v1, which only Kafka
+   * can read.
+   */
   public boolean hasOldFormat() {
     return survey.orElseThrow().hasOldFormat();
   }
 
   /**
-   * Copies the batches that another replica has in the holes, as far as they are provably the ones
-   * that this log has lost.
+   * Copies another replica's batches for the holes, as far as they are provably the batches that
+   * this log has lost.
    *
-   * @param extendsEnd whether a log that has lost its end also takes the batches behind its known
-   *     end. They may have been acknowledged after the last checkpoint
-   * @return whether the replica has further batches in the holes, which may or may not be the lost
-   *     ones
+   * @param extendsEnd whether a log that has lost its tail also copies batches beyond its known
+   * end, which may have been acknowledged after the last checkpoint
+   * @return whether the replica has further batches for the holes that could not be proved to be
+   * the lost ones
    */
   public boolean fetchFrom(BatchSource source, boolean extendsEnd) throws IOException {
     boolean hasOthers = false;
@@ -176,7 +193,8 @@ public final class LogRepair {
       long end = extendsEnd ? hole.toOffset() : wanted(hole).toOffset();
       long from = hole.fromOffset();
       while (from < end) {
-        // The proof differs below and above the certain epochs, so no stretch may span both.
+        // The proof differs below and above the end of the certain epochs, so no request may span
+        // that offset.
         long to = from < known.epochsBelow() ? Math.min(end, known.epochsBelow()) : end;
         Optional<ReadableBatches> found = source.find(new OffsetRange(from, to));
         if (found.isPresent() && !take(source, found.get())) {
@@ -210,7 +228,8 @@ public final class LogRepair {
   private boolean fits(Hole hole, ReadableBatches batches) {
     LogSurvey made = survey.orElseThrow();
     Long base = made.baseOffsets().floor(hole.fromOffset());
-    // The log start offset may be within a batch, and then the lost first segment began earlier.
+    // The log start offset may be inside a batch, in which case the lost first segment began
+    // earlier.
     boolean beginsWithin =
         batches.fromOffset() >= hole.fromOffset()
             || (base == null && hole.fromOffset() == made.firstOffset());
@@ -228,10 +247,11 @@ public final class LogRepair {
   }
 
   /**
-   * Whether another replica's batches are the ones that were in a hole. A replica that has not
-   * followed the last leader can have other records at the same offsets. One leader writes each
-   * epoch, so two logs with a record of the same epoch agree on everything before it. Behind this
-   * log's last certain epoch, only committed records that continue it are known to be the same.
+   * Returns whether another replica's batches are provably those that were in a hole. A replica
+   * that has not followed the last leader can have other records at the same offsets. Each epoch
+   * has a single leader, so two logs with a record of the same epoch agree on everything before it.
+   * After this log's last certain epoch, only committed records that continue the log are known to
+   * be the same.
    */
   private boolean isSameHistory(Hole hole, ReadableBatches batches) {
     int epoch = batches.leaderEpoch();
@@ -251,7 +271,10 @@ public final class LogRepair {
         && (batches.isCommitted() || isBehindKnownEnd);
   }
 
-  /** Copies batches into a file that the next load of the log removes, and checks them. */
+  /**
+   * Copies batches from another replica into a temporary file, and verifies them. The next load of
+   * the log removes that file.
+   */
   private BatchRun download(BatchSource source, ReadableBatches batches) throws IOException {
     Path file = folder.resolve(Segment.name(batches.fromOffset(), ".patch.tmp"));
     // A copy that fills the disk would make the appends of other logs fail.
@@ -285,22 +308,26 @@ public final class LogRepair {
     return copy.runs().getFirst();
   }
 
-  /** The lowest offset that was copied from another replica. */
+  /**
+   * Returns the lowest offset that was copied from another replica, or empty if nothing was copied.
+   */
   public OptionalLong firstCopiedOffset() {
     return patches.isEmpty() ? OptionalLong.empty() : OptionalLong.of(patches.firstKey());
   }
 
   /**
-   * Makes the log loadable, as {@link LogRewrite} describes.
+   * Rewrites the log's files with the copied batches so that it can be loaded, and skips the
+   * offsets that are still missing. See {@link LogRewrite}.
    *
-   * @param notes gets the unreadable bytes if no records are lost
-   * @param losses gets them otherwise, and is told the lost offsets
+   * @param notes creates the set-aside folder for the unreadable bytes if no records are lost
+   * @param losses creates that folder if records are lost, with a reason that names their offsets
    * @return the log end offset
    * @throws NotWrittenException if the disk is too full
    */
   public long rewrite(SetAsideFiles.Keeper notes, SetAsideFiles.Keeper losses, long nowMs)
       throws IOException {
-    // If the scan has failed in the background, its error now reaches the data directory.
+    // If the scan has failed in the background, repeating it here lets its error reach the data
+    // directory.
     survey(() -> {});
     LogRewrite rewrite = new LogRewrite(disk, folder, survey.orElseThrow(), patches, nowMs);
     rewrite.setAside(lost(), notes, losses);

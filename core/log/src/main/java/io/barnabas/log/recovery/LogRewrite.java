@@ -24,15 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the files of a damaged log at the end of a {@link LogRepair}. Every readable batch keeps
- * its offsets, and the batches from other replicas are put between them. Offsets that are still
- * missing become gaps, as after compaction. The log ends no earlier than it did, so that no offset
- * is used twice. After a crash a new repair can continue. For one use.
+ * Rewrites the files of a damaged log at the end of a {@link LogRepair}. Every readable batch keeps
+ * its offsets, and the batches from other replicas are inserted between them. Offsets that are
+ * still missing become gaps, as after compaction. The log ends no earlier than before, so that no
+ * offset is used twice. After a crash, a new repair can continue the work. An instance is used only
+ * once.
  */
 final class LogRewrite {
   private static final Logger LOG = LoggerFactory.getLogger(LogRewrite.class);
 
-  /** A reason names so many ranges of lost offsets. */
+  /** The maximum number of lost offset ranges that a set-aside folder's reason names. */
   private static final int MAX_NAMED_RANGES = 8;
 
   private static final int COPY_BYTES = 1 << 20;
@@ -43,13 +44,13 @@ final class LogRewrite {
   private final LogSurvey survey;
   private final long nowMs;
 
-  /** The batches from other replicas that are not in the log yet, by their first offsets. */
+  /** The batches from other replicas that are not in the log yet, by first offset. */
   private final NavigableMap<Long, BatchRun> patches;
 
   /** The leader epochs of the rewritten log. */
   private final EpochCache epochs = new EpochCache();
 
-  // Of the part of the log that is finished.
+  // The following fields describe the part of the log that has been rewritten so far.
   private long endOffset;
   private long maxTimestampMs = -1;
   private boolean hasSkipped;
@@ -77,8 +78,8 @@ final class LogRewrite {
   }
 
   /**
-   * Copies the unreadable bytes out of the log, and records the loss. That comes first, so that no
-   * crash leaves a gap that was never reported.
+   * Copies the unreadable bytes into set-aside folders, and records any loss. This precedes the
+   * rewrite, so that a crash cannot leave a gap that was never reported.
    */
   void setAside(List<OffsetRange> lost, SetAsideFiles.Keeper notes, SetAsideFiles.Keeper losses)
       throws IOException {
@@ -114,7 +115,10 @@ final class LogRewrite {
     }
   }
 
-  /** Otherwise each attempt on a full disk would leave another folder. */
+  /**
+   * Checks in advance that the disk has space for the rewrite. Otherwise each attempt on a full
+   * disk would leave another set-aside folder.
+   */
   private void checkSpace(List<ScannedSegment> damaged) throws IOException {
     long neededBytes =
         damaged.stream().mapToLong(ScannedSegment::readableBytes).max().orElse(0)
@@ -124,7 +128,7 @@ final class LogRewrite {
     }
   }
 
-  /** Also logs the sentence. */
+  /** Logs and returns the sentence that tells the operator which offsets were skipped. */
   private String reason(List<OffsetRange> lost) {
     String reason =
         "The offsets %s%s were skipped, because no available replica could read them."
@@ -139,21 +143,22 @@ final class LogRewrite {
   }
 
   /**
-   * Rewrites the log. All of it is fsynced afterwards.
+   * Rewrites the log's segments and leader epochs, and fsyncs them.
    *
-   * @param leastEndOffset up to which the log is known to have had records
+   * @param leastEndOffset the offset up to which the log is known to have had records
    * @return the log end offset
    */
   long run(FolderListing listing, long leastEndOffset) throws IOException {
     for (long base : listing.indexed()) {
-      // An index without its segment says that the segment is lost.
+      // An index without its segment would make the next load report the segment as lost.
       if (!listing.segments().containsKey(base)) {
         SegmentFiles.deleteIndexes(disk, folder, base);
         disk.delete(folder.resolve(Segment.name(base, ".index")));
       }
     }
     if (patches.values().stream().anyMatch(BatchRun::isTransactional)) {
-      // The copied markers may be in other segments than before, so the load rebuilds the indexes.
+      // The copied markers may be in other segments than before, so the next load must rebuild the
+      // transaction indexes.
       disk.delete(folder.resolve(TransactionCheckpoint.FILE));
       disk.fsyncDirectory(folder);
     }
@@ -172,7 +177,8 @@ final class LogRewrite {
             ? leastEndOffset
             : Math.max(leastEndOffset, patches.lastEntry().getValue().endOffset()));
     if (hasSkipped || survey.baseOffsets().isEmpty()) {
-      // The last batch may now follow a gap, which recovery believes only before another segment.
+      // The last batch may now follow a gap, which recovery accepts only if another segment
+      // follows.
       fsync(Segment.create(disk, folder, endOffset, nowMs));
     }
     writeEpochs();
@@ -189,7 +195,10 @@ final class LogRewrite {
     }
   }
 
-  /** Fills the offsets up to a segment's beginning. Each patch there becomes a segment. */
+  /**
+   * Extends the rewritten log up to an offset. Each run of copied batches below it becomes a
+   * segment, and the remaining offsets become gaps.
+   */
   private void continueTo(long offset) throws IOException {
     while (!patches.isEmpty() && patches.firstKey() < offset) {
       BatchRun patch = patches.pollFirstEntry().getValue();
@@ -217,14 +226,17 @@ final class LogRewrite {
     maxTimestampMs = Math.max(maxTimestampMs, run.maxTimestampMs());
   }
 
-  /** Replaces a segment's file by its readable batches and the patches between them. */
+  /**
+   * Replaces a segment file by its readable batches and the copied batches that belong between
+   * them.
+   */
   private void rewrite(ScannedSegment segment) throws IOException {
     List<BatchRun> runs = new ArrayList<>(segment.runs());
     NavigableMap<Long, BatchRun> within = patches.headMap(segment.endOffset(), false);
     runs.addAll(within.values());
     runs.sort(Comparator.comparingLong(BatchRun::fromOffset));
     if (segment.unreadable().isEmpty() && within.isEmpty()) {
-      // The damage may have been in an index.
+      // The segment is intact, but the damage may have been in an index.
       SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset());
       fsync(new Segment(disk, folder, segment.baseOffset(), nowMs));
     } else {
@@ -266,7 +278,10 @@ final class LogRewrite {
     }
   }
 
-  /** The old indexes must be gone on disk before the segment has other batches. */
+  /**
+   * Renames a file to become the segment at a base offset. The old indexes are durably deleted
+   * first, because they describe other batches.
+   */
   private void replace(long baseOffset, Path content) throws IOException {
     SegmentFiles.deleteIndexes(disk, folder, baseOffset);
     disk.fsyncDirectory(folder);

@@ -15,17 +15,18 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * What can still be read of a damaged log. Only the segments with the reported damage and those
- * above the recovery point are scanned, so the time does not grow with the size of the log. The
- * other segments count as intact, as they do at any start.
+ * The readable batches and the holes of a damaged log. Only the segments with the reported damage
+ * and those above the recovery point are scanned, so the time does not grow with the log's size.
+ * The other segments count as intact, as they do at any startup.
  *
- * @param known without the noted leader epochs if the batches contradict them
- * @param firstOffset where the log's first segment should begin
- * @param baseOffsets of all segments from there on
- * @param scanned by their base offsets
- * @param holes in the order of their offsets
- * @param readableEnd behind the last readable batch
- * @param hasOldFormat whether the log has records in the format v0 or v1, which only Kafka reads
+ * @param known what is known about the batches, without the checkpointed leader epochs if the
+ * batches contradict those
+ * @param firstOffset the offset at which the log's first segment should begin
+ * @param baseOffsets the base offsets of all segments from that offset on
+ * @param scanned the scanned segments, by base offset
+ * @param holes the holes, in offset order
+ * @param readableEnd the offset after the last readable batch, with that batch's leader epoch
+ * @param hasOldFormat whether the log has records in the formats v0 or v1, which only Kafka reads
  */
 record LogSurvey(
     KnownBatches known,
@@ -36,10 +37,10 @@ record LogSurvey(
     EpochEnd readableEnd,
     boolean hasOldFormat) {
   /**
-   * Scans a log that is not open.
+   * Scans a closed log for readable batches and holes.
    *
-   * @param suspect the offsets whose segments are scanned in any case
-   * @param knownEndOffset up to which the log is known to have had records
+   * @param suspect the offsets whose segments are scanned even below the recovery point
+   * @param knownEndOffset the offset up to which the log is known to have had records
    */
   static LogSurvey of(
       Disk disk,
@@ -58,7 +59,7 @@ record LogSurvey(
     for (Map.Entry<Long, Path> file : files.entrySet()) {
       long base = file.getKey();
       long next = Objects.requireNonNullElse(files.higherKey(base), Long.MAX_VALUE);
-      // A missing segment shows as a hole behind the one before it.
+      // A missing segment appears as a hole after the segment before it.
       if (next > trustedBelow || (base < suspect.toOffset() && next > suspect.fromOffset())) {
         ScannedSegment segment =
             ScannedSegment.read(scanner, file.getValue(), base, next, checkNotStopping);

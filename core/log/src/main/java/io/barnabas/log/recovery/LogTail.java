@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What follows the last good batch of a log that is being loaded: the rest of its segment, and
- * later segments.
+ * Classifies and removes what follows the last valid batch of a log that is being loaded: the rest
+ * of that segment, and any later segments.
  *
  * <p>If the checkpoints name later records, the log has lost them. Otherwise a crash may have torn
- * it there. But good batches behind a bad one are no torn end. Either they were fsynced and
- * acknowledged. Or the power failed before the fsync, and the disk had taken their pages first.
- * Nothing here tells which. This class only names the {@link LogCondition}, and the caller decides
- * whether the tail may be truncated.
+ * the log there. Valid batches after a bad batch are ambiguous: either they were fsynced and
+ * acknowledged, or the power failed before the fsync and their pages reached the disk first. This
+ * class only determines the {@link LogCondition}, and the caller decides whether the tail may be
+ * truncated.
  */
 public final class LogTail {
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
@@ -36,12 +36,12 @@ public final class LogTail {
   private final List<Long> later;
 
   /**
-   * Reads nothing yet.
+   * Describes a log's tail, without reading any file.
    *
-   * @param last the segment with the last good batch; empty if the log has no segment
-   * @param position behind that batch
-   * @param end of the good batches
-   * @param later the base offsets of the segments behind it
+   * @param last the segment with the last valid batch, or empty if the log has no segment
+   * @param position the file position after that batch
+   * @param end the offset after that batch, with its leader epoch
+   * @param later the base offsets of the segments after that segment
    */
   public LogTail(
       WatchedDisk disk,
@@ -59,10 +59,10 @@ public final class LogTail {
   }
 
   /**
-   * Removes the tail, or sets it aside unless it is a torn write.
+   * Removes the log's unreadable tail. A torn write is deleted, and anything else is set aside.
    *
-   * @return whether there was one
-   * @throws CorruptLogException if that is not allowed; nothing was changed
+   * @return whether the log had such a tail
+   * @throws CorruptLogException if the tail must not be removed. Nothing was changed
    */
   public boolean giveUp(CheckpointedOffsets evidence, Opening opening, SetAsideFiles.Keeper keeper)
       throws IOException {
@@ -115,7 +115,9 @@ public final class LogTail {
   }
 
   /**
-   * If the bad batch matches its checksum, the offsets or the epoch before it may be what is bad.
+   * Marks a corruption as affecting only the log's tail, unless the rejected batch matches its
+   * checksum and contradicts the previous batch. The earlier batch's offsets or epoch may then be
+   * the corrupt part.
    */
   private CorruptLogException asTail(CorruptLogException corruption, LogCondition tail)
       throws IOException {
@@ -136,7 +138,7 @@ public final class LogTail {
   }
 
   /**
-   * Describes the loss.
+   * Creates the exception that describes which offsets are unreadable, and why.
    *
    * @param knownBelow the offset up to which the log is known to have had records
    */

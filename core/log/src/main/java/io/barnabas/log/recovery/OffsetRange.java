@@ -4,11 +4,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The offsets from one up to another, which is not included. */
+/** A range of offsets, from {@code fromOffset} inclusive to {@code toOffset} exclusive. */
 public record OffsetRange(long fromOffset, long toOffset) {
   private static final Pattern TEXT = Pattern.compile("(\\d{1,18}) to (\\d{1,18})");
 
-  /** Reads the form of {@link #toString}; empty for any other text. */
+  /**
+   * Parses a range in the form that {@link #toString} produces, or returns empty for any other
+   * text.
+   */
   public static Optional<OffsetRange> parse(String text) {
     Matcher found = TEXT.matcher(text);
     return found.matches()
@@ -21,7 +24,7 @@ public record OffsetRange(long fromOffset, long toOffset) {
     return toOffset - fromOffset;
   }
 
-  /** Names the first and the last offset. */
+  /** Returns the range as "first to last", with both offsets inclusive. */
   @Override
   public String toString() {
     return fromOffset + " to " + (toOffset - 1);

@@ -9,16 +9,22 @@ import org.apache.kafka.common.record.internal.LegacyRecord;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
-/** Recognizes the record formats v0 and v1, which Kafka wrote before 0.11, and on request later. */
+/**
+ * Recognizes the record formats v0 and v1, which Kafka wrote before 0.11, and later if it was
+ * configured to.
+ */
 public final class OldFormat {
-  /** Follows the name of a file in a sentence for the operator. */
+  /** The text that follows a file's name in a message about records in the formats v0 or v1. */
   public static final String PROBLEM = "has records in Kafka's format v0 or v1";
 
   private static final int CHUNK_BYTES = 64 << 10;
 
   private OldFormat() {}
 
-  /** Whether a whole message of these formats begins at a position, and matches its checksum. */
+  /**
+   * Returns whether a complete message of format v0 or v1 begins at a file position, and matches
+   * its checksum.
+   */
   public static boolean isAt(DiskFile file, long position) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(BatchFormat.MAGIC + 1);
     file.read(header, position);

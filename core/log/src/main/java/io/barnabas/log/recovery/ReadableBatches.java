@@ -4,18 +4,19 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Batches of one leader epoch that a replica offers to a damaged one, as a stretch of a segment's
- * file. A stretch without bytes says that the replica has no records at these offsets, as after
- * compaction.
+ * Consecutive batches of one leader epoch that a replica offers to a damaged replica, as a byte
+ * range of a segment file. A range without bytes states that the replica has no records at these
+ * offsets, as after compaction.
  *
- * @param fromOffset the first offset that the stretch accounts for
- * @param endOffset behind the last one
- * @param witnessOffset an offset at or behind the stretch's last batch at which the replica has a
- *     record of this leader epoch. Two logs that agree there agree on everything before it
- * @param epochBefore of the batch that ends at the first offset; empty if that one is not readable
+ * @param fromOffset the first offset that the range covers
+ * @param endOffset the offset after the last that it covers
+ * @param witnessOffset an offset in or after the range's last batch at which the replica has a
+ * record of this leader epoch. Two logs that agree there agree on everything before it
+ * @param epochBefore the leader epoch of the batch that ends at {@code fromOffset}, or empty if
+ * that batch is unreadable
  * @param isSetAside whether the segment is in the folder that the replica has set aside
  * @param isCommitted whether the batches are below the replica's high watermark
- * @param lostOffsets the gaps in the stretch that are a loss which no operator has accepted yet
+ * @param lostOffsets the gaps in the range that are a loss which no operator has accepted yet
  */
 public record ReadableBatches(
     long segmentBaseOffset,
@@ -29,7 +30,6 @@ public record ReadableBatches(
     boolean isSetAside,
     boolean isCommitted,
     List<OffsetRange> lostOffsets) {
-  /** Returns a copy with other {@code lostOffsets}. */
   public ReadableBatches withLostOffsets(List<OffsetRange> offsets) {
     return new ReadableBatches(
         segmentBaseOffset,

@@ -1,10 +1,15 @@
 package io.barnabas.log.recovery;
 
-/** How far an election would rely on a replica's records, by the ISR and the ELR. */
+/**
+ * How much a leader election would rely on a replica's records, according to the ISR and the ELR.
+ */
 public enum Reliance {
-  /** No other intact replica is known to have all acknowledged records. */
+  /**
+   * The replica is in the ISR or the ELR, and no other intact replica is known to have all
+   * acknowledged records.
+   */
   SOLE,
-  /** The replica should have all acknowledged records, and so should another one. */
+  /** The replica should have all acknowledged records, and so should another intact replica. */
   SHARED,
   /** The replica is neither in the ISR nor in the ELR. */
   NONE

@@ -5,13 +5,15 @@ import io.barnabas.log.segment.LogCondition;
 import java.util.Comparator;
 
 /**
- * What a replica has of a partition's log, for a comparison with the other replicas.
+ * A summary of one replica's log, for a comparison with the other replicas.
  *
- * @param readableEnd behind the last readable batch, with that batch's leader epoch
- * @param startOffset the log start offset; 0 if the log is not served
- * @param highWatermark as far as the replica knows it; 0 if its log is not open
- * @param knownEndOffset up to which the replica is known to have had records, or should have
- * @param unreadableOffsets how many offsets below the readable end it is known to lack
+ * @param readableEnd the offset after the last readable batch, with that batch's leader epoch
+ * @param startOffset the log start offset, or 0 if the log is not served
+ * @param highWatermark the high watermark as far as the replica knows it, or 0 if its log is not
+ * open
+ * @param knownEndOffset the offset up to which the replica is known to have had records, or should
+ * have them
+ * @param unreadableOffsets how many offsets below the readable end the replica is known to lack
  */
 public record ReplicaLog(
     LogCondition condition,
@@ -20,7 +22,7 @@ public record ReplicaLog(
     long highWatermark,
     long knownEndOffset,
     long unreadableOffsets) {
-  /** Orders logs by the leader epoch of their last record, and then by their length. */
+  /** Orders logs by the leader epoch of their last record, and then by their end offset. */
   public static final Comparator<ReplicaLog> BY_NEWEST_RECORD =
       Comparator.comparingInt((ReplicaLog log) -> log.readableEnd.epoch())
           .thenComparingLong(ReplicaLog::endOffset);
@@ -29,13 +31,16 @@ public record ReplicaLog(
     return new ReplicaLog(LogCondition.INTACT, end, 0, highWatermark, end.endOffset(), 0);
   }
 
-  /** The same log without the records below an offset. */
+  /** Returns a copy of this summary with the given log start offset. */
   public ReplicaLog startingAt(long offset) {
     return new ReplicaLog(
         condition, readableEnd, offset, highWatermark, knownEndOffset, unreadableOffsets);
   }
 
-  /** A log whose tail may or may not have been acknowledged. */
+  /**
+   * Returns the summary of a log with an unreadable tail that may or may not have been
+   * acknowledged.
+   */
   public static ReplicaLog ambiguous(EpochEnd readableEnd) {
     return new ReplicaLog(
         LogCondition.AMBIGUOUS_TAIL, readableEnd, 0, 0, readableEnd.endOffset(), 0);
@@ -45,7 +50,7 @@ public record ReplicaLog(
     return condition == LogCondition.INTACT;
   }
 
-  /** Whether the log is known to lack records that it has had, or should have. */
+  /** Returns whether the log is known to lack records that it once had, or should have. */
   public boolean isDamaged() {
     return !isIntact() && condition != LogCondition.AMBIGUOUS_TAIL;
   }

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** The readable batches and the unreadable bytes of one segment, each in the order of the file. */
+/** The readable batches and the unreadable byte ranges of one segment, each in file order. */
 record ScannedSegment(long baseOffset, List<BatchRun> runs, List<Range> unreadable) {
   /**
-   * Reads a whole file.
+   * Scans a whole segment file for readable batches and unreadable bytes.
    *
-   * @param checkNotStopping is called for each batch, and throws to end the scan
+   * @param checkNotStopping is called for each batch, and throws to abort the scan
    */
   static ScannedSegment read(
       SegmentScanner scanner,
@@ -50,7 +50,10 @@ record ScannedSegment(long baseOffset, List<BatchRun> runs, List<Range> unreadab
     return new ScannedSegment(baseOffset, List.copyOf(runs), List.copyOf(unreadable));
   }
 
-  /** The offset behind the last readable batch; the base offset if there is none. */
+  /**
+   * Returns the offset after the segment's last readable batch, or its base offset if there is
+   * none.
+   */
   long endOffset() {
     return runs.isEmpty() ? baseOffset : runs.getLast().endOffset();
   }

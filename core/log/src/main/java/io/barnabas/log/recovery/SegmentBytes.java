@@ -4,13 +4,13 @@ import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.world.DiskFile;
 
-/** The first bytes of a segment's open file, for reading only. */
+/** A read-only view of the first {@code size} bytes of an open segment file. */
 record SegmentBytes(DiskFile file, long baseOffset, int size) {
   static SegmentBytes of(Segment segment) {
     return new SegmentBytes(segment.file, segment.baseOffset, segment.size());
   }
 
-  /** A cursor before the batch at a position. */
+  /** Returns a cursor that stands before the batch at a file position. */
   BatchCursor cursor(int position) {
     return new BatchCursor(file, position, size);
   }

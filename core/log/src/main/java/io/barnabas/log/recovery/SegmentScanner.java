@@ -10,31 +10,35 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 
 /**
- * Finds every readable batch of consecutive segments, also behind unreadable bytes. It only reads,
- * so the log may be open. For one thread.
+ * Finds every readable batch in consecutive segments, including those after unreadable bytes. It
+ * only reads, so the log may be open. Not thread-safe.
  */
 final class SegmentScanner {
   private static final int READ_BYTES = 256 * 1024;
 
-  /** Receives the content of a segment in the order of the file. */
+  /** Receives the readable batches and unreadable bytes of a segment, in file order. */
   interface Visitor {
     /**
-     * Receives a readable batch, and returns whether the scan goes on.
+     * Receives a readable batch, and returns whether to continue the scan.
      *
      * @param fromOffset the offset from which on the log certainly has no other batch before this
-     *     one. It is below the batch's base offset where compaction has left a gap
-     * @param epochBefore of the batch that ends at that offset; empty if that one was not read
+     * batch. It is below the batch's base offset if compaction has left a gap
+     * @param epochBefore the leader epoch of the batch that ends at that offset, or empty if that
+     * batch was not read
      */
     boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore);
 
-    /** Receives bytes that are no batch of this log, and returns whether the scan goes on. */
+    /**
+     * Receives a byte range that is not a valid batch of this log, and returns whether to continue
+     * the scan.
+     */
     boolean unreadable(Range bytes);
   }
 
   private final Disk disk;
   private final KnownBatches known;
 
-  // Of the last readable batch.
+  // The end offset and the leader epoch of the last readable batch.
   private long endOffset = -1;
   private int epoch = -1;
 
@@ -48,10 +52,11 @@ final class SegmentScanner {
   }
 
   /**
-   * Scans the next segment, and returns false if the visitor has ended the scan.
+   * Scans the next segment file, and returns false if the visitor has stopped the scan.
    *
-   * @param fromPosition where a batch begins
-   * @param nextBaseOffset of the following segment; {@link Long#MAX_VALUE} if there is none
+   * @param fromPosition the file position of the batch at which to begin
+   * @param nextBaseOffset the base offset of the following segment, or {@link Long#MAX_VALUE} if
+   * there is none
    */
   boolean scan(Path file, long baseOffset, int fromPosition, long nextBaseOffset, Visitor visitor)
       throws IOException {
@@ -79,7 +84,8 @@ final class SegmentScanner {
   }
 
   /**
-   * Returns where the readable batches from a position on end; empty if the visitor has stopped.
+   * Passes the consecutive readable batches from a position on to the visitor. Returns the position
+   * after them, or empty if the visitor has stopped the scan.
    */
   private OptionalInt visitReadable(
       SegmentBytes segment, int from, long nextBaseOffset, Visitor visitor) throws IOException {
@@ -109,20 +115,24 @@ final class SegmentScanner {
     return OptionalInt.of(position);
   }
 
-  /** Whether any unreadable bytes were records in the format v0 or v1. */
+  /** Returns whether any unreadable bytes were records in the formats v0 or v1. */
   boolean hasOldFormat() {
     return hasOldFormat;
   }
 
   /**
-   * Whether the noted leader epochs are more likely to be wrong than the batches, as when their
-   * file is an older copy. One flipped bit explains only one batch with another epoch.
+   * Returns whether the checkpointed leader epochs are more likely to be wrong than the batches, as
+   * when the checkpoint is an older copy. One flipped bit explains only one batch with a different
+   * epoch.
    */
   boolean contradictsEpochs() {
     return epochMismatches > 1 || hasUnnotedEpoch;
   }
 
-  /** A flipped bit that raises an epoch must not cost all the batches behind it. */
+  /**
+   * Returns whether a batch's leader epoch is plausible. A raised epoch is also checked against the
+   * next batch, so that one flipped bit does not make all later batches look invalid.
+   */
   private boolean hasItsEpoch(SegmentBytes segment, BatchCursor batch) throws IOException {
     int own = batch.leaderEpoch();
     if (own < epoch) {
@@ -146,7 +156,10 @@ final class SegmentScanner {
     return own <= known.newestEpoch() && !isContradicted;
   }
 
-  /** A batch that skips offsets needs a confirmation by what follows it. */
+  /**
+   * Returns whether a batch's offsets are plausible. A batch that skips offsets must be confirmed
+   * by what follows it.
+   */
   private boolean hasItsOffsets(
       SegmentBytes segment,
       BatchCursor batch,

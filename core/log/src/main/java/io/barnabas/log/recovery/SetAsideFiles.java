@@ -17,35 +17,44 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/** Fills a folder with the bytes that leave a log at one time. For one thread. */
+/**
+ * Writes one set-aside folder, with the bytes that one event removes from a log and the reason for
+ * that. Not thread-safe.
+ */
 public final class SetAsideFiles {
-  /** A file in the folder with a sentence that says why it exists. */
+  /** The name of the file in a set-aside folder that explains why the folder exists. */
   public static final String REASON = "reason.txt";
 
   /**
-   * A file that marks the folder as standing for acknowledged records that the partition no longer
-   * serves. It has the topic's ID on each of two lines, and is deleted when an operator accepts the
-   * loss.
+   * The name of a marker file which states that a set-aside folder stands for acknowledged records
+   * that the partition no longer serves. It has the topic ID on each of two lines, and is deleted
+   * when an operator accepts the loss.
    */
   public static final String UNACCEPTED_LOSS = "unaccepted-loss";
 
-  /** A file with the skipped offsets that consumers must not pass before the loss is accepted. */
+  /**
+   * The name of the file that lists the skipped offsets which consumers must not pass until the
+   * loss is accepted.
+   */
   public static final String UNREADABLE_OFFSETS = "unreadable-offsets";
 
-  /** Keeps that file short. Consumers pass any further gaps, and the status still reports them. */
+  /**
+   * The maximum number of offset ranges in the {@code unreadable-offsets} file. Consumers can pass
+   * any further gaps, but the status still reports the loss.
+   */
   private static final int MAX_UNREADABLE_RANGES = 10;
 
   private static final int CHUNK_BYTES = 1 << 20;
 
-  /** Names a new folder for a partition's files. */
+  /** Creates the writer of a new set-aside folder for a partition, given the reason. */
   public interface Keeper {
     SetAsideFiles forReason(String reason) throws IOException;
   }
 
-  /** Positions in a segment's file. */
+  /** A byte range in a segment file, whose end is exclusive. */
   record Range(int from, int to) {}
 
-  /** Is notified of a folder when it is complete. */
+  /** A callback that is notified when a set-aside folder is complete. */
   public interface Listener {
     void complete(Path folder) throws IOException;
   }
@@ -56,16 +65,18 @@ public final class SetAsideFiles {
   private final String reason;
   private final Listener listener;
 
-  /** The offsets whose reads fail until the loss is accepted. */
+  /** The lost offsets at which consumers' reads fail until the loss is accepted. */
   private final List<OffsetRange> unreadable;
 
-  /** The topic that loses acknowledged records. Empty if the folder is only a note. */
+  /**
+   * The ID of the topic that loses acknowledged records, or empty if the folder reports no loss.
+   */
   private final Optional<Uuid> losingTopic;
 
   /**
-   * Writes nothing yet.
+   * Creates the writer, without writing anything.
    *
-   * @param folder does not exist
+   * @param folder the path of the set-aside folder, which must not exist
    */
   public SetAsideFiles(
       Disk disk, ReservedSpace reserve, Path folder, String reason, Listener listener) {
@@ -89,13 +100,19 @@ public final class SetAsideFiles {
     this.losingTopic = losingTopic;
   }
 
-  /** Returns a copy whose {@code begin} methods also write {@link #UNACCEPTED_LOSS}. */
+  /**
+   * Returns a copy that marks the folder as an unaccepted loss of a topic, by also writing {@link
+   * #UNACCEPTED_LOSS}.
+   */
   public SetAsideFiles asLossOf(Uuid topicId) {
     return new SetAsideFiles(
         disk, reserve, folder, reason, listener, Optional.of(topicId), unreadable);
   }
 
-  /** Returns a copy that also writes {@link #UNREADABLE_OFFSETS}, if it stands for a loss. */
+  /**
+   * Returns a copy that also records the offsets which consumers must not pass, if the folder
+   * stands for a loss.
+   */
   public SetAsideFiles withUnreadable(List<OffsetRange> offsets) {
     return new SetAsideFiles(
         disk,
@@ -112,24 +129,27 @@ public final class SetAsideFiles {
   }
 
   /**
-   * Makes the folder with its reason, durably.
+   * Durably creates the set-aside folder with its reason file.
    *
-   * @throws NotWrittenException if the disk is full: there is no folder
+   * @throws NotWrittenException if the disk is full, in which case no folder remains
    */
   public void begin() throws IOException {
     write(() -> {});
   }
 
   /**
-   * Like {@link #begin}, with a copy of a segment's end, which is a segment of its own there.
+   * Durably creates the set-aside folder, with a copy of a segment's tail from a position on as a
+   * segment of its own.
    *
-   * @param offset at which that end begins
+   * @param offset the offset at which that tail begins
    */
   public void beginWithEnd(Segment segment, int position, long offset) throws IOException {
     beginWith(segment, List.of(new Range(position, segment.size())), offset);
   }
 
-  /** The same with some parts of a segment, one after the other. */
+  /**
+   * Durably creates the set-aside folder, with a copy of some byte ranges of a segment in one file.
+   */
   void beginWith(Segment segment, List<Range> parts, long offset) throws IOException {
     long bytes = parts.stream().mapToLong(part -> part.to - part.from).sum();
     write(() -> {
@@ -143,7 +163,7 @@ public final class SetAsideFiles {
     });
   }
 
-  /** Writes some parts of a segment to a new file, and fsyncs that. */
+  /** Copies byte ranges of a segment into a new file, and fsyncs that file. */
   static void copy(Disk disk, Segment segment, List<Range> parts, Path target) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, segment.size()));
     try (DiskFile file = disk.openForAppend(target)) {
@@ -180,7 +200,9 @@ public final class SetAsideFiles {
     });
   }
 
-  /** Takes a whole segment out of a log's folder, and removes its indexes. */
+  /**
+   * Moves a whole segment from a log's folder into the set-aside folder, and deletes its indexes.
+   */
   public void moveSegment(Path from, long baseOffset) throws IOException {
     SegmentFiles.deleteIndexes(disk, from, baseOffset);
     move(from.resolve(Segment.name(baseOffset, ".log")));
@@ -191,13 +213,16 @@ public final class SetAsideFiles {
     disk.rename(file, folder.resolve(file.getFileName()));
   }
 
-  /** Makes the moves durable. Must come before the fsync of the folder that the files have left. */
+  /**
+   * Makes the moved files durable in the set-aside folder, and notifies the listener. Must precede
+   * the fsync of the folder that the files came from.
+   */
   public void finish() throws IOException {
     disk.fsyncDirectory(folder);
     listener.complete(folder);
   }
 
-  /** Removes the folder. It must have nothing but copies. */
+  /** Deletes the set-aside folder, which must contain only copies. */
   public void cancel() throws IOException {
     Disk.deleteWithFiles(disk, folder);
   }

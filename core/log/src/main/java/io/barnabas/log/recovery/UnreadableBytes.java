@@ -6,32 +6,41 @@ import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What the bytes behind the last good batch of a segment look like, the most harmless first. */
+/**
+ * A classification of the bytes after a segment's last valid batch, ordered from the most harmless
+ * to the most serious.
+ */
 public enum UnreadableBytes {
-  /** Nothing, zeros, or the beginning of a batch: only an interrupted write leaves that. */
+  /**
+   * There are no bytes, only zeros, or the beginning of a batch. Only an interrupted write leaves
+   * that.
+   */
   TORN,
 
-  /** Anything else. A power loss can leave it, and so can corruption. */
+  /** The bytes match no other pattern. Either a power failure or corruption can leave them. */
   UNKNOWN,
 
-  /** A batch of its full length, written to its end, that does not match its checksum. */
+  /** The bytes are a batch that was written to its end, but does not match its checksum. */
   CHANGED_BATCH,
 
-  /** Among them is a batch that matches its checksum. */
+  /** The bytes include a batch that matches its checksum. */
   VALID_BATCHES,
 
-  /** They begin with records in the format v0 or v1, which only Kafka reads. */
+  /** The bytes begin with records in the formats v0 or v1, which only Kafka reads. */
   OLD_FORMAT;
 
   private static final int CHUNK_BYTES = 64 << 10;
 
-  /** A page that has not reached the disk reads as zeros. Few batches end with so many. */
+  /**
+   * A batch that ends with this many zeros may be incompletely written, because a page that has not
+   * reached the disk reads as zeros. Few real batches end that way.
+   */
   private static final int END_BYTES = 8;
 
   /**
-   * Reads a segment from a position to its end.
+   * Classifies the bytes of a segment from a position to its end.
    *
-   * @param endOffset behind the last good batch
+   * @param endOffset the offset after the last valid batch
    */
   public static UnreadableBytes of(Segment segment, int position, long endOffset)
       throws IOException {

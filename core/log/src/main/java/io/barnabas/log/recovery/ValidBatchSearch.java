@@ -11,8 +11,8 @@ final class ValidBatchSearch {
   private static final int CHUNK_BYTES = 256 * 1024;
 
   /**
-   * The search ends after so many bytes that match no checksum. The value of a record can look like
-   * any number of large batches.
+   * The search stops after it has checksummed this many bytes without a match. A record's value can
+   * look like any number of large batches.
    */
   private static final long MOST_CHECKED_BYTES = 256L << 20;
 
@@ -26,10 +26,11 @@ final class ValidBatchSearch {
   }
 
   /**
-   * The position of the first such batch behind a bad one. Where the length of the bad batch leads
-   * to one, its offsets do not matter. Elsewhere it may be in the value of a record.
+   * Returns the position of the first valid batch after a bad batch, or empty if there is none. A
+   * batch to which the bad batch's length leads is accepted with any offsets. A batch elsewhere
+   * could be inside a record's value, so its offsets are checked.
    *
-   * @param leastOffset a batch that is found elsewhere must have at least this one
+   * @param leastOffset the lowest base offset that a batch found elsewhere may have
    */
   static OptionalInt behind(SegmentBytes segment, int bad, long leastOffset) throws IOException {
     ValidBatchSearch search = new ValidBatchSearch(segment, leastOffset);

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A log is out of use, because records that were on disk are missing or unreadable, or because its
- * tail may not be truncated yet. Its files stay as they were found.
+ * Thrown when a log cannot be used, because records that were durable are missing or unreadable, or
+ * because its tail must not be truncated yet. The log's files stay as they were found.
  */
 public final class CorruptLogException extends IOException {
   private final transient Path file;
@@ -17,10 +17,10 @@ public final class CorruptLogException extends IOException {
   private final transient Optional<EpochEnd> readableEnd;
 
   /**
-   * Describes the corruption.
+   * Creates the exception for unreadable offsets in a file.
    *
-   * @param lastOffset {@link Long#MAX_VALUE} if it is unknown
-   * @param what follows the file's name in a sentence
+   * @param lastOffset the last unreadable offset, or {@link Long#MAX_VALUE} if it is unknown
+   * @param what the problem, as text that follows the file's name in a sentence
    */
   public CorruptLogException(
       Path file, long position, long firstOffset, long lastOffset, String what) {
@@ -51,12 +51,18 @@ public final class CorruptLogException extends IOException {
     this.readableEnd = readableEnd;
   }
 
-  /** The same finding for a log that is intact up to an end. */
+  /**
+   * Returns a copy of this exception for a log that is intact up to the given end, with the
+   * condition of its tail.
+   */
   public CorruptLogException behind(EpochEnd end, LogCondition tail) {
     return new CorruptLogException(this, tail, Optional.of(end));
   }
 
-  /** The same finding for a log of which nothing can be used. */
+  /**
+   * Returns a copy of this exception with the condition {@code MISSING}, for a log of which nothing
+   * can be used.
+   */
   public CorruptLogException asMissing() {
     return new CorruptLogException(this, LogCondition.MISSING, Optional.empty());
   }
@@ -65,7 +71,10 @@ public final class CorruptLogException extends IOException {
     return condition;
   }
 
-  /** The end and the epoch of the intact part, if only the log's tail is affected. */
+  /**
+   * Returns the end offset and last leader epoch of the log's intact part, if only its tail is
+   * affected.
+   */
   public Optional<EpochEnd> readableEnd() {
     return readableEnd;
   }
@@ -74,7 +83,7 @@ public final class CorruptLogException extends IOException {
     return file;
   }
 
-  /** Where the first bad batch begins in the file. */
+  /** Returns the byte position of the first bad batch in the file. */
   public long position() {
     return position;
   }

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** The offsets at which leader epochs begin. Used under the log's lock. */
+/**
+ * The offset at which each leader epoch begins in a log, as stored in {@code
+ * leader-epoch-checkpoint}. Guarded by the log's lock.
+ */
 public final class EpochCache {
   public static final String FILE = "leader-epoch-checkpoint";
 
@@ -24,16 +27,19 @@ public final class EpochCache {
   private boolean dirty;
   private boolean isKafkas;
 
-  /** Whether the text of the last {@link #takeChanges} is not on disk yet. */
+  /** Whether the checkpoint text from the last {@link #takeChanges} is still being written. */
   private boolean beingWritten;
 
-  /** Whether the newest epoch has no record yet. Until then the file leaves it out. */
+  /**
+   * Whether the newest leader epoch has no record yet. The checkpoint file omits that epoch until
+   * it has one.
+   */
   private boolean newestEmpty;
 
   /**
-   * Reads a file; empty if there is none.
+   * Reads a leader epoch checkpoint, or returns empty if the file does not exist.
    *
-   * @throws MalformedFileException if it is corrupt
+   * @throws MalformedFileException if the file is corrupt
    */
   public static Optional<EpochCache> load(Disk disk, Path file) throws IOException {
     if (!disk.exists(file)) {
@@ -41,7 +47,7 @@ public final class EpochCache {
     }
     EpochCache cache = new EpochCache();
     List<String[]> entries = AtomicFiles.readEntries(disk, file, 2);
-    // Kafka writes each entry once.
+    // Barnabas writes each entry twice, and Kafka only once.
     boolean twice = entries.size() > 1 && Arrays.equals(entries.get(0), entries.get(1));
     cache.isKafkas = !twice && !entries.isEmpty();
     try {
@@ -68,12 +74,15 @@ public final class EpochCache {
     starts.put(epoch, start);
   }
 
-  /** Whether Kafka wrote the file that this was read from. */
+  /**
+   * Returns whether Apache Kafka, and not Barnabas, wrote the checkpoint file from which these
+   * epochs were read.
+   */
   public boolean isKafkas() {
     return isKafkas;
   }
 
-  /** An upper estimate. */
+  /** Returns an upper estimate of the heap that the leader epochs use. */
   public long heapBytes() {
     return (long) ENTRY_BYTES * starts.size();
   }
@@ -82,7 +91,10 @@ public final class EpochCache {
     return starts.isEmpty() ? -1 : starts.lastKey();
   }
 
-  /** Notes that there is a record of an epoch at an offset, which may be its first. */
+  /**
+   * Records that a batch of a leader epoch was written at an offset. If the epoch is new, it begins
+   * at that offset.
+   */
   public void assign(int epoch, long startOffset) {
     if (epoch > latest()) {
       put(epoch, startOffset);
@@ -93,7 +105,7 @@ public final class EpochCache {
     newestEmpty = false;
   }
 
-  /** Notes that an epoch begins at the log's end. It has no record yet. */
+  /** Records that a leader epoch begins at the log end offset, before it has any record. */
   public void begin(int epoch, long endOffset) {
     if (epoch > latest()) {
       put(epoch, endOffset);
@@ -102,12 +114,14 @@ public final class EpochCache {
   }
 
   private void put(int epoch, long startOffset) {
-    // An epoch without records began at the same offset.
+    // An earlier epoch without records may have begun at the same offset.
     starts.values().removeIf(start -> start >= startOffset);
     starts.put(epoch, startOffset);
   }
 
-  /** Forgets the epochs that begin at or after an offset. */
+  /**
+   * Removes the leader epochs that begin at or after an offset, and a newest epoch without records.
+   */
   public void truncateFromEnd(long endOffset) {
     if (newestEmpty) {
       starts.pollLastEntry();
@@ -116,7 +130,10 @@ public final class EpochCache {
     dirty |= starts.values().removeIf(start -> start >= endOffset);
   }
 
-  /** Forgets the epochs that ended before an offset; the one that holds it begins there now. */
+  /**
+   * Removes the leader epochs that end before the new log start offset. The epoch that contains
+   * that offset now begins there.
+   */
   public void truncateFromStart(long startOffset) {
     Map.Entry<Integer, Long> last = null;
     for (Map.Entry<Integer, Long> entry : starts.entrySet()) {
@@ -131,14 +148,14 @@ public final class EpochCache {
     }
   }
 
-  /** The offset at which the oldest epoch begins, if there is one. */
+  /** Returns the offset at which the oldest leader epoch begins, or empty if there is none. */
   public OptionalLong firstOffset() {
     return starts.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(starts.firstEntry().getValue());
   }
 
-  /** Adds the epochs of the batches that precede all noted ones. */
+  /** Adds the leader epochs of batches that precede all currently recorded epochs. */
   public void prepend(EpochCache earlier) {
     int oldest = starts.isEmpty() ? Integer.MAX_VALUE : starts.firstKey();
     Map<Integer, Long> added = earlier.starts.headMap(oldest, true);
@@ -162,17 +179,20 @@ public final class EpochCache {
     return epoch;
   }
 
-  /** A copy of the epochs, by the offsets at which they begin. */
+  /** Returns a copy of the leader epochs, keyed by their start offsets. */
   public NavigableMap<Long, Integer> byStart() {
     NavigableMap<Long, Integer> epochs = new TreeMap<>();
     starts.forEach((epoch, start) -> epochs.put(start, epoch));
     return epochs;
   }
 
-  /** Whether a batch has the epoch that is noted for its offsets, or none is noted. */
+  /**
+   * Returns whether a batch has the leader epoch that is recorded for its offsets. True if no epoch
+   * is recorded for them.
+   */
   public static boolean isNoted(NavigableMap<Long, Integer> byStart, BatchCursor batch) {
     Map.Entry<Long, Integer> first = byStart.floorEntry(batch.baseOffset());
-    // The log may begin within the batch.
+    // The log start offset may be inside the batch.
     Map.Entry<Long, Integer> noted = first == null ? byStart.floorEntry(batch.lastOffset()) : first;
     return noted == null || noted.getValue() == batch.leaderEpoch();
   }
@@ -189,21 +209,24 @@ public final class EpochCache {
     return new EpochEnd(found == null ? epoch : found, next.getValue());
   }
 
-  /** Whether the file has all epochs. */
+  /** Returns whether the leader epoch checkpoint on disk is up to date. */
   public boolean isSaved() {
     return !dirty && !beingWritten;
   }
 
-  /** Notes whether the text of the last {@link #takeChanges} could be written. */
+  /**
+   * Records whether the checkpoint text from the last {@link #takeChanges} was written
+   * successfully.
+   */
   public void written(boolean isOnDisk) {
     beingWritten = false;
     dirty |= !isOnDisk;
   }
 
   /**
-   * The text for the file if an epoch changed since the last call, or null. Each entry is there
-   * twice, so that a flipped bit makes the two differ. Kafka reads them as one. The caller reports
-   * by {@link #written} whether the text is on disk.
+   * Returns the new text of the checkpoint file, or null if the epochs are unchanged since the last
+   * call. Each entry appears twice, so that a flipped bit makes the copies differ, and Kafka reads
+   * the two as one. The caller must report the outcome of its write to {@link #written}.
    */
   @org.jspecify.annotations.Nullable
   public String takeChanges() {
@@ -212,7 +235,8 @@ public final class EpochCache {
     }
     dirty = false;
     beingWritten = true;
-    // An epoch without a record may vanish, and an earlier one may write at its offset.
+    // An epoch without a record is omitted, because it may be dropped and an earlier epoch may then
+    // write at its offset.
     int count = starts.size() - (newestEmpty ? 1 : 0);
     StringBuilder text = new StringBuilder("0\n").append(2 * count).append('\n');
     starts.entrySet().stream()

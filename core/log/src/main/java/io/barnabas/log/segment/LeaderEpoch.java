@@ -1,27 +1,28 @@
 package io.barnabas.log.segment;
 
 /**
- * The number of a leadership of a partition.
+ * A leader epoch: the number that rises whenever a partition's leader changes.
  *
- * <p>Its high bits are its <i>era</i>. A mirror's partition is led in a later era than its source,
- * so each batch tells which cluster wrote it. Producer ids have a meaning only within one era.
+ * <p>Its high bits are its <i>era</i>. A mirrored partition is led in a later era than its source,
+ * so each batch shows which cluster wrote it. Producer IDs are meaningful only within one era.
  *
- * @param value 0 or more; -1 when there is none
+ * @param value the epoch, or -1 if there is none
  */
 public record LeaderEpoch(int value) {
   public static final LeaderEpoch NONE = new LeaderEpoch(-1);
 
   private static final int EPOCHS_PER_ERA = 1 << 24;
 
-  /** The era of an epoch; 0 for -1. */
+  /** Returns the era of a leader epoch, which is given by its high bits. The era of -1 is 0. */
   public static int eraOf(int epoch) {
     return epoch / EPOCHS_PER_ERA;
   }
 
   /**
-   * The lowest epoch in which a leader may mirror batches of this one.
+   * Returns the first leader epoch of the era after this epoch's era. It is the lowest epoch in
+   * which a leader may mirror batches of this epoch.
    *
-   * @throws ArithmeticException if the epoch is of the last era, the 128th
+   * @throws ArithmeticException if the epoch belongs to the last era, the 128th
    */
   public static int firstOfNextEra(int epoch) {
     return Math.multiplyExact(eraOf(epoch) + 1, EPOCHS_PER_ERA);

@@ -1,18 +1,21 @@
 package io.barnabas.log.segment;
 
-/** What an inspection of a replica's files has found. The ordinals are sent to other nodes. */
+/**
+ * The condition of a replica's log, as loading or verifying its files has found it. The ordinals
+ * are sent to other nodes.
+ */
 public enum LogCondition {
   /** The log has all records that it is known to have had. */
   INTACT,
   /**
-   * The log ends in bytes that only an interrupted write explains, above everything that a
-   * checkpoint names. They were never acknowledged as durable.
+   * The log ends in an interrupted write, above all checkpointed offsets. Those bytes were never
+   * acknowledged as durable.
    */
   TORN_TAIL,
   /**
-   * Above everything that a checkpoint names, an unreadable batch was written to its end or has
-   * valid batches behind it. Either the power failed before the fsync, or acknowledged records were
-   * corrupted. The log alone does not tell which.
+   * Above all checkpointed offsets, an unreadable batch is complete or is followed by valid
+   * batches. Either the power failed before the fsync, or acknowledged records were corrupted, and
+   * the log alone cannot show which.
    */
   AMBIGUOUS_TAIL,
   /**

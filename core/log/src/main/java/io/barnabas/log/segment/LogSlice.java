@@ -5,17 +5,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Whole batches of a log, in order. Keeps their files open until it is closed. Thread-safe. */
+/**
+ * The result of a read: consecutive whole batches of a log, as file regions. It keeps their files
+ * open until it is closed. Thread-safe.
+ */
 public final class LogSlice implements AutoCloseable {
-  /** An aborted transaction counts as so many bytes of a fetch. Unlike batches, it takes heap. */
+  /**
+   * The number of bytes that each aborted transaction counts towards a fetch's limit. Unlike
+   * batches, which are sent from their files, it uses heap.
+   */
   public static final int BYTES_PER_ABORTED = 1_024;
 
   public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false).with(List.of());
 
-  /** There are batches, but the first one exceeds the limit. */
+  /** The empty result of a read for which batches exist, but the first exceeds the byte limit. */
   public static final LogSlice NO_ROOM = EMPTY.asCut();
 
-  /** There are batches, but they have yet to arrive from tiered storage. */
+  /** The empty result of a read whose batches have not arrived from tiered storage yet. */
   public static final LogSlice PENDING = EMPTY.with(List.of());
 
   private final List<FileRegion> regions;
@@ -48,59 +54,72 @@ public final class LogSlice implements AutoCloseable {
     sizeBytes = bytes;
   }
 
-  /** Batches from tiered storage. They count as cut, so that no fetch waits for more. */
+  /**
+   * Creates a slice of batches from tiered storage. It counts as cut short, so that a fetch does
+   * not wait for more bytes.
+   */
   public static LogSlice ofRemote(
       List<FileRegion> regions, List<AbortedTransaction> aborted, Runnable release) {
     return new LogSlice(regions, List.of(), release, true, Optional.of(aborted));
   }
 
-  /** The same batches with their aborted transactions. The result takes the open files over. */
+  /**
+   * Returns a slice of the same batches together with their aborted transactions. The result takes
+   * over the open files.
+   */
   public LogSlice with(List<AbortedTransaction> transactions) {
     return new LogSlice(regions, held, release, cut, Optional.of(transactions));
   }
 
-  /** The same batches, with more behind them. The result takes the open files over. */
+  /**
+   * Returns a slice of the same batches that is marked as cut short, because more batches follow.
+   * The result takes over the open files.
+   */
   public LogSlice asCut() {
     return new LogSlice(regions, held, release, true, aborted);
   }
 
-  /** The segment of the last batch. There must be one. */
+  /** Returns the segment that contains the slice's last batch. The slice must not be empty. */
   public Segment lastSegment() {
     return held.getLast();
   }
 
-  /** The stretches, in the order of their offsets. */
+  /** Returns the file regions that contain the batches, in offset order. */
   public List<FileRegion> regions() {
     return regions;
   }
 
-  /** The length of all regions; 0 if there was no batch to read. */
+  /** Returns the total size of the batches, which is 0 if there was none to read. */
   public int sizeBytes() {
     return sizeBytes;
   }
 
-  /** How much of a fetch's limit of bytes the slice uses up. */
+  /**
+   * Returns how many bytes the slice counts towards a fetch's limit: its size, or the charge for
+   * its aborted transactions if that is higher.
+   */
   public int chargedBytes() {
     long ofAborted = (long) BYTES_PER_ABORTED * aborted.map(List::size).orElse(0);
     return Math.clamp(ofAborted, sizeBytes, Integer.MAX_VALUE);
   }
 
-  /** Whether there were more batches than the bytes allowed. */
+  /** Returns whether more batches were available than the byte limit allowed. */
   public boolean isCut() {
     return cut;
   }
 
   /**
-   * The aborted transactions that may have records here, and perhaps some just behind, in the order
-   * of their markers in each segment. Consumers that read committed records skip theirs.
+   * Returns the aborted transactions that may have records in this slice, and possibly some just
+   * after it, in the order of their markers in each segment. Consumers with {@code read_committed}
+   * skip their records.
    *
-   * @throws IllegalStateException unless the slice is from {@code PartitionLog.readCommitted}
+   * @throws IllegalStateException unless the slice comes from {@code PartitionLog.readCommitted}
    */
   public List<AbortedTransaction> abortedTransactions() {
     return aborted.orElseThrow(() -> new IllegalStateException("not read as committed"));
   }
 
-  /** Releases the files. May be called again. */
+  /** Releases the slice's open files. Further calls do nothing. */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {

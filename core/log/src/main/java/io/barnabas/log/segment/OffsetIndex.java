@@ -4,24 +4,30 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The positions of some batches in a segment's file. One thread at a time changes the index; any
- * number of threads search it meanwhile.
+ * A segment's sparse in-memory index from offsets to the file positions of batches. One thread at a
+ * time changes it, while any number of threads may search it.
  */
 public final class OffsetIndex {
   public static final int ENTRY_BYTES = 8;
 
-  /** A thinned index has one entry for so many bytes of its segment. */
+  /** The number of segment bytes for which a thinned index keeps one entry. */
   public static final int THIN_INTERVAL_BYTES = 256 * 1024;
 
   private static final int AT_FIRST = 8;
 
-  /** Pairs of relative offset and position; replaced when it grows, never shrunk. */
+  /**
+   * The index entries, as pairs of relative offset and file position. The array is replaced when it
+   * grows, and never shrinks.
+   */
   private int[] entries;
 
-  /** Written after the entries that it counts, so that a thread that reads it sees them. */
+  /**
+   * The number of entries. It is written after the entries that it counts, so that a reader of the
+   * count also sees them.
+   */
   private volatile int count;
 
-  /** The number of entries before the index was thinned. */
+  /** The number of entries that the index had before it was thinned. */
   private int fileEntries;
 
   OffsetIndex() {
@@ -50,7 +56,10 @@ public final class OffsetIndex {
     count = n + 1;
   }
 
-  /** The next capacity of a full array. Twice the size would waste much of the heap. */
+  /**
+   * Returns the next capacity of a full index array. It grows by a quarter, because doubling would
+   * waste much heap.
+   */
   static int grown(int entries) {
     return entries + entries / 4 + AT_FIRST;
   }
@@ -59,18 +68,27 @@ public final class OffsetIndex {
     return floor(relativeOffset, 0);
   }
 
-  /** The last indexed position that is not above this one. */
+  /**
+   * Returns the highest indexed file position that is at most the given position, or 0 if there is
+   * none.
+   */
   int positionNotAbove(long position) {
     return floor(position, 1);
   }
 
-  /** The relative last offset of the batch at a position; -1 if the index has no entry of it. */
+  /**
+   * Returns the relative last offset of the batch at a file position, or -1 if the index has no
+   * entry for that position.
+   */
   public int offsetAt(int position) {
     int found = floorEntry(position, 1);
     return found >= 0 && entries[2 * found + 1] == position ? entries[2 * found] : -1;
   }
 
-  /** The relative last offset of the first indexed batch at or behind a position, or -1. */
+  /**
+   * Returns the relative last offset of the first indexed batch at or after a file position, or -1
+   * if there is none.
+   */
   public long offsetNotBefore(long position) {
     int low = 0;
     int high = count;
@@ -112,7 +130,7 @@ public final class OffsetIndex {
     return high;
   }
 
-  /** The entries below a relative offset. */
+  /** Encodes the entries below a relative offset in the format of Kafka's {@code .index} file. */
   ByteBuffer toFile(long belowRelative) {
     int n = count;
     ByteBuffer file = ByteBuffer.allocate(n * ENTRY_BYTES);
@@ -123,8 +141,8 @@ public final class OffsetIndex {
   }
 
   /**
-   * Loads a file's entries below a relative offset; false, and left empty, if they cannot belong to
-   * a segment of this size.
+   * Loads the entries below a relative offset from an index file's content. Returns false, and
+   * leaves the index empty, if they are invalid for a segment of this size.
    */
   boolean load(ByteBuffer file, int logBytes, long belowRelative) {
     clear();
@@ -154,7 +172,10 @@ public final class OffsetIndex {
     return true;
   }
 
-  /** A copy with one entry for so many bytes of the segment. */
+  /**
+   * Returns a copy of the index that keeps only one entry for each {@code intervalBytes} of the
+   * segment.
+   */
   OffsetIndex thinned(int intervalBytes) {
     int n = count;
     OffsetIndex thinned = new OffsetIndex(Math.min(n, lastPosition() / intervalBytes + 1));
@@ -167,7 +188,7 @@ public final class OffsetIndex {
     return thinned;
   }
 
-  /** Removes all entries. Only while no reader has the segment. */
+  /** Removes all entries. Call this only while no reader uses the segment. */
   void clear() {
     count = 0;
   }

@@ -5,19 +5,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The open segment files of a data directory. A file that was not used for a while is closed, and
- * earlier if very many are open. Thread-safe.
+ * Tracks the open segment files of a data directory, and closes those that are idle. Files are
+ * closed earlier if very many are open. Thread-safe.
  */
 public final class OpenFiles {
   /**
-   * Above this number idle files are closed early. It is half of what systems allow at the least.
+   * The number of open files above which idle files are closed early. It is half of the lowest
+   * limit that operating systems set.
    */
   private static final int MOST = 4_096;
 
-  /** So many files are checked for each one that is opened above that number. */
+  /** How many files are checked for idleness each time a file is opened while too many are open. */
   private static final int LOOKS = 4;
 
-  /** The file that was checked longest ago is the first. */
+  /** The open segment files, beginning with the file whose last idle check is longest ago. */
   private final Queue<SegmentFile> open = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger count = new AtomicInteger();
@@ -29,12 +30,15 @@ public final class OpenFiles {
     }
   }
 
-  /** The number of open files. It may still count files that were closed for good a moment ago. */
+  /**
+   * Returns the number of open segment files. It may still include files that were permanently
+   * closed a moment ago.
+   */
   public int count() {
     return count.get();
   }
 
-  /** Closes the files that were not used since their last check. */
+  /** Closes the segment files that were not used since their last idle check. */
   public void closeIdle() {
     closeIdle(count.get());
   }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One file of batches with its indexes. Changed under the log's lock. Readers take no lock: they
- * read up to a size that the log has published.
+ * One file of a log's batches, with its indexes. It is changed under the log's lock. Readers take
+ * no lock, and read only up to a size that the log has published.
  */
 public final class Segment {
   private static final int NAME_DIGITS = 20;
@@ -30,12 +30,15 @@ public final class Segment {
 
   private static final int SCAN_BYTES = 256 * 1024;
 
-  /** The heap for an entry in both indexes, with the unused part of their arrays. */
+  /**
+   * The estimated heap size of one entry in the offset and time indexes together, including unused
+   * array capacity.
+   */
   private static final int INDEX_ENTRY_BYTES = 25;
 
   /**
-   * The most that one segment's index entries take before they are thinned. That also holds while
-   * it is recovered or compacted, when no log counts them.
+   * The heap size at which one segment's index entries are always thinned. This limit also applies
+   * during recovery and compaction, when no log accounts for them.
    */
   public static final long MOST_DENSE_BYTES = HeapShare.ACTIVE_INDEXES.bytes() / HeapBudget.PARTS;
 
@@ -43,18 +46,21 @@ public final class Segment {
   final Path folder;
   public final SegmentFile file;
 
-  /** Replaced by a smaller one when it is thinned. */
+  /** The segment's offset index, which is replaced by a smaller copy when it is thinned. */
   private volatile OffsetIndex offsetIndex = new OffsetIndex();
 
   private volatile TimeIndex timeIndex = new TimeIndex();
 
-  /** The bytes from before the node's start that were not compared with their checksums since. */
+  /**
+   * Tracks the bytes that were written before the node started and whose checksums have not been
+   * verified since.
+   */
   public final UnverifiedBytes unverified = new UnverifiedBytes();
 
-  /** Replaced when it is rebuilt or truncated. */
+  /** The segment's transaction index, which is replaced when it is rebuilt or truncated. */
   private volatile TransactionIndex transactions;
 
-  /** The entries that the offset index had right after it was last thinned. */
+  /** The number of entries that the offset index had directly after it was last thinned. */
   private volatile int thinEntries;
 
   private volatile int size;
@@ -64,14 +70,17 @@ public final class Segment {
   private volatile long firstTimestamp = -1;
   private final long createdMs;
 
-  /** Whether bytes were added since the last fsync began; under the log's lock. */
+  /** Whether the file has changed since its last fsync began. Guarded by the log's lock. */
   private boolean dirty;
 
   public Segment(WatchedDisk disk, Path folder, long baseOffset, long nowMs) throws IOException {
     this(disk, folder, baseOffset, nowMs, ".log");
   }
 
-  /** Opens or makes a segment whose file has another suffix for now. */
+  /**
+   * Opens or creates a segment whose file has the given suffix, such as a temporary suffix during
+   * compaction.
+   */
   public Segment(WatchedDisk disk, Path folder, long baseOffset, long nowMs, String suffix)
       throws IOException {
     this.folder = folder;
@@ -84,9 +93,9 @@ public final class Segment {
   }
 
   /**
-   * Makes an empty segment.
+   * Creates an empty segment.
    *
-   * @throws NotWrittenException if the disk has no space for its file: nothing changed
+   * @throws NotWrittenException if the disk has no space for its file. Nothing has changed
    */
   public static Segment create(WatchedDisk disk, Path folder, long baseOffset, long nowMs)
       throws IOException {
@@ -98,7 +107,7 @@ public final class Segment {
   }
 
   public static String name(long offset, String suffix) {
-    // Without a formatter, which a start with many logs would spend much time in.
+    // This avoids a formatter, which would noticeably slow down a startup with many logs.
     String digits = Long.toString(offset);
     return "0".repeat(NAME_DIGITS - digits.length()) + digits + suffix;
   }
@@ -132,7 +141,7 @@ public final class Segment {
     transactions = rebuilt;
   }
 
-  /** Whether the file needs an fsync that has not begun. */
+  /** Returns whether the file has changes that no fsync has begun to cover. */
   public boolean isDirty() {
     return dirty;
   }
@@ -141,12 +150,12 @@ public final class Segment {
     dirty = true;
   }
 
-  /** Notes that the file is on disk, or that the caller is about to fsync it. */
+  /** Records that the file is fsynced, or that the caller is about to fsync it. */
   public void markClean() {
     dirty = false;
   }
 
-  /** Fsyncs the file on this thread. Nothing may be appended meanwhile. */
+  /** Fsyncs the file on the calling thread. Nothing may be appended meanwhile. */
   public void fsync() throws IOException {
     file.fsync();
     dirty = false;
@@ -156,12 +165,18 @@ public final class Segment {
     return createdMs;
   }
 
-  /** The timestamp of the first batch, from which the time until the next segment counts. */
+  /**
+   * Returns the maximum timestamp of the segment's first batch, from which its age for rolling is
+   * measured, or -1 if unknown.
+   */
   public long firstTimestamp() {
     return firstTimestamp;
   }
 
-  /** Keeps the file open until {@link #release}; false if it is closed for good. */
+  /**
+   * Keeps the segment's file open until {@link #release}. Returns false if the segment is
+   * permanently closed.
+   */
   public boolean hold() throws IOException {
     return file.hold();
   }
@@ -170,22 +185,22 @@ public final class Segment {
     file.release();
   }
 
-  /** Takes the segment out of use: its file closes once no reader holds it. */
+  /** Takes the segment out of use permanently. Its file is closed once no reader holds it. */
   public void retire() {
     transactions.retire();
     file.retire();
   }
 
   /**
-   * Keeps only few index entries in memory; index files that are written later have only those.
-   * With much data the indexes would take more memory than everything else. Under the log's lock,
-   * unless the segment is full.
+   * Reduces the in-memory indexes to one entry for each 256 KiB, because full indexes of much data
+   * would dominate the heap. Index files that are written later have only those entries. The caller
+   * holds the log's lock, unless the segment is rolled.
    */
   public void thinIndexes() {
     thinIndexes(OffsetIndex.THIN_INTERVAL_BYTES);
   }
 
-  /** The same with one entry for so many bytes of the segment. */
+  /** Reduces the in-memory indexes to one entry for each {@code intervalBytes} of the segment. */
   public void thinIndexes(int intervalBytes) {
     OffsetIndex thinned = offsetIndex.thinned(intervalBytes);
     offsetIndex = thinned;
@@ -193,20 +208,25 @@ public final class Segment {
     thinEntries = thinned.count();
   }
 
-  /** The heap for the index entries that {@link #thinIndexes} has left. */
+  /**
+   * Returns the heap size of the index entries that remained after the last {@link #thinIndexes}.
+   */
   public long thinIndexBytes() {
     return (long) INDEX_ENTRY_BYTES * thinEntries;
   }
 
-  /** The heap for the index entries that were added since {@link #thinIndexes}. */
+  /**
+   * Returns the heap size of the index entries that were added since the last {@link #thinIndexes}.
+   */
   public long denseIndexBytes() {
     return (long) INDEX_ENTRY_BYTES * Math.max(0, offsetIndex.count() - thinEntries);
   }
 
   /**
-   * Appends batches that have their offsets.
+   * Writes batches whose offsets are already assigned to the end of the file, and indexes them.
    *
-   * @throws NotWrittenException if the disk is full, or too many files are open: nothing changed
+   * @throws NotWrittenException if the disk is full, or too many files are open. Nothing has
+   * changed
    */
   public void append(ByteBuffer batches, int indexIntervalBytes) throws IOException {
     int from = batches.position();
@@ -217,11 +237,12 @@ public final class Segment {
     try {
       file.append(batches.duplicate());
     } catch (DiskFullException e) {
-      // A part that was written must not stay in front of the next batches.
+      // A partial write must not stay in front of the next batches.
       file.truncate(start);
       if (end - from > BatchFormat.size(batches, from)) {
-        // The part may have whole batches. A power loss must not put them back in the place of
-        // later ones, where the next segment could fit them. Only followers append several.
+        // The partial write may contain whole batches. A power failure must not restore them in
+        // place of later batches, where the next segment could seem to continue them. Only
+        // followers append several batches at once.
         file.fsync();
       }
       throw new NotWrittenException(path(".log"), e);
@@ -244,7 +265,7 @@ public final class Segment {
     }
   }
 
-  /** Adds a batch at a position of the file to the indexes. */
+  /** Updates the segment's timestamps and indexes for the batch at a file position. */
   public void note(ByteBuffer buffer, int at, int position, int indexIntervalBytes) {
     long lastOffset = BatchFormat.lastOffset(buffer, at);
     long timestamp = buffer.getLong(at + BatchFormat.MAX_TIMESTAMP);
@@ -268,14 +289,17 @@ public final class Segment {
     bytesSinceIndexEntry += BatchFormat.size(buffer, at);
   }
 
-  /** Adds an aborted transaction whose marker is in this segment. Null adds nothing. */
+  /**
+   * Adds an aborted transaction whose marker is in this segment to the transaction index. Does
+   * nothing for null.
+   */
   public void noteTransaction(@Nullable AbortedTransaction aborted) throws IOException {
     if (aborted != null) {
       transactions.add(aborted);
     }
   }
 
-  /** Truncates the file. The indexes must have no entry of the part that goes. */
+  /** Truncates the file to a size in bytes. The indexes must have no entry for the removed part. */
   public void truncateTo(int bytes) throws IOException {
     file.truncate(bytes);
     size = bytes;
@@ -283,11 +307,11 @@ public final class Segment {
   }
 
   /**
-   * Truncates and fsyncs the file that this new object shares with an old one, and builds the
-   * indexes from the remaining batches.
+   * Makes this new object the truncated successor of an old segment with the same file. It
+   * truncates and fsyncs the file, and builds the indexes from the remaining batches.
    *
-   * @param bytes the position of the batch that has the offset
-   * @return the offset behind the remaining batches
+   * @param bytes the position of the batch that contains the truncation offset
+   * @return the offset after the remaining batches
    */
   public long takePlaceOf(Segment old, long offset, int bytes, int indexIntervalBytes)
       throws IOException {
@@ -313,7 +337,8 @@ public final class Segment {
   }
 
   /**
-   * Loads the index entries below an offset from their files; false if the indexes must be rebuilt.
+   * Loads the offset and time index entries below an offset from their files. Returns false if the
+   * indexes must be rebuilt.
    */
   public boolean loadIndexes(Disk disk, long belowOffset) throws IOException {
     if (!disk.exists(path(".index")) || !disk.exists(path(".timeindex"))) {
@@ -334,7 +359,10 @@ public final class Segment {
     return true;
   }
 
-  /** Whether the index files match their checksums. Files that Kafka wrote have none. */
+  /**
+   * Returns whether the index files match their stored checksums. True if there are none, as for
+   * files that Kafka wrote.
+   */
   private boolean checksumsHold(Disk disk, ByteBuffer offsets, ByteBuffer times)
       throws IOException {
     Path file = path(SegmentFiles.CHECKSUMS);
@@ -352,8 +380,8 @@ public final class Segment {
   }
 
   /**
-   * Whether the index files have no entry at or above an offset. Such an entry may describe a batch
-   * that a crash took away, and would mislead once another batch is in its place.
+   * Returns whether the index files have no entry at or above an offset. Such an entry may describe
+   * a batch that a crash has lost, and would be wrong once another batch takes its place.
    */
   public boolean indexFilesEndBelow(Disk disk, long offset) throws IOException {
     ByteBuffer offsets = Disk.read(disk, path(".index"));
@@ -365,7 +393,10 @@ public final class Segment {
         && (lastOfTimes < 0 || times.getInt(lastOfTimes) < relative);
   }
 
-  /** Empties the indexes before they are rebuilt. Only while no reader has the segment. */
+  /**
+   * Empties the in-memory indexes before they are rebuilt. Call this only while no reader uses the
+   * segment.
+   */
   public void forgetIndexes() {
     offsetIndex.clear();
     timeIndex.clear();
@@ -376,7 +407,10 @@ public final class Segment {
     firstTimestamp = -1;
   }
 
-  /** Reads the first batch's timestamp from the file, if recovery read only the end of it. */
+  /**
+   * Reads the first batch's timestamp from the file, which is needed if recovery has read only the
+   * segment's end.
+   */
   public void loadFirstTimestamp() throws IOException {
     BatchCursor first = cursor(0, size);
     if (first.advance()) {
@@ -384,20 +418,27 @@ public final class Segment {
     }
   }
 
-  /** Completes the time index: its last entry is the segment's greatest timestamp. */
+  /**
+   * Adds the segment's greatest timestamp as the last entry of the time index, unless it is already
+   * there.
+   */
   public void completeTimeIndex() {
     if (maxTimestamp >= 0) {
       timeIndex.maybeAdd(maxTimestamp, (int) (offsetOfMaxTimestamp - baseOffset));
     }
   }
 
-  /** The contents of the index files, with the entries below an offset. */
+  /**
+   * Returns the contents of the offset index, time index and checksum files, with the entries below
+   * an offset.
+   */
   public Map<Path, ByteBuffer> indexFiles(long belowOffset) {
     long relative = belowOffset - baseOffset;
-    // In this order, because thinned times do not fit an offset index that is not thinned yet.
+    // The time index is read first, because a thinned time index does not match an offset index
+    // that is not thinned yet.
     ByteBuffer times = timeIndex.toFile(relative);
     ByteBuffer offsets = offsetIndex.toFile(relative);
-    // In a fixed order, so that a simulation writes them alike in every process.
+    // The files have a fixed order, so that a simulation writes them identically in every process.
     Map<Path, ByteBuffer> files = new LinkedHashMap<>();
     files.put(path(".index"), offsets);
     files.put(path(".timeindex"), times);
@@ -406,7 +447,8 @@ public final class Segment {
   }
 
   /**
-   * A cursor from a position to the end that reads large chunks, for callers that need all of it.
+   * Returns a cursor from a position to the end of the segment. It reads large chunks, for callers
+   * that need every batch.
    */
   public BatchCursor scan(int start) {
     return new BatchCursor(file, start, size, Math.min(SCAN_BYTES, Math.max(1, size - start)));
@@ -416,12 +458,18 @@ public final class Segment {
     return new BatchCursor(file, start, end);
   }
 
-  /** The position from which a search finds the batch that has an offset. */
+  /**
+   * Returns an indexed file position from which a forward scan finds the batch that contains an
+   * offset.
+   */
   public int positionAtOrBefore(long offset) {
     return offsetIndex.positionAtOrBefore(offset - baseOffset);
   }
 
-  /** A cursor at the first batch whose last offset is not below this one; null if there is none. */
+  /**
+   * Returns a cursor at the first batch whose last offset is at least the given offset, or null if
+   * there is none before {@code upToPosition}.
+   */
   public @Nullable BatchCursor find(long offset, int upToPosition) throws IOException {
     BatchCursor cursor = cursor(positionAtOrBefore(offset), upToPosition);
     while (cursor.advance()) {
@@ -432,7 +480,10 @@ public final class Segment {
     return null;
   }
 
-  /** The end of the last whole batch that ends at or before a position; at least {@code from}. */
+  /**
+   * Returns the file position after the last whole batch that ends at or before {@code position}.
+   * The result is at least {@code from}.
+   */
   public int batchEndNotAbove(int position, int from, int upToPosition) throws IOException {
     if (position >= upToPosition) {
       return upToPosition;

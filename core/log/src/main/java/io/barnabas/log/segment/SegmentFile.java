@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A segment's batches on disk. The file is open while it is used and a while longer, so that an
- * idle partition has no open file. A file with unsynced bytes stays open, because the system
- * reports a failed write only through a handle that was open then. Threads as in {@link DiskFile}.
+ * A segment's file of batches, which is open only while it is used and shortly afterwards, so that
+ * an idle partition has no open file. A file with unsynced bytes stays open, because the system
+ * reports a failed write only through a handle that was open at the time. It follows the threading
+ * rules of {@link DiskFile}.
  */
 public final class SegmentFile implements DiskFile {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
@@ -27,26 +28,32 @@ public final class SegmentFile implements DiskFile {
   private final Path folder;
   private final long baseOffset;
 
-  /** Held while the file is opened, or closed because it is idle. */
+  /** The lock that is held while the file is opened, retired, or closed for being idle. */
   private final ReentrantLock opening = new ReentrantLock();
 
-  /** 1 for the open file and 1 for each use of it; 0 while the file is closed. */
+  /**
+   * The reference count: 1 for the open file plus 1 for each current use, and 0 while the file is
+   * closed.
+   */
   private final AtomicInteger users = new AtomicInteger(1);
 
   private volatile WatchedDisk.WatchedFile file;
 
-  /** Whether the file was used since its last check. */
+  /** Whether the file was used since its last idle check. */
   private volatile boolean used;
 
   private volatile boolean unflushed;
 
   private volatile long bytes;
 
-  // While the lock is held.
+  // The opening lock guards the following fields.
   private boolean retired;
   private @Nullable OpenFiles others;
 
-  /** Opens the file, under its first name, or makes it. */
+  /**
+   * Opens or creates the segment's file under the given suffix. It is later reopened under {@code
+   * .log}.
+   */
   SegmentFile(WatchedDisk disk, Path folder, long baseOffset, String suffix) throws IOException {
     this.disk = disk;
     this.folder = folder;
@@ -59,7 +66,10 @@ public final class SegmentFile implements DiskFile {
     return folder.resolve(Segment.name(baseOffset, ".log"));
   }
 
-  /** Keeps the file open until {@link #release}; false if it is closed for good. */
+  /**
+   * Keeps the file open until {@link #release}, and reopens it if necessary. Returns false if it is
+   * permanently closed.
+   */
   boolean hold() throws IOException {
     return holdOpen() || open();
   }
@@ -111,7 +121,7 @@ public final class SegmentFile implements DiskFile {
     }
   }
 
-  /** Closes the file for good once its last use ends. */
+  /** Closes the file permanently, once its last current use has ended. */
   void retire() {
     opening.lock();
     try {
@@ -127,9 +137,9 @@ public final class SegmentFile implements DiskFile {
   }
 
   /**
-   * From now on the file may be closed while it is idle.
+   * Allows the file to be closed from now on whenever it is idle.
    *
-   * @param open the open files of the data directory
+   * @param open the data directory's tracker of open files
    */
   public void settle(OpenFiles open) {
     opening.lock();
@@ -144,7 +154,10 @@ public final class SegmentFile implements DiskFile {
     }
   }
 
-  /** Closes the file if it was not used since the last call; whether it is closed now. */
+  /**
+   * Closes the file if it is fsynced and was not used since the last call. Returns whether it is
+   * closed now.
+   */
   boolean closeIfIdle() {
     if (!opening.tryLock()) {
       return false;
@@ -155,7 +168,7 @@ public final class SegmentFile implements DiskFile {
       if (retired || !idle || !users.compareAndSet(1, 0)) {
         return retired;
       }
-      // No thread can begin to use it now, but one may have written to it a moment ago.
+      // No thread can begin to use the file now, but one may have written to it a moment ago.
       if (unflushed) {
         users.set(1);
         return false;
@@ -175,7 +188,10 @@ public final class SegmentFile implements DiskFile {
     }
   }
 
-  /** The world's own file. The caller must hold this one meanwhile. */
+  /**
+   * Returns the underlying open file, without measurement. The caller must hold the segment while
+   * it uses that file.
+   */
   public DiskFile unwatched() {
     return file.unwatched();
   }
@@ -191,7 +207,10 @@ public final class SegmentFile implements DiskFile {
     return isWatched ? file : file.unwatched();
   }
 
-  /** After a write, because an fsync may have begun and ended during it. */
+  /**
+   * Marks the file as unsynced after a write, updates its size, and releases it. The mark is set
+   * afterwards, because an fsync may have begun and ended during the write.
+   */
   private void changed(DiskFile held) throws IOException {
     unflushed = true;
     bytes = held.size();
@@ -269,9 +288,10 @@ public final class SegmentFile implements DiskFile {
   }
 
   /**
-   * As {@link #fsync()}.
+   * Fsyncs the segment's file.
    *
-   * @param isAwaited whether a disk that does not respond for long counts as hung
+   * @param isAwaited whether a client waits for it, so that a disk which does not respond for long
+   * counts as hung
    */
   public void fsync(boolean isAwaited) throws IOException {
     DiskFile held = held(isAwaited);

@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A segment's files by their suffixes. */
+/** Deletes and renames the files that belong to a segment, in an order that is safe in a crash. */
 public final class SegmentFiles {
-  /** The checksums of the index files. Kafka's formats have no place for them. */
+  /**
+   * The suffix of the file with the checksums of a segment's index files. Kafka's index formats
+   * have no place for them.
+   */
   static final String CHECKSUMS = ".checksums";
 
   /**
-   * In the order of their removal. The offset index goes before the data: an index without data
-   * means that the data was lost. The transaction index goes after the data: data without one would
-   * seem to have no aborted records.
+   * The suffixes of a segment's files, in the order of their removal. The offset index is removed
+   * before the batches, because an index without batches proves a loss. The transaction index is
+   * removed after them, because batches without it would seem to have no aborted records.
    */
   private static final List<String> OF_DATA =
       List.of(".index", ".timeindex", CHECKSUMS, ".log", ".txnindex");
@@ -22,14 +25,17 @@ public final class SegmentFiles {
 
   private SegmentFiles() {}
 
-  /** Removes a segment's files now. */
+  /** Deletes all files of a segment at once. */
   public static void delete(Disk disk, Path folder, long baseOffset) throws IOException {
     for (String suffix : OF_DATA) {
       disk.delete(folder.resolve(Segment.name(baseOffset, suffix)));
     }
   }
 
-  /** Removes a segment's index files unless they are empty; whether it removed any. */
+  /**
+   * Deletes a segment's offset index, time index and checksum files, unless they are empty. Returns
+   * whether any file was deleted.
+   */
   public static boolean deleteIndexes(Disk disk, Path folder, long baseOffset) throws IOException {
     boolean removed = false;
     for (String suffix : OF_INDEXES) {
@@ -42,12 +48,17 @@ public final class SegmentFiles {
     return removed;
   }
 
-  /** Renames a segment's files, to be removed later. */
+  /**
+   * Renames a segment's files with the suffix {@code .deleted}, so that they can be removed later.
+   */
   public static void markDeleted(Disk disk, Path folder, long baseOffset) throws IOException {
     markDeleted(disk, folder, baseOffset, OF_DATA);
   }
 
-  /** Marks a segment that is replaced. Its transaction index belongs to the new segment already. */
+  /**
+   * Renames the files of a segment that compaction replaces with the suffix {@code .deleted}. Its
+   * transaction index stays, because that already belongs to the new segment.
+   */
   static void markReplaced(Disk disk, Path folder, long baseOffset) throws IOException {
     markDeleted(disk, folder, baseOffset, List.of(".index", ".timeindex", CHECKSUMS, ".log"));
   }
@@ -62,14 +73,14 @@ public final class SegmentFiles {
     }
   }
 
-  /** Removes the files that {@link #markDeleted} renamed. */
+  /** Deletes the files of a segment that {@link #markDeleted} has renamed. */
   public static void removeDeleted(Disk disk, Path folder, long baseOffset) throws IOException {
     for (String suffix : OF_DATA) {
       disk.delete(folder.resolve(Segment.name(baseOffset, suffix + ".deleted")));
     }
   }
 
-  /** Removes the producers' snapshots of offsets below another. */
+  /** Deletes the producer snapshots in a folder whose offsets are below the given offset. */
   public static void deleteSnapshotsBelow(Disk disk, Path folder, long offset) throws IOException {
     String first = Segment.name(offset, ".snapshot");
     for (Path name : disk.list(folder)) {

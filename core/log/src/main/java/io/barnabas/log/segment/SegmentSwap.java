@@ -14,21 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the files of one or more segments by a new one. After a crash at any step the log has
- * all of the old files or all of the new one. Each step is on disk before the next:
+ * Replaces the files of one or more segments by a compacted segment. After a crash at any step, the
+ * log has either all of the old files or the new file. Each step is durable before the next:
  *
  * <ol>
- *   <li>the transaction index of the first old segment gets the entries of the new one, which are
- *       right for the old segments, too;
- *   <li>the new file's name ends in {@code .cleaned}, and recovery removes it;
- *   <li>its name ends in {@code .swap}, and recovery completes the replacement;
- *   <li>the old files' names end in {@code .deleted};
- *   <li>the new file has the name of the first old one.
+ * <li>The first old segment's transaction index gets the new segment's entries, which are also
+ * correct for the old segments.
+ * <li>The new file's name ends in {@code .cleaned}, and recovery would remove it.
+ * <li>Its name ends in {@code .swap}, and recovery would complete the replacement.
+ * <li>The old files' names end in {@code .deleted}.
+ * <li>The new file has the name of the first old file.
  * </ol>
  *
- * <p>The new file ends with the last offset of the last old one. That tells recovery which files it
- * replaces. It also leaves no gap of offsets between two files, however much was compacted away, so
- * that a lost file is noticed.
+ * <p>The new file ends with the last offset of the last old file, which tells recovery which files
+ * it replaces. It also leaves no gap between two files, however much was compacted, so that a lost
+ * file is noticed.
  */
 public final class SegmentSwap {
   public static final String CLEANED = ".log.cleaned";
@@ -40,11 +40,15 @@ public final class SegmentSwap {
 
   private SegmentSwap() {}
 
-  /** Replaces segments by a new one, whose file is fsynced; under the maintenance lock. */
+  /**
+   * Replaces the files of old segments by that of a compacted segment, which must be fsynced. The
+   * caller holds the maintenance lock.
+   */
   public static void run(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {
     if (cleaned.maxTimestamp() < 0) {
-      // Retention goes by the file's time if no record has a timestamp, so the age must stay.
+      // Retention uses the file's modification time if no record has a timestamp, so that time must
+      // be preserved.
       long modifiedMs = disk.lastModifiedMillis(old.getLast().path(".log"));
       disk.setLastModifiedMillis(cleaned.path(CLEANED), modifiedMs);
     }
@@ -53,7 +57,8 @@ public final class SegmentSwap {
     try {
       cleaned.transactions().save();
     } catch (NotWrittenException e) {
-      // The old segment stays, and its file may have been replaced.
+      // The old segment stays, but its transaction index file may have been replaced, so the index
+      // must be rebuilt.
       replaced.lose();
       throw e;
     }
@@ -64,13 +69,16 @@ public final class SegmentSwap {
     for (Segment segment : old.subList(1, old.size())) {
       SegmentFiles.markDeleted(disk, folder, segment.baseOffset);
     }
-    // Else a crash could leave the old indexes beside the new file.
+    // Without this fsync, a crash could leave the old indexes beside the new file.
     disk.fsyncDirectory(folder);
     disk.rename(swap, cleaned.path(".log"));
     disk.fsyncDirectory(folder);
   }
 
-  /** Whether a folder with these files has anything for {@link #complete} to do. */
+  /**
+   * Returns whether a folder's file names show an interrupted compaction, which {@link #complete}
+   * must clean up.
+   */
   public static boolean isUnfinished(List<Path> names) {
     for (Path name : names) {
       if (name.toString().endsWith(".cleaned") || name.toString().endsWith(SWAP)) {
@@ -81,10 +89,10 @@ public final class SegmentSwap {
   }
 
   /**
-   * Removes or completes an interrupted replacement, when a log is opened.
+   * Completes or undoes an interrupted swap of segments when a log is opened.
    *
-   * @throws CorruptLogException if a new file is corrupt, so that its end does not tell which files
-   *     it replaces
+   * @throws CorruptLogException if a {@code .swap} file is corrupt, so that its end does not show
+   * which files it replaces
    */
   public static void complete(WatchedDisk disk, Path folder, long nowMs) throws IOException {
     NavigableMap<Long, Path> logs = new TreeMap<>();
@@ -117,7 +125,7 @@ public final class SegmentSwap {
     return Long.parseLong(name, 0, NAME_DIGITS, 10);
   }
 
-  /** The offset behind the last one of a new file. */
+  /** Verifies a {@code .swap} file, and returns the offset after its last batch. */
   private static long endOf(WatchedDisk disk, Path folder, long base, long nowMs)
       throws IOException {
     Segment segment = new Segment(disk, folder, base, nowMs, SWAP);

@@ -3,7 +3,10 @@ package io.barnabas.log.segment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The greatest timestamps up to some offsets of a segment. Threads as in {@link OffsetIndex}. */
+/**
+ * A segment's sparse in-memory index of the greatest timestamp up to certain offsets. One thread at
+ * a time changes it, while any number of threads may search it.
+ */
 public final class TimeIndex {
   public static final int ENTRY_BYTES = 12;
 
@@ -13,7 +16,7 @@ public final class TimeIndex {
   private int[] offsets;
   private volatile int count;
 
-  /** The number of entries before the index was thinned. */
+  /** The number of entries that the index had before it was thinned. */
   private int fileEntries;
 
   TimeIndex() {
@@ -43,7 +46,7 @@ public final class TimeIndex {
     return n == 0 ? -1 : offsets[n - 1];
   }
 
-  /** Adds an entry if its timestamp is greater than the last one. */
+  /** Adds an entry if its timestamp is greater than that of the last entry. */
   void maybeAdd(long timestampMs, int relativeOffset) {
     int n = count;
     if (timestampMs <= lastTimestamp() || relativeOffset < lastOffset()) {
@@ -58,7 +61,10 @@ public final class TimeIndex {
     count = n + 1;
   }
 
-  /** A relative offset below which all timestamps are less than this one. */
+  /**
+   * Returns a relative offset below which all timestamps are less than the given one, so that a
+   * search can begin there.
+   */
   public int offsetBefore(long timestampMs) {
     int n = count;
     int low = 0;
@@ -76,7 +82,9 @@ public final class TimeIndex {
     return offset;
   }
 
-  /** The entries below a relative offset. */
+  /**
+   * Encodes the entries below a relative offset in the format of Kafka's {@code .timeindex} file.
+   */
   ByteBuffer toFile(long belowRelative) {
     int n = count;
     ByteBuffer file = ByteBuffer.allocate(n * ENTRY_BYTES);
@@ -86,7 +94,10 @@ public final class TimeIndex {
     return file.flip();
   }
 
-  /** Loads a file's entries below a relative offset; false, and left empty, if they are bad. */
+  /**
+   * Loads the entries below a relative offset from an index file's content. Returns false, and
+   * leaves the index empty, if they are invalid.
+   */
   boolean load(ByteBuffer file, long belowRelative) {
     clear();
     if (file.remaining() % ENTRY_BYTES != 0) {
@@ -109,8 +120,9 @@ public final class TimeIndex {
   }
 
   /**
-   * A copy with the last entry, and the last one up to each entry of a thinned offset index. A
-   * recovery reads on from any entry of that index, and needs the greatest timestamp before it.
+   * Returns a copy that keeps the last entry, and the last entry up to each entry of a thinned
+   * offset index. Recovery can continue from any entry of that offset index, and needs the greatest
+   * timestamp before it.
    */
   TimeIndex thinned(OffsetIndex positions) {
     int n = count;
@@ -126,7 +138,7 @@ public final class TimeIndex {
     return thinned;
   }
 
-  /** Removes all entries. Only while no reader has the segment. */
+  /** Removes all entries. Call this only while no reader uses the segment. */
   void clear() {
     count = 0;
   }

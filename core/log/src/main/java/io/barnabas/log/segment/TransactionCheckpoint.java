@@ -11,18 +11,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The checksums of a log's transaction indexes. Without them, a missing or older file would look
- * like one of a segment with fewer aborted transactions.
+ * The checksums of a log's transaction indexes. Without them, a missing or outdated index file
+ * would look like that of a segment with fewer aborted transactions.
  *
- * @param belowOffset the indexes have all aborted transactions with markers below this offset
- * @param checksums by the base offsets of the segments that have entries
+ * @param belowOffset the offset below which the indexes have an entry for every abort marker
+ * @param checksums the checksums of the indexes that have entries, by segment base offset
  */
 public record TransactionCheckpoint(long belowOffset, Map<Long, Checksum> checksums) {
   public static final String FILE = "transaction-index-checkpoint";
   private static final TransactionCheckpoint NONE = new TransactionCheckpoint(0, Map.of());
   private static final int ENTRY_BYTES = 16;
 
-  /** Reads a folder's file. A missing or corrupt one covers no offsets. */
+  /**
+   * Reads the transaction checkpoint of a log's folder. A missing or corrupt file gives a
+   * checkpoint that covers no offsets.
+   */
   public static TransactionCheckpoint read(Disk disk, Path folder) throws IOException {
     Optional<ByteBuffer> content = ChecksummedFile.read(disk, folder.resolve(FILE));
     if (content.isEmpty() || content.get().remaining() % ENTRY_BYTES != Long.BYTES) {

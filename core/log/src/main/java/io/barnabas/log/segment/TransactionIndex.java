@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The aborted transactions whose markers are in a segment, in the order of the markers. Only the
- * newest few are in memory; readers find the others in the file. Thread-safe, and readers take no
- * lock.
+ * The aborted transactions whose markers are in one segment, in the order of the markers. Only the
+ * newest few are in memory, and readers find the others in the file. Thread-safe, and readers take
+ * no lock.
  *
- * <p>The file has Kafka's format. A segment without aborted transactions has no file. The file is
- * appended to in place, so a restart trusts only the part that the {@link TransactionCheckpoint}
- * describes. The next save removes anything behind that part, such as the checksum that earlier
- * versions wrote there.
+ * <p>The file has Kafka's format, and does not exist for a segment without aborted transactions. It
+ * is appended to in place, so a restart trusts only the part that the {@link TransactionCheckpoint}
+ * describes. The next save removes anything after that part, such as the checksum that earlier
+ * releases wrote there.
  */
 public final class TransactionIndex {
   public static final String SUFFIX = ".txnindex";
@@ -34,24 +34,25 @@ public final class TransactionIndex {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionIndex.class);
   private static final int ENTRY_BYTES = TransactionIndexReader.ENTRY_BYTES;
 
-  /** So many entries are collected in memory for one write. */
+  /** The number of entries that are collected in memory before they are written to the file. */
   private static final int WRITE_ENTRIES = 32;
 
-  /** The number of entries in a file, and their CRC-32C. */
+  /** The number of entries in a transaction index file, and their CRC-32C. */
   public record Checksum(int entries, int crc) {
     public static final Checksum NONE = new Checksum(0, 0);
 
-    /** Matches no file. */
+    /** A checksum that matches no file, which forces a rebuild of the index. */
     static final Checksum UNKNOWN = new Checksum(-1, 0);
   }
 
   /**
-   * The entries at one moment. Readers share the array, so each place in it is written only once.
+   * A snapshot of the index's entries. Readers share the array, so each element is written only
+   * once.
    *
    * @param stored the number of entries in the file
-   * @param lastStoredMarker the greatest last offset in the file
-   * @param firstStoredOffset the least first offset in the file
-   * @param recent the entries behind those in the file
+   * @param lastStoredMarker the highest marker offset in the file
+   * @param firstStoredOffset the lowest first offset of a transaction in the file
+   * @param recent the entries in memory, which follow those in the file
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Entries(
@@ -77,7 +78,7 @@ public final class TransactionIndex {
       return new Entries(stored, lastStoredMarker, firstStoredOffset, room, recentCount + 1);
     }
 
-    /** With one more entry in the file, and none in memory. */
+    /** Returns a snapshot with one more entry in the file, and no entries in memory. */
     Entries withStored(AbortedTransaction next) {
       long first = Math.min(firstStoredOffset, next.firstOffset());
       return new Entries(stored + 1, next.lastOffset(), first, NONE.recent, 0);
@@ -89,22 +90,25 @@ public final class TransactionIndex {
   private final long baseOffset;
   private final ReentrantLock writing = new ReentrantLock();
 
-  /** The end of the file's name. It differs from {@link #SUFFIX} until a new file is complete. */
+  /**
+   * The current suffix of the index file. It differs from {@link #SUFFIX} until a new file is
+   * complete.
+   */
   private volatile String suffix;
 
   private volatile Entries entries = Entries.NONE;
   private volatile boolean retired;
   private volatile boolean lost;
 
-  // While the lock is held.
+  // The writing lock guards the following fields.
   private final CRC32C crc = new CRC32C();
   private boolean unsaved;
 
   /**
-   * An index without entries.
+   * Creates an empty transaction index.
    *
-   * @param suffix of its file. With another one than {@link #SUFFIX}, {@link #save} replaces the
-   *     segment's file by this one
+   * @param suffix the suffix of its file. If that is not {@link #SUFFIX}, {@link #save} replaces
+   * the segment's index file by this file
    */
   TransactionIndex(Disk disk, Path folder, long baseOffset, String suffix) {
     this.disk = disk;
@@ -118,14 +122,15 @@ public final class TransactionIndex {
     return folder.resolve(Segment.name(baseOffset, end));
   }
 
-  /** An index without entries that is to take this one's place. */
+  /** Returns an empty index with a temporary file, into which this index is rebuilt. */
   public TransactionIndex replacement() {
-    // Not the name of this one's file, which is in use until then.
+    // The suffix must differ from that of this index's file, which stays in use until it is
+    // replaced.
     String end = suffix.equals(SUFFIX + ".tmp") ? SUFFIX + ".2.tmp" : SUFFIX + ".tmp";
     return new TransactionIndex(disk, folder, baseOffset, end);
   }
 
-  /** Adds a transaction, unless the index has it. */
+  /** Adds an aborted transaction, unless the index already has it or is lost. */
   public void add(AbortedTransaction aborted) throws IOException {
     writing.lock();
     try {
@@ -144,11 +149,12 @@ public final class TransactionIndex {
   }
 
   /**
-   * Hands the entries whose markers are at or above an offset to a reader, in order.
+   * Passes the aborted transactions whose markers are at or above an offset to a callback, in
+   * order.
    *
-   * @param beginBelow the reader needs no transaction that begins at or above this offset
-   * @param reader returns whether it wants more
-   * @return whether the reader wants more
+   * @param beginBelow the caller needs no transaction that begins at or above this offset
+   * @param reader returns whether to continue
+   * @return false if the callback has stopped the read
    * @throws MalformedFileException if the index {@link #isLost} or was retired
    */
   public boolean read(long fromOffset, long beginBelow, Predicate<AbortedTransaction> reader)
@@ -178,34 +184,41 @@ public final class TransactionIndex {
     } catch (NoSuchFileException | MalformedFileException e) {
       lost = true;
     }
-    // After the read, because the file may have been replaced just before it was opened.
+    // This is checked after the read, because the file may have been replaced just before it was
+    // opened.
     if (retired) {
       throw new MalformedFileException(path(suffix) + " was replaced or removed");
     }
     return more;
   }
 
-  /** The offset of the last entry's marker; -1 if there is no entry. */
+  /** Returns the offset of the last entry's abort marker, or -1 if the index is empty. */
   public long lastMarkerOffset() {
     return entries.lastMarker();
   }
 
-  /** Whether the file is missing or corrupt, so that the index must be rebuilt from the batches. */
+  /**
+   * Returns whether the index file is missing or corrupt, so that the index must be rebuilt from
+   * the batches.
+   */
   public boolean isLost() {
     return lost;
   }
 
-  /** Has the index rebuilt before its next use. */
+  /** Marks the index as lost, so that it is rebuilt before its next use. */
   void lose() {
     lost = true;
   }
 
-  /** Ends all reads of the file. Must come before the file is replaced or removed. */
+  /**
+   * Makes all current and later reads of the index file fail. Must be called before the file is
+   * replaced or removed.
+   */
   public void retire() {
     retired = true;
   }
 
-  /** Whether {@link #save} has anything to do. */
+  /** Returns whether the index has changes that {@link #save} has not made durable yet. */
   public boolean isUnsaved() {
     writing.lock();
     try {
@@ -216,10 +229,11 @@ public final class TransactionIndex {
   }
 
   /**
-   * Takes the file's entries whose markers are below an offset. The index must be empty and have no
-   * readers. It {@link #isLost} afterwards unless the file begins with the expected entries.
+   * Loads the index from its file, with the entries whose markers are below {@code belowOffset}.
+   * The index must be empty and have no readers. It is marked as lost unless the file begins with
+   * the expected entries.
    *
-   * @param expectedBelow the file must have no other entries with markers below this offset
+   * @param expectedBelow the offset below which the file must have no further entries' markers
    */
   public void load(Checksum expected, long expectedBelow, long belowOffset) throws IOException {
     Path path = path(suffix);
@@ -249,19 +263,19 @@ public final class TransactionIndex {
     }
   }
 
-  /** Whether the file's next entry has its marker below an offset. */
+  /** Returns whether the file has a next entry, and that entry's marker is below an offset. */
   private static boolean goesOnBelow(TransactionIndexReader file, long offset) throws IOException {
     try {
       return file.hasNext() && file.next().lastOffset() < offset;
     } catch (MalformedFileException e) {
-      // A power loss has torn an append that no checkpoint names. The next save removes it.
+      // A power failure has torn an append that no checkpoint covers. The next save removes it.
       return false;
     }
   }
 
   /**
-   * A copy with the entries whose markers are below an offset. It takes this one's file over, and
-   * this one is retired.
+   * Returns a copy of the index with only the entries whose markers are below an offset. The copy
+   * takes over the file, and this index is retired.
    */
   public TransactionIndex truncatedTo(long offset) throws IOException {
     writing.lock();
@@ -285,7 +299,7 @@ public final class TransactionIndex {
     return lost ? Checksum.UNKNOWN : new Checksum(entries.stored, (int) crc.getValue());
   }
 
-  /** Appends the entries in memory to the file, without an fsync. */
+  /** Appends the entries that are in memory to the index file, without an fsync. */
   private void write() throws IOException {
     Entries now = entries;
     ByteBuffer added = TransactionIndexReader.encode(now.inMemory());
@@ -333,7 +347,7 @@ public final class TransactionIndex {
     }
     boolean isSaved = false;
     try {
-      // Without the lock, which appends to the log need.
+      // The fsync runs without the writing lock, which appends to the log need.
       fsync();
       isSaved = true;
       return written;
@@ -386,7 +400,8 @@ public final class TransactionIndex {
   }
 
   /**
-   * Writes all entries, so that a {@link #save} after it needs no more space.
+   * Writes all entries to the file without an fsync, so that a following {@link #save} needs no
+   * more disk space.
    *
    * @throws NotWrittenException if the disk has no space
    */

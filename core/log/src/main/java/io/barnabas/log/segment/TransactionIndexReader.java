@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The format of a transaction index's file, and a reader of its entries. For one thread. */
+/** Encodes and reads the entries of a transaction index file. Not thread-safe. */
 final class TransactionIndexReader implements Closeable {
   static final int ENTRY_BYTES = 34;
 
@@ -23,7 +23,7 @@ final class TransactionIndexReader implements Closeable {
   private int next;
   private long lastMarker = -1;
 
-  /** Opens a file, of which only so many entries count. */
+  /** Opens a transaction index file, of which only the first {@code count} entries are read. */
   TransactionIndexReader(Disk disk, Path path, int count) throws IOException {
     this.path = path;
     this.count = count;
@@ -39,7 +39,10 @@ final class TransactionIndexReader implements Closeable {
     return bytes.flip();
   }
 
-  /** Goes to the first entry whose marker is at or above an offset. Before any other read. */
+  /**
+   * Moves to the first entry whose marker is at or above an offset. Must be called before any other
+   * read.
+   */
   void seek(long offset) throws IOException {
     int high = count;
     while (next < high) {
@@ -57,9 +60,9 @@ final class TransactionIndexReader implements Closeable {
   }
 
   /**
-   * Reads the next entry.
+   * Reads the next entry of the transaction index.
    *
-   * @throws MalformedFileException if the file has none, or an impossible one
+   * @throws MalformedFileException if the file has no further entry, or an invalid one
    */
   AbortedTransaction next() throws IOException {
     if (!chunk.hasRemaining()) {
@@ -74,7 +77,7 @@ final class TransactionIndexReader implements Closeable {
     return entry;
   }
 
-  /** The bytes of the entry that was read last. */
+  /** Returns the encoded bytes of the entry that was read last. */
   ByteBuffer bytes() {
     return chunk.slice(chunk.position() - ENTRY_BYTES, ENTRY_BYTES);
   }

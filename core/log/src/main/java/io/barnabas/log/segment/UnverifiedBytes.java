@@ -1,37 +1,40 @@
 package io.barnabas.log.segment;
 
 /**
- * The bytes of a segment that were not compared with their checksums since the file was opened.
- * Bytes that this node wrote since then count as compared. Thread-safe: a lost update costs another
- * comparison.
+ * Tracks which bytes of a segment have not been verified against their checksums since the file was
+ * opened. Bytes that this node has written since count as verified. Thread-safe, although a lost
+ * update causes another verification.
  */
 public final class UnverifiedBytes {
   private record Stretch(int from, int to) {}
 
-  /** The end of the old bytes that are not verified yet; 0 once all of them were compared. */
+  /** The position below which the segment may have unverified bytes, or 0 once all are verified. */
   private volatile int end;
 
-  /** The compared bytes. One stretch is enough: a thread that reads much goes on where it ended. */
+  /**
+   * The byte range that has been verified. One range is enough, because a reader usually continues
+   * where it stopped.
+   */
   private volatile Stretch compared = new Stretch(0, 0);
 
-  /** The file was opened with bytes up to a position. */
+  /** Marks the segment's bytes below a position as unverified, when its file is opened. */
   public void begin(int position) {
     end = position;
   }
 
-  /** Whether all bytes were compared. */
+  /** Returns whether no unverified bytes remain. */
   public boolean isEmpty() {
     return end == 0;
   }
 
-  /** Whether a stretch has bytes that were not compared. */
+  /** Returns whether a byte range contains bytes that have not been verified. */
   public boolean isIn(int from, int to) {
     Stretch known = compared;
     int last = Math.min(to, end);
     return from < last && (from < known.from || last > known.to);
   }
 
-  /** Notes that a stretch matches its checksums. */
+  /** Records that the batches in a byte range match their checksums. */
   public void compared(int from, int to) {
     Stretch known = compared;
     if (from <= known.to && to >= known.from) {

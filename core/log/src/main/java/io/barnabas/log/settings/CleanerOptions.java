@@ -1,16 +1,16 @@
 package io.barnabas.log.settings;
 
 /**
- * The settings of a data directory's cleaner.
+ * The settings of a data directory's log cleaner.
  *
- * @param enabled whether logs are compacted (log.cleaner.enable)
- * @param dedupeBufferBytes the most memory for the keys of a pass (log.cleaner.dedupe.buffer.size),
- *     and about as much for the records of one batch
- * @param loadFactor the part of that memory that may be used, above 0 and not above 1
- *     (log.cleaner.io.buffer.load.factor)
- * @param ioMaxBytesPerSecond the most bytes that are read and written in a second
- *     (log.cleaner.io.max.bytes.per.second)
- * @param backoffMs the pause when there is nothing to do (log.cleaner.backoff.ms)
+ * @param enabled whether logs are compacted ({@code log.cleaner.enable})
+ * @param dedupeBufferBytes the memory limit for the keys of one pass ({@code
+ * log.cleaner.dedupe.buffer.size}). The records of one batch may use about as much
+ * @param loadFactor the fraction of that memory that may be filled, above 0 and at most 1 ({@code
+ * log.cleaner.io.buffer.load.factor})
+ * @param ioMaxBytesPerSecond the limit for bytes read and written per second ({@code
+ * log.cleaner.io.max.bytes.per.second})
+ * @param backoffMs the pause when no log needs compaction ({@code log.cleaner.backoff.ms})
  */
 public record CleanerOptions(
     boolean enabled,
@@ -18,13 +18,19 @@ public record CleanerOptions(
     double loadFactor,
     double ioMaxBytesPerSecond,
     long backoffMs) {
-  /** Whether a pass has space for as many keys as with other options. */
+  /**
+   * Returns whether the other options have the same dedupe buffer size and load factor, so that a
+   * pass holds the same number of keys.
+   */
   public boolean hasCapacityOf(CleanerOptions other) {
     return dedupeBufferBytes == other.dedupeBufferBytes
         && Double.compare(loadFactor, other.loadFactor) == 0;
   }
 
-  /** Kafka's defaults: 128 MiB, nine tenths of it, as fast as the disk goes, 15 seconds. */
+  /**
+   * Returns Kafka's defaults: a dedupe buffer of 128 MiB with a load factor of 0.9, no rate limit,
+   * and a backoff of 15 seconds.
+   */
   public static CleanerOptions defaults() {
     return new CleanerOptions(true, 128L << 20, 0.9, Double.MAX_VALUE, 15_000);
   }

@@ -3,14 +3,17 @@ package io.barnabas.log.settings;
 import io.barnabas.world.heap.HeapShare;
 
 /**
- * The heap that all logs of a data directory may take.
+ * The heap limits for all logs of one data directory together.
  *
- * @param producerBytes for the states of producers
- * @param segmentBytes for the objects that each segment has
- * @param indexBytes for the index entries of segments that are being written
+ * @param producerBytes the limit for producer state
+ * @param segmentBytes the limit for the segments' objects
+ * @param indexBytes the limit for the index entries of segments that are being written
  */
 public record HeapLimits(long producerBytes, long segmentBytes, long indexBytes) {
-  /** The limits for each of so many data directories of a node. */
+  /**
+   * Returns the heap limits of one data directory, if the node's heap shares are divided equally
+   * among this many directories.
+   */
   public static HeapLimits forEachOf(int directories) {
     return new HeapLimits(
         HeapShare.PRODUCERS.bytes() / directories,

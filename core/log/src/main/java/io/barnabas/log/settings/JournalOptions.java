@@ -3,19 +3,23 @@ package io.barnabas.log.settings;
 import io.barnabas.world.WriteThroughFile;
 
 /**
- * How much space a journal has.
+ * The size and timing options of a data directory's journal.
  *
- * @param fileBytes the length of each of its files, in whole blocks
- * @param mostFiles how many there are at most, no fewer than two; 0 if there is no journal
- * @param mostRoundBytes the limit for one write. A larger append is fsynced in its log's own file
- * @param delayMs how long after the first record its files are made: a start has more urgent things
- *     to write
+ * @param fileBytes the size of each journal file, a multiple of the block size
+ * @param mostFiles the maximum number of files, at least two, or 0 if there is no journal
+ * @param mostRoundBytes the size limit of one write. A larger append is fsynced in its segment
+ * instead
+ * @param delayMs how long after the first record the files are created, because startup has more
+ * urgent writes
  */
 public record JournalOptions(int fileBytes, int mostFiles, int mostRoundBytes, int delayMs) {
-  /** No journal: all that is acknowledged is fsynced in the logs' own files. */
+  /**
+   * The options that disable the journal, so that all acknowledged records are fsynced in their
+   * segments.
+   */
   public static final JournalOptions NONE = new JournalOptions(0, 0, 0, 0);
 
-  /** So many bytes are replayed in about a second. */
+  /** The default size of a journal, which can be replayed in about a second. */
   public static final int DEFAULT_BYTES = 128 << 20;
 
   private static final int LEAST_FILE_BYTES = 64 << 10;
@@ -23,10 +27,13 @@ public record JournalOptions(int fileBytes, int mostFiles, int mostRoundBytes, i
   private static final int ROUNDS_IN_A_FILE = 4;
   private static final int DELAY_MS = 500;
 
-  /** A file is no more than this part of a small disk. */
+  /**
+   * The divisor that limits a journal file on a small disk: each file uses at most 1/2048 of the
+   * disk.
+   */
   private static final int PART_OF_DISK = 2048;
 
-  /** A journal of at most so many bytes, or none for 0. */
+  /** Returns the options for a journal of about this total size, or {@link #NONE} for 0. */
   public static JournalOptions ofBytes(int bytes) {
     return bytes == 0 ? NONE : ofFiles(bytes / FILES);
   }
@@ -37,7 +44,10 @@ public record JournalOptions(int fileBytes, int mostFiles, int mostRoundBytes, i
     return new JournalOptions(whole, FILES, round, DELAY_MS);
   }
 
-  /** The same, but smaller on a small disk. */
+  /**
+   * Returns these options with smaller journal files if a disk of this total size is too small for
+   * them.
+   */
   public JournalOptions onDisk(long totalBytes) {
     long most = totalBytes / PART_OF_DISK;
     return fileBytes <= Math.max(most, LEAST_FILE_BYTES) ? this : ofFiles(most);

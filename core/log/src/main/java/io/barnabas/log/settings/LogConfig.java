@@ -11,12 +11,13 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a topic that its logs need. Each has the name of Kafka's setting, with capitals
- * in place of dots. Times are in milliseconds, sizes in bytes. -1 means no limit where Kafka says
- * so.
+ * The settings of a topic that its logs need. Each component has the name of Kafka's setting in
+ * camel case. Times are in milliseconds and sizes in bytes, and -1 means no limit where it does in
+ * Kafka.
  *
- * @param compressionLevel that of the codec in compressionType; empty for its default
- * @param localRetention present if the topic is tiered
+ * @param compressionLevel the level of the codec in {@code compressionType}, or empty for its
+ * default
+ * @param localRetention the local retention, which is present if the topic is tiered
  */
 public record LogConfig(
     int segmentBytes,
@@ -42,12 +43,12 @@ public record LogConfig(
     long minCompactionLagMs,
     long maxCompactionLagMs,
     Optional<LocalRetention> localRetention) {
-  /** As a local retention: the total one. */
+  /** The value of a local retention setting which means that the total retention applies. */
   private static final long AS_TOTAL = -2;
 
   public LogConfig {
-    // A tiered topic may inherit "compact" later. The cleaner would remove tombstones and
-    // transaction markers whose records are in tiered storage.
+    // A tiered topic is never compacted, even if it inherits "compact" later. The cleaner would
+    // remove tombstones and transaction markers whose records are in tiered storage.
     cleanupPolicy =
         cleanupPolicy.stream()
             .filter(policy -> localRetention.isEmpty() || !policy.equals("compact"))
@@ -55,16 +56,17 @@ public record LogConfig(
   }
 
   /**
-   * Reads a topic's settings. A missing one has its default.
+   * Parses a topic's settings, and uses the default for each that is missing.
    *
-   * @throws ConfigException if a value is not a number where it must be
+   * @throws ConfigException if a numeric setting is not a number
    */
   public static LogConfig of(Map<String, String> settings) {
     return of(settings, false);
   }
 
   /**
-   * The same for a topic that may be mirrored. Its source's retention applies then, not its own.
+   * Parses the settings of a topic that may be mirrored. A mirrored topic's own retention is
+   * disabled, because that of its source applies.
    */
   public static LogConfig of(Map<String, String> settings, boolean isMirrored) {
     Settings s = new Settings(settings);
@@ -102,14 +104,14 @@ public record LogConfig(
             : Optional.empty());
   }
 
-  /** Whether the cleaner removes records that have newer ones of the same key. */
+  /** Returns whether the topic's {@code cleanup.policy} includes compaction. */
   public boolean compacted() {
     return cleanupPolicy.contains("compact");
   }
 
   /**
-   * How long a segment takes records. The cleaner skips the newest segment, so
-   * max.compaction.lag.ms bounds this time, too.
+   * Returns the age at which the active segment is rolled. For a compacted topic, {@code
+   * max.compaction.lag.ms} also limits it, because the cleaner skips the active segment.
    */
   public long maxSegmentMs() {
     return compacted() && maxCompactionLagMs > 0
@@ -117,12 +119,18 @@ public record LogConfig(
         : segmentMs;
   }
 
-  /** Whether an acknowledgement waits for the disk. */
+  /**
+   * Returns whether {@code flush.messages} is limited, so that acknowledgements can wait for
+   * records to become durable.
+   */
   public boolean flushes() {
     return flushMessages != Long.MAX_VALUE;
   }
 
-  /** The codec in which batches are stored; null if each keeps its producer's. */
+  /**
+   * Returns the codec with which the topic stores batches, or null if each batch keeps its
+   * producer's codec.
+   */
   public @Nullable CompressionType recompression() {
     return switch (compressionType) {
       case "producer" -> null;

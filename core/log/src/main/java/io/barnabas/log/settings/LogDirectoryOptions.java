@@ -1,21 +1,22 @@
 package io.barnabas.log.settings;
 
 /**
- * Settings of a data directory.
+ * The settings of a data directory.
  *
- * @param producerIdExpirationMs how long a silent producer is remembered
- *     (producer.id.expiration.ms)
- * @param retentionCheckIntervalMs pause between retention rounds (log.retention.check.interval.ms)
- * @param checkpointIntervalMs pause between recovery-point checkpoints
- *     (log.flush.offset.checkpoint.interval.ms)
- * @param watermarkIntervalMs pause between checkpoints of high watermarks
- *     (replica.high.watermark.checkpoint.interval.ms)
- * @param scrubBytesPerSecond how fast the stored records are read and compared with their
- *     checksums; 0 if they are not
- * @param scrubPauseMs the pause until a log is read again
- * @param cleaner how logs are compacted
- * @param journal how large the journal is; it is smaller on a small disk
- * @param heap how much heap the logs may take; a change counts from the next restart on
+ * @param producerIdExpirationMs how long an idle producer is remembered ({@code
+ * producer.id.expiration.ms})
+ * @param retentionCheckIntervalMs the interval of retention checks ({@code
+ * log.retention.check.interval.ms})
+ * @param checkpointIntervalMs the interval of recovery point checkpoints ({@code
+ * log.flush.offset.checkpoint.interval.ms})
+ * @param watermarkIntervalMs the interval of high watermark checkpoints ({@code
+ * replica.high.watermark.checkpoint.interval.ms})
+ * @param scrubBytesPerSecond how fast stored batches are verified against their checksums, or 0 if
+ * they are not
+ * @param scrubPauseMs the pause before a log is verified again
+ * @param cleaner the settings for compaction
+ * @param journal the journal's size, which is reduced on a small disk
+ * @param heap the heap limits of the logs. A change applies after the next restart
  */
 public record LogDirectoryOptions(
     long producerIdExpirationMs,
@@ -27,10 +28,12 @@ public record LogDirectoryOptions(
     CleanerOptions cleaner,
     JournalOptions journal,
     HeapLimits heap) {
-  /** A week. */
+  /** The default pause before the scrubber verifies a log again, which is one week. */
   public static final long SCRUB_PAUSE_MS = 604_800_000;
 
-  /** For the only data directory of a node. */
+  /**
+   * Creates the options for a node's only data directory, which gets the node's whole heap shares.
+   */
   public LogDirectoryOptions(
       long producerIdExpirationMs,
       long retentionCheckIntervalMs,
@@ -53,8 +56,8 @@ public record LogDirectoryOptions(
   }
 
   /**
-   * Kafka's defaults, a day, five minutes, a minute and five seconds; and 4 MiB a second, with a
-   * pause of a week; those of {@link CleanerOptions}; and a journal of usual size.
+   * Returns the default options. Producer expiration and the intervals have Kafka's defaults, and
+   * the scrubber reads 4 MiB per second and repeats after a week.
    */
   public static LogDirectoryOptions defaults() {
     return new LogDirectoryOptions(

@@ -1,8 +1,10 @@
 /**
- * How logs are kept: a topic's settings, and those of a data directory and its cleaner.
+ * The settings of logs: those of a topic, and those of a data directory with its cleaner, journal
+ * and heap limits. This package owns their defaults, and uses Kafka's names where Kafka has the
+ * setting. Start at {@link io.barnabas.log.settings.LogConfig}.
  *
- * <p>Owns the defaults and limits of a topic's settings, under Kafka's names. All are immutable.
- * Start at {@link io.barnabas.log.settings.LogConfig}.
+ * <p>All types are immutable, so the package needs no locks. A changed setting replaces the whole
+ * record in a volatile field of the log or the data directory.
  */
 @NullMarked
 package io.barnabas.log.settings;

@@ -9,9 +9,9 @@ import io.barnabas.world.FileRegion;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Finds the batches of a log that follow its tiered ones. Thread-safe. */
+/** Finds the batches of a log that have not been copied to tiered storage yet. Thread-safe. */
 public final class LogUploads {
-  /** An upload ends early after so many aborted transactions, because they take heap. */
+  /** The number of aborted transactions after which an upload ends early, because they use heap. */
   private static final int ENOUGH_ABORTED = 16_384;
 
   private static final int VERIFIED_STEP_BYTES = 4 << 20;
@@ -22,7 +22,10 @@ public final class LogUploads {
     this.log = log;
   }
 
-  /** What the log has from an offset on. Does not wait for the disk. */
+  /**
+   * Returns the size of the log from {@code tieredEnd} on, which is not in tiered storage yet. It
+   * does not wait for the disk.
+   */
   public UploadBacklog backlog(long tieredEnd) {
     LogState now = log.segments().state();
     long from = Math.max(tieredEnd, now.startOffset());
@@ -41,10 +44,11 @@ public final class LogUploads {
   }
 
   /**
-   * The batches from an offset to the end of their segment; empty unless that is closed and stable.
-   * Reads them once, so that corruption does not replace the other replicas' good copies.
+   * Returns the next upload: the batches from {@code tieredEnd} to the end of their segment. Empty
+   * unless that segment is rolled and below the last stable offset. The batches are verified first,
+   * so that a corrupt copy does not replace the other replicas' intact copies.
    *
-   * @throws OffsetOutOfRangeException if they are deleted meanwhile
+   * @throws OffsetOutOfRangeException if the batches are deleted meanwhile
    */
   public Optional<Upload> next(long tieredEnd, long lastStableOffset) throws IOException {
     LogState now = log.segments().state();

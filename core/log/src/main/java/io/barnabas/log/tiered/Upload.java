@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The next batches for tiered storage: stable, verified, and all of one closed segment. Keeps their
- * file open until it is closed.
+ * The next batches to copy to tiered storage, which are stable, verified, and from one rolled
+ * segment. It keeps their file open until it is closed.
  *
- * @param baseOffset the first offset that it covers. The first batch begins above it after a gap,
- *     and below it if the log starts inside that batch
- * @param endOffset behind the last batch
- * @param lastEpoch the leader epoch in the last batch; -1 if it has none
- * @param batches at least one, with all aborted transactions that overlap them
+ * @param baseOffset the first offset that the upload covers. The first batch begins above it after
+ * a gap, and below it if the log starts inside that batch
+ * @param endOffset the offset after the last batch
+ * @param lastEpoch the leader epoch of the last batch, or -1 if it has none
+ * @param batches at least one batch, with all aborted transactions that overlap the batches
  * @param producers the producer snapshot at the end offset
  */
 public record Upload(
@@ -25,7 +25,10 @@ public record Upload(
     batches.close();
   }
 
-  /** The first offsets of the transactions that are open in such producers; empty if corrupt. */
+  /**
+   * Returns the first offsets of the open transactions in a producer snapshot, by producer ID.
+   * Empty if the snapshot is corrupt.
+   */
   public static Optional<SequencedMap<Long, Long>> openTransactionsOf(ByteBuffer producers) {
     return ProducerStates.openTransactionsOf(producers);
   }

@@ -1,12 +1,12 @@
 package io.barnabas.log.tiered;
 
 /**
- * The part of a log that is not in tiered storage. Where it begins inside a segment, its size may
- * include up to one index interval too much.
+ * The size of the part of a log that is not in tiered storage. If that part begins inside a
+ * segment, the size may be too high by up to one index interval.
  *
- * @param closedBytes of the closed segments
- * @param totalBytes including the active segment
- * @param nextMaxTimestampMs the greatest timestamp of the oldest of the segments; -1 if it has none
+ * @param closedBytes the size of that part in rolled segments
+ * @param totalBytes the size of that part including the active segment
+ * @param nextMaxTimestampMs the greatest timestamp of the oldest such segment, or -1 if it has none
  */
 public record UploadBacklog(
     int closedSegments, long closedBytes, long totalBytes, long nextMaxTimestampMs) {}
