@@ -44,7 +44,7 @@ final class LogCloser {
    * Fsyncs and closes one log.
    *
    * @return false if records remain unsynced, as when too many files are open. True if all records
-   * are fsynced, or if the log was already unusable
+   *     are fsynced, or if the log was already unusable
    */
   static boolean close(PartitionLog log) {
     boolean isUsable = log.isUsable();

@@ -142,7 +142,7 @@ public final class LogDirectories {
    * else the directory in which to create it.
    *
    * @param known the directory ID in the cluster metadata. If no open directory has that ID, the
-   * log may be in any
+   *     log may be in any
    * @param mayBeNew whether the log may not exist yet
    * @throws OfflineDirectoryException if the log may be in a directory that cannot be used
    * @throws MissingDirectoryException if the log's directory is gone, and no other has the log
@@ -173,7 +173,7 @@ public final class LogDirectories {
    * @param mayBeElsewhere whether the log's files may be in a directory that cannot be used
    * @throws OfflineDirectoryException if the log may be in a directory that cannot be used
    * @throws MissingDirectoryException if the log's directory is gone, and the log must not begin
-   * empty
+   *     empty
    */
   public LogDirectory place(Uuid known, boolean mayBeNew, boolean mayBeElsewhere) {
     Optional<LogDirectory> wanted =

@@ -538,9 +538,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * that are still missing are skipped.
    *
    * @param isLossAccepted whether an operator has accepted the loss of those offsets. Otherwise the
-   * cluster's status reports the loss
+   *     cluster's status reports the loss
    * @throws CorruptLogException if the log has further damage that the repair's survey did not
-   * cover
+   *     cover
    * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   public PartitionLog finishRepair(
@@ -555,7 +555,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    *
    * @param leaderEpoch the partition's current leader epoch
    * @param isInSync whether the replica is in the ISR or the ELR. Otherwise it may be copying its
-   * log again, and the source also offers the files that it has set aside
+   *     log again, and the source also offers the files that it has set aside
    */
   public Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * and the move continues after a restart. The final steps are:
  *
  * <ol>
- * <li>The log refuses appends. The copy receives the remaining batches and is fsynced.
- * <li>The copy's folder gets the partition's name. After a power failure at this point, both
- * directories have the same records, and recovery picks one.
- * <li>The log's old folder is deleted.
+ *   <li>The log refuses appends. The copy receives the remaining batches and is fsynced.
+ *   <li>The copy's folder gets the partition's name. After a power failure at this point, both
+ *       directories have the same records, and recovery picks one.
+ *   <li>The log's old folder is deleted.
  * </ol>
  *
  * <p>Only one thread at a time may use a move.
@@ -99,7 +99,7 @@ public final class LogMove {
    * Copies the next missing batches from the source log to the copy.
    *
    * @param log the source log as it is open now. It may have been truncated or reopened since the
-   * last call
+   *     last call
    * @return the number of bytes copied, or 0 if the copy has all batches
    * @throws CorruptLogException if the source log is corrupt
    */

@@ -8,7 +8,6 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.partition.LogCompaction;
 import io.barnabas.log.partition.LogFlushes;
-import io.barnabas.log.partition.LogLifecycle;
 import io.barnabas.log.partition.LogLoader;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.partition.LogState;
@@ -70,7 +69,7 @@ public final class PartitionLog {
    *
    * @param batches whole batches of format v2. The buffer's position and limit do not change
    * @throws org.apache.kafka.common.errors.ApiException with the error code for the client, if
-   * nothing was appended
+   *     nothing was appended
    */
   public Appended append(ByteBuffer batches, AppendContext context) throws IOException {
     return parts.appender().append(batches, context);
@@ -80,9 +79,9 @@ public final class PartitionLog {
    * Begins the verification of a transactional batch, which must precede its append.
    *
    * @return the guard to pass to the append. It tells whether the transaction coordinator must
-   * first confirm that the partition is part of the transaction
+   *     first confirm that the partition is part of the transaction
    * @throws org.apache.kafka.common.errors.InvalidProducerEpochException if the log knows a later
-   * epoch of the producer
+   *     epoch of the producer
    */
   public VerificationGuard guard(TransactionStart start) {
     return parts.producers().guard(start);
@@ -102,7 +101,7 @@ public final class PartitionLog {
    * marker is not written.
    *
    * @throws org.apache.kafka.common.errors.ApiException INVALID_PRODUCER_EPOCH or
-   * TRANSACTION_COORDINATOR_FENCED if the marker has an outdated epoch. Nothing was appended
+   *     TRANSACTION_COORDINATOR_FENCED if the marker has an outdated epoch. Nothing was appended
    */
   public Appended endTransaction(TransactionEnd end, int leaderEpoch) throws IOException {
     return parts.appender().append(end, leaderEpoch);
@@ -275,9 +274,9 @@ public final class PartitionLog {
    * below {@code upToOffsetExclusive}. The caller must close the slice.
    *
    * @param maxBytes the size limit, which only the first batch may exceed, and only if {@code
-   * atLeastOneBatch}
+   *     atLeastOneBatch}
    * @throws OffsetOutOfRangeException if the offset is below the log start offset or above the log
-   * end offset
+   *     end offset
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public LogSlice read(
@@ -565,7 +564,7 @@ public final class PartitionLog {
    * disk.
    *
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk is too full to record
-   * a setting that recovery needs. Nothing has changed
+   *     a setting that recovery needs. Nothing has changed
    */
   public void updateConfig(LogConfig changed) {
     if (parts.context().configure(changed)) {

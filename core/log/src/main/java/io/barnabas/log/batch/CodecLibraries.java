@@ -92,7 +92,7 @@ public final class CodecLibraries {
    *
    * @param failure the exception that the codec threw
    * @throws KafkaStorageException if the library cannot be loaded. The producer then retries: its
-   * records are valid, and a node with other JVM options accepts them
+   *     records are valid, and a node with other JVM options accepts them
    */
   public static void check(CompressionType type, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -30,7 +30,7 @@ public final class Decompression {
    * Returns a stream of the decompressed bytes. The caller must limit how much it reads.
    *
    * @throws RuntimeException of any type, or a LinkageError, if the data is malformed. Reading the
-   * stream may throw the same
+   *     stream may throw the same
    */
   public static InputStream stream(CompressionType type, ByteBuffer packed) {
     if (type == CompressionType.SNAPPY) {

@@ -79,7 +79,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
    * Prepares for the batches of the next segment.
    *
    * @param last the position of each producer's last batch, which is kept even if it has no records
-   * left
+   *     left
    */
   void begin(Segment segment, Map<Long, ProducerStates.Last> last) {
     transactions.begin(segment);

@@ -59,7 +59,7 @@ public final class ColdReads {
    * and loads them, while the caller waits.
    *
    * @param inMemory whether the batches seem to be in the page cache, so that the search runs on
-   * the caller's thread
+   *     the caller's thread
    * @throws KafkaStorageException if the JVM has run out of memory outside the heap
    */
   public LogSlice read(Search search, boolean inMemory) throws IOException {

@@ -69,12 +69,12 @@ public final class DamagedFolders {
    * The description of one folder with set-aside files.
    *
    * @param partition the partition of the files, or empty for a journal. A very long topic name is
-   * truncated
+   *     truncated
    * @param reason sentences that tell the operator why the files were set aside
    * @param isUnacceptedLoss whether the folder stands for acknowledged records that the partition
-   * no longer serves, and no operator has accepted that yet
+   *     no longer serves, and no operator has accepted that yet
    * @param topicId the topic of an unaccepted loss. Empty for other folders, and if the marker file
-   * is corrupt
+   *     is corrupt
    * @param hasRecords whether the folder contains a segment
    * @param unreadable the lost offsets that consumers cannot pass until the loss is accepted
    */

@@ -184,7 +184,7 @@ public final class DirectoryServices {
    * before a log uses these settings.
    *
    * @throws KafkaStorageException if that cannot be recorded, so that the log must not use the
-   * settings
+   *     settings
    */
   public void noteSettings(TopicIdPartition id, LogConfig config) {
     try {

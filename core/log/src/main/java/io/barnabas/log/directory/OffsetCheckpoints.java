@@ -91,7 +91,7 @@ public final class OffsetCheckpoints {
    * Reads the recovery points and log start offsets of a data directory.
    *
    * @param wasCleanlyClosed whether the last shutdown was clean, so that a log without an entry
-   * cannot be torn
+   *     cannot be torn
    */
   public OffsetCheckpoints(
       Disk disk, Path directory, PartitionFolders folders, boolean wasCleanlyClosed)
@@ -307,7 +307,7 @@ public final class OffsetCheckpoints {
    * Durably writes the recovery points and log start offsets of all logs.
    *
    * @param logs the open logs. They are read under the lock, so that a removed log gets no entry
-   * again
+   *     again
    * @throws NotWrittenException if the disk is full. The first of the files may have been written
    */
   public void write(Iterable<? extends CheckpointedLog> logs) throws IOException {

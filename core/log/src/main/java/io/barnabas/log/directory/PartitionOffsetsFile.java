@@ -51,7 +51,7 @@ abstract class PartitionOffsetsFile {
    * Durably lowers a log's checkpointed offset to its new end offset, if it is higher.
    *
    * @throws NotWrittenException if the disk is full, in which case the file keeps a value that is
-   * too high
+   *     too high
    */
   public void truncate(TopicPartition partition, long end) throws IOException {
     lock.lock();

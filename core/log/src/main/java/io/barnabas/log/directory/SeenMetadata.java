@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * metadata file that is older than the logs.
  *
  * @param leaderEpoch the highest leader epoch of all partitions, each counted from the start of its
- * era
+ *     era
  */
 public record SeenMetadata(long version, int leaderEpoch) {
   public static final String FILE = "seen-metadata";

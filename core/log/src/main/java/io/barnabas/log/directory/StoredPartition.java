@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
  * A partition whose folder was found on disk.
  *
  * @param id the topic name and partition from the folder's name, and the topic ID from its {@code
- * partition.metadata}
+ *     partition.metadata}
  */
 public record StoredPartition(TopicIdPartition id, Path folder) {
   /**

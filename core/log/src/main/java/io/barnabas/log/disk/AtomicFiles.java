@@ -40,7 +40,7 @@ public final class AtomicFiles {
    * Atomically replaces a file. When this returns, the new content survives a power failure.
    *
    * @throws NotWrittenException if the disk is full or too many files are open. The file then has
-   * its old or its new content
+   *     its old or its new content
    */
   public static void replace(Disk disk, Path target, ByteBuffer content) throws IOException {
     replace(disk, Map.of(target, content));

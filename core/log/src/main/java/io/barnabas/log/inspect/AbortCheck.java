@@ -35,7 +35,7 @@ final class AbortCheck implements Closeable {
    * Creates a check of the abort markers between two offsets.
    *
    * @param endOffset the offset of the newest producer snapshot. Later index entries may not have
-   * been written yet
+   *     been written yet
    */
   AbortCheck(Disk disk, Consumer<Corruption> found, long startOffset, long endOffset) {
     this.disk = disk;

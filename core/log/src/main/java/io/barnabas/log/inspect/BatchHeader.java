@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
  * @param sizeBytes the batch's size, including the header
  * @param crc the stored checksum, as an unsigned number
  * @param baseTimestampMs the first record's timestamp, or the {@link #deleteHorizonMs} if that is
- * set
+ *     set
  * @param producerId the producer's ID, or -1 if there is none
  * @param baseSequence the first record's sequence number, or -1 if there is none
  * @param count the number of records that the header states

@@ -221,7 +221,7 @@ public final class BatchReader implements Closeable {
    * Passes each record of a valid batch to a callback, and decompresses the batch incrementally.
    *
    * @throws CorruptFileException if a record is corrupt. The callback has received the records
-   * before it
+   *     before it
    */
   public void records(BatchHeader header, RecordTaker taker) throws IOException {
     ByteBuffer batch = ByteBuffer.allocate(header.sizeBytes());

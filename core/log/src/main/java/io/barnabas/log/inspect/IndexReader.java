@@ -121,7 +121,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
    * Returns the next index entry, or empty at the end of the index.
    *
    * @throws CorruptFileException if the next bytes are not a valid entry. Later entries cannot be
-   * read
+   *     read
    */
   public Optional<E> next() throws IOException {
     if (next >= end) {

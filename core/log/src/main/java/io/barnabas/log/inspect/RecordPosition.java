@@ -20,7 +20,7 @@ public record RecordPosition(Path file, BatchHeader batch, long offset, long tim
    * none.
    *
    * @param passed receives each corrupt region before that record, which may have contained an
-   * earlier match
+   *     earlier match
    */
   public static Optional<RecordPosition> ofOffset(
       Disk disk, Path file, long offset, Consumer<Corruption> passed) throws IOException {
@@ -37,7 +37,7 @@ public record RecordPosition(Path file, BatchHeader batch, long offset, long tim
    * empty if there is none.
    *
    * @param passed receives each corrupt region before that record, which may have contained an
-   * earlier match
+   *     earlier match
    */
   public static Optional<RecordPosition> ofTime(
       Disk disk, Path file, long timeMs, Consumer<Corruption> passed) throws IOException {

@@ -139,7 +139,7 @@ public final class Journal {
    *
    * @param end the log's end including these bytes
    * @param soon whether the journal's writer thread writes the round. Otherwise the caller calls
-   * {@link #write}
+   *     {@link #write}
    * @return false if the journal cannot accept the bytes now, so that the segment must be fsynced
    */
   public boolean add(

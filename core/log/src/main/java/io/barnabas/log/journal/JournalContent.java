@@ -17,13 +17,13 @@ public final class JournalContent {
    * A description of one journal entry.
    *
    * @param round the sequence number of its round. Older rounds stay in the file until they are
-   * overwritten
+   *     overwritten
    * @param oldestNeeded the oldest round that a replay needed when this round was written
    * @param partition the name of the partition's folder
    * @param segment the base offset of the segment
    * @param position the position of the bytes in the segment file
    * @param bytes the number of bytes, or 0 for a marker that invalidates the partition's earlier
-   * entries before that position
+   *     entries before that position
    */
   public record Entry(
       long round, long oldestNeeded, String partition, long segment, int position, int bytes) {}

@@ -68,7 +68,7 @@ public final class JournalReplay {
    * @param isMixed whether other files show that the directory was copied over another one
    * @param reserve the reserved disk space, which is released if the replay may need it
    * @param hasFailed whether an fsync may have failed here, so that the page cache has bytes that
-   * will never reach the disk
+   *     will never reach the disk
    * @throws NotWrittenException if the disk is too full. The journal keeps all records
    */
   public Outcome run(JournalMarker mark, boolean isMixed, ReservedSpace reserve, boolean hasFailed)
@@ -134,7 +134,7 @@ public final class JournalReplay {
    * rounds in bytes.
    *
    * @param isUnproven whether the segments may be newer than the journal, so that its entries may
-   * only fill holes
+   *     only fill holes
    */
   private long sortEntries(JournalScan journal, boolean isUnproven) throws IOException {
     List<JournalScan.Place> rounds = journal.rounds();
@@ -164,7 +164,7 @@ public final class JournalReplay {
    * Assigns the entries of one round to their logs, except those that a later marker invalidates.
    *
    * @param isDoubtful whether the entries may be stale, because a marker that invalidates them may
-   * be missing
+   *     be missing
    */
   private void sortEntries(JournalScan.Place place, ByteBuffer entries, boolean isDoubtful) {
     int first = place.round().position() + JournalRound.HEADER_BYTES;

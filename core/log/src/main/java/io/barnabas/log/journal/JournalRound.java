@@ -72,7 +72,7 @@ final class JournalRound {
    * Empties the round for reuse.
    *
    * @param newNumber distinguishes it from all earlier rounds in memory. It is independent of the
-   * sequence numbers on disk
+   *     sequence numbers on disk
    */
   void clear(long newNumber) {
     number = newNumber;

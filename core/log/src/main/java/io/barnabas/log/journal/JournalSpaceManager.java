@@ -1,7 +1,6 @@
 package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TooManyFilesException;

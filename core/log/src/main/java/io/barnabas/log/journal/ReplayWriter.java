@@ -45,7 +45,7 @@ final class ReplayWriter {
    * Creates a writer that reads from the journal's files, which must stay open.
    *
    * @param rewrites whether to write even the bytes that a segment already has. That is safe after
-   * a failed fsync that left no marker, but it can use disk space
+   *     a failed fsync that left no marker, but it can use disk space
    */
   ReplayWriter(Disk disk, List<DiskFile> journal, boolean rewrites) {
     this.rewrites = rewrites;
@@ -102,7 +102,7 @@ final class ReplayWriter {
    * Writes the replayed bytes of one segment.
    *
    * @param isFollowed whether a later segment may begin where this segment was truncated. Possibly
-   * stale bytes must not extend it then
+   *     stale bytes must not extend it then
    */
   private void write(ReplayedBytes bytes, DiskFile file, boolean isFollowed) throws IOException {
     bufferPosition = 0;

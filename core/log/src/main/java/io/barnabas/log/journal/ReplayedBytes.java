@@ -16,7 +16,7 @@ final class ReplayedBytes {
    * @param from the position of the bytes in that journal file
    * @param position the position at which the bytes belong in the segment
    * @param isDoubtful whether the bytes may be stale, because the log may have been truncated or
-   * compacted since without a surviving marker
+   *     compacted since without a surviving marker
    */
   record Piece(int file, int from, int position, int length, boolean isDoubtful) {}
 

@@ -15,7 +15,7 @@ final class AbortedSearch {
    * Searches the transaction indexes of the segments from {@code fromOffset} on.
    *
    * @param enough the number of transactions after whose last marker the range is cut short.
-   * Transactions that are open at that point are still included
+   *     Transactions that are open at that point are still included
    */
   AbortedSearch(LogState log, long fromOffset, long upToOffset, int enough) throws IOException {
     this.upToOffset = upToOffset;

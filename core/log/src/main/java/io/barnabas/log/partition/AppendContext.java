@@ -9,14 +9,14 @@ import java.util.Optional;
  * The parameters of an append to a log.
  *
  * @param leaderEpoch the epoch in which the caller leads or follows. It is written into the
- * batches, except on a follower
+ *     batches, except on a follower
  * @param origin the source of the batches
  * @param transactionVersion Kafka's {@code transaction.version} of the transactions whose markers
- * are among the batches
+ *     are among the batches
  * @param fsynced whether the append asks another thread to flush the batches, if the topic requires
- * that. Otherwise the caller flushes
+ *     that. Otherwise the caller flushes
  * @param guard for a batch that begins a transaction, the guard from before its coordinator
- * confirmed it. For a marker, a guard since which the transaction must have been idle
+ *     confirmed it. For a marker, a guard since which the transaction must have been idle
  * @param check an additional check of a client's records
  */
 public record AppendContext(

@@ -4,10 +4,10 @@ package io.barnabas.log.partition;
  * The result of an append to a log.
  *
  * @param logAppendTimeMs the log append time that the records got, or -1 if they kept their own
- * timestamps
+ *     timestamps
  * @param logStartOffset the log start offset at the time of the append
  * @param duplicate whether the log already had the batch. The offsets are then those of the first
- * append
+ *     append
  */
 public record Appended(
     long firstOffset,

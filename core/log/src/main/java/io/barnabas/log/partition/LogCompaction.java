@@ -260,7 +260,7 @@ public final class LogCompaction {
    *
    * @param truncationsBefore the log's truncation count before the old segments were read
    * @throws CleaningAbortedException if the log has changed since, so that the old segments must
-   * stay. The caller then discards the new segment
+   *     stay. The caller then discards the new segment
    */
   public void exchange(List<Segment> old, Segment cleaned, long truncationsBefore)
       throws IOException, CleaningAbortedException {

@@ -139,7 +139,7 @@ public final class LogEpochs {
    * Checks that a writer in this leader epoch may change the log.
    *
    * @throws NotLeaderOrFollowerException if a later epoch has begun, or writes are blocked for a
-   * move
+   *     move
    */
   void checkEpoch(int epoch) {
     if (held) {

@@ -317,7 +317,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * @param journalled the number of the newest journal entry for these records
    * @param bytes the total number of bytes appended since the log was opened
    * @param isAwaited whether some records bypassed the journal, so that they are durable only after
-   * this fsync
+   *     this fsync
    */
   private record Taken(
       List<Segment> dirty,

@@ -116,7 +116,7 @@ final class LogJournal {
    *
    * @param position the position of the batches in the segment file
    * @param soon whether the journal's writer thread writes them. Otherwise the caller calls {@link
-   * #write}
+   *     #write}
    * @return false if the batches bypass the journal, so that the segment must be fsynced
    */
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {

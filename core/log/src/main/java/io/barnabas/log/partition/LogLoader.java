@@ -91,7 +91,7 @@ public final class LogLoader {
    *
    * @param readAll whether to verify the whole log, and not only the part without index entries
    * @param endIsDoubtful whether the data above the recovery point must be rewritten, because a
-   * failed fsync may have left it only in the page cache. See {@link FailureMarker}
+   *     failed fsync may have left it only in the page cache. See {@link FailureMarker}
    * @param fsynced the segment files whose bytes and names the journal's replay has made durable
    */
   public record Known(
@@ -108,10 +108,10 @@ public final class LogLoader {
    * @param activeIndexed whether the active segment's indexes are on disk
    * @param names the folder's file names. Offset and time indexes among them may have been deleted
    * @param truncated whether the log's end has changed. Creating a new log's first segment does not
-   * count
+   *     count
    * @param folderDirty whether the flusher has to fsync the folder
    * @param misleading whether the folder must be fsynced before the next append. If a power failure
-   * restored the removed segments, they would seem to follow the new records
+   *     restored the removed segments, they would seem to follow the new records
    */
   record Loaded(
       List<Segment> segments,
@@ -163,7 +163,7 @@ public final class LogLoader {
    *
    * @throws CorruptLogException if records that were durable are missing or have changed
    * @throws NotWrittenException if the disk has no space for a new log's segment, or for files that
-   * are set aside
+   *     are set aside
    */
   Loaded load() throws IOException {
     try {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * that state.
  *
  * @param recoveredHighWatermark the checkpointed high watermark from before the log was opened,
- * limited to the log's offsets
+ *     limited to the log's offsets
  */
 public record LogParts(
     LogContext context,

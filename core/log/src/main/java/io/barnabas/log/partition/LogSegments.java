@@ -88,7 +88,6 @@ public final class LogSegments {
     return highWatermark().orElse(state.startOffset());
   }
 
-
   /**
    * Creates a new active segment at the log end offset, and queues the old segment for sealing.
    *
@@ -161,7 +160,6 @@ public final class LogSegments {
     heap.close();
   }
 
-
   /**
    * Adds the dirty segments to a list, the oldest first, keeps their files open, and marks them as
    * clean. The caller must release the segments in the list, even after an exception.
@@ -215,7 +213,6 @@ public final class LogSegments {
     return segments.size() > 1 && segments.get(segments.size() - 2).isDirty();
   }
 
-
   boolean hasUnsealed() {
     return !unsealed.isEmpty();
   }
@@ -237,7 +234,6 @@ public final class LogSegments {
     List<Segment> segments = state.segments();
     unsealed.removeIf(one -> segments.indexOf(one.segment()) >= index);
   }
-
 
   /** Raises the log start offset in memory. Returns false if it is already at least that high. */
   boolean raiseStart(long offset) {

@@ -274,7 +274,7 @@ public final class LogTruncation {
    * Durably removes the segments from an index on, the newest first.
    *
    * @param firstAside the index from which on segments are moved into the set-aside folder, if
-   * there is one, instead of being deleted
+   *     there is one, instead of being deleted
    */
   private void dropFrom(LogState old, int index, Optional<SetAsideFiles> aside, int firstAside)
       throws IOException {

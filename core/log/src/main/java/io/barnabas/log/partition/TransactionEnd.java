@@ -8,13 +8,13 @@ import java.util.Optional;
  * marker.
  *
  * @param producerEpoch the marker's producer epoch. From {@code transaction.version} 2 on, it is
- * one higher than that of the records
+ *     one higher than that of the records
  * @param coordinatorEpoch the epoch in which the coordinator decided
  * @param commits true for a commit, and false for an abort
  * @param transactionVersion Kafka's {@code transaction.version} under which the transaction was
- * written
+ *     written
  * @param guard if present, the marker is written only if the transaction has been idle since this
- * guard was created
+ *     guard was created
  */
 public record TransactionEnd(
     long producerId,

@@ -74,11 +74,11 @@ public final class ProducerLoader {
    * The result of loading a log's producer state.
    *
    * @param snapshot the offset of the snapshot that was used, or the log start offset if there was
-   * none
+   *     none
    * @param removed whether files were deleted, so that the folder must be fsynced later
    * @param misleading whether a deleted file described records that are gone. The folder must then
-   * be fsynced before the next append, or a power failure could restore the file beside other
-   * records
+   *     be fsynced before the next append, or a power failure could restore the file beside other
+   *     records
    */
   public record Producers(long snapshot, boolean removed, boolean misleading) {}
 

@@ -174,7 +174,7 @@ public final class ProducerStates {
    *
    * @throws InvalidTxnStateException if the batch is refused
    * @throws NotLeaderOrFollowerException if a new leader epoch has begun since the guard was
-   * created. The producer then retries, and the coordinator is asked again
+   *     created. The producer then retries, and the coordinator is asked again
    */
   public void checkTransaction(
       ByteBuffer buffer, int at, Optional<VerificationGuard> guard, int leaderEpoch) {
@@ -204,10 +204,10 @@ public final class ProducerStates {
    * Refuses a transaction marker whose producer epoch or coordinator epoch is outdated.
    *
    * @param transactionVersion from 2 on, each transaction ends with a new producer epoch, so its
-   * marker can never end the next transaction. The marker may be repeated until the next
-   * transaction begins. Transactions in the highest possible epoch share that epoch
+   *     marker can never end the next transaction. The marker may be repeated until the next
+   *     transaction begins. Transactions in the highest possible epoch share that epoch
    * @return whether the marker duplicates the producer's last marker, so that it need not be
-   * written
+   *     written
    */
   public boolean checkMarker(ByteBuffer buffer, int at, int transactionVersion) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);

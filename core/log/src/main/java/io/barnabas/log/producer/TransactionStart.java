@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  *
  * @param sequence the sequence number of the batch's first record, or 0 if it has none
  * @param hasOwnEpoch whether each transaction of the producer has its own epoch, as with {@code
- * transaction.version} 2
+ *     transaction.version} 2
  */
 public record TransactionStart(
     long producerId, short producerEpoch, int sequence, boolean hasOwnEpoch) {

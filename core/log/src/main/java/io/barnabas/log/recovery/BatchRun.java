@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * Consecutive readable batches of one leader epoch in a file.
  *
  * @param fromOffset the first offset that the run covers, including a gap that compaction has left
- * before its first batch
+ *     before its first batch
  * @param endOffset the offset after its last batch
  */
 record BatchRun(

@@ -8,7 +8,7 @@ package io.barnabas.log.recovery;
  * @param hasStart whether a checkpoint has that offset, so that the log cannot begin above it
  * @param recoveryPoint the offset below which all records were fsynced in their segments
  * @param highWatermark the offset below which all records were durable, and at which a batch ended.
- * It is 0 for a topic that acknowledges records before they are durable
+ *     It is 0 for a topic that acknowledges records before they are durable
  * @param source where the recovery point comes from
  */
 public record CheckpointedOffsets(

@@ -17,7 +17,7 @@ import java.util.List;
  *
  * @param epoch the leader epoch of the batch before the gap
  * @param timestampMs the greatest timestamp before the gap, so that retention removes the filler
- * together with those records
+ *     together with those records
  */
 public record GapSegments(Disk disk, Path folder, int epoch, long timestampMs) {
   /**

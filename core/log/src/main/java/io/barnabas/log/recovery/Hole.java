@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  *
  * @param toOffset the exclusive end, or {@link Long#MAX_VALUE} if the log has lost its tail
  * @param epochBefore the leader epoch of the batch before the hole, or empty at the beginning of
- * the log
+ *     the log
  * @param epochAfter the leader epoch of the batch after the hole, or empty at the end of the log
  */
 record Hole(long fromOffset, long toOffset, OptionalInt epochBefore, OptionalInt epochAfter) {

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
  * other replicas, so two replicas that are damaged in different places can repair each other.
  *
  * <ol>
- * <li>{@link #survey} finds the holes.
- * <li>{@link #fetchFrom} copies another replica's batches for the holes into temporary files.
- * <li>{@link #rewrite} puts those batches into the log, and skips the offsets that are still
- * missing.
+ *   <li>{@link #survey} finds the holes.
+ *   <li>{@link #fetchFrom} copies another replica's batches for the holes into temporary files.
+ *   <li>{@link #rewrite} puts those batches into the log, and skips the offsets that are still
+ *       missing.
  * </ol>
  *
  * <p>The segments do not change before the last step, so a repair can be abandoned at any time. The
@@ -183,9 +183,9 @@ public final class LogRepair {
    * this log has lost.
    *
    * @param extendsEnd whether a log that has lost its tail also copies batches beyond its known
-   * end, which may have been acknowledged after the last checkpoint
+   *     end, which may have been acknowledged after the last checkpoint
    * @return whether the replica has further batches for the holes that could not be proved to be
-   * the lost ones
+   *     the lost ones
    */
   public boolean fetchFrom(BatchSource source, boolean extendsEnd) throws IOException {
     boolean hasOthers = false;

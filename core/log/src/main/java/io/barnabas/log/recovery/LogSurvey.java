@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * The other segments count as intact, as they do at any startup.
  *
  * @param known what is known about the batches, without the checkpointed leader epochs if the
- * batches contradict those
+ *     batches contradict those
  * @param firstOffset the offset at which the log's first segment should begin
  * @param baseOffsets the base offsets of all segments from that offset on
  * @param scanned the scanned segments, by base offset

@@ -6,10 +6,10 @@ package io.barnabas.log.recovery;
  *
  * @param leaderEpoch the partition's current leader epoch
  * @param mayHaveMore whether the replica may have acknowledged records that the leader has lost
- * unnoticed. That is so if it is in the ISR or the ELR, or if no second replica has confirmed the
- * leader's log
+ *     unnoticed. That is so if it is in the ISR or the ELR, or if no second replica has confirmed
+ *     the leader's log
  * @param wasFsynced whether all of the replica's acknowledged records were durable on this disk.
- * That is not so for a restored copy, or after a crash for a topic with deferred fsync
+ *     That is not so for a restored copy, or after a crash for a topic with deferred fsync
  */
 public record Opening(
     Tail tail, int leaderEpoch, Reliance reliance, boolean mayHaveMore, boolean wasFsynced) {

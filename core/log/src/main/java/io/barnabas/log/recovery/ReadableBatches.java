@@ -11,9 +11,9 @@ import java.util.OptionalInt;
  * @param fromOffset the first offset that the range covers
  * @param endOffset the offset after the last that it covers
  * @param witnessOffset an offset in or after the range's last batch at which the replica has a
- * record of this leader epoch. Two logs that agree there agree on everything before it
+ *     record of this leader epoch. Two logs that agree there agree on everything before it
  * @param epochBefore the leader epoch of the batch that ends at {@code fromOffset}, or empty if
- * that batch is unreadable
+ *     that batch is unreadable
  * @param isSetAside whether the segment is in the folder that the replica has set aside
  * @param isCommitted whether the batches are below the replica's high watermark
  * @param lostOffsets the gaps in the range that are a loss which no operator has accepted yet

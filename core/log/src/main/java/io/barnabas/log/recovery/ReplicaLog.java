@@ -10,9 +10,9 @@ import java.util.Comparator;
  * @param readableEnd the offset after the last readable batch, with that batch's leader epoch
  * @param startOffset the log start offset, or 0 if the log is not served
  * @param highWatermark the high watermark as far as the replica knows it, or 0 if its log is not
- * open
+ *     open
  * @param knownEndOffset the offset up to which the replica is known to have had records, or should
- * have them
+ *     have them
  * @param unreadableOffsets how many offsets below the readable end the replica is known to lack
  */
 public record ReplicaLog(

@@ -22,9 +22,9 @@ final class SegmentScanner {
      * Receives a readable batch, and returns whether to continue the scan.
      *
      * @param fromOffset the offset from which on the log certainly has no other batch before this
-     * batch. It is below the batch's base offset if compaction has left a gap
+     *     batch. It is below the batch's base offset if compaction has left a gap
      * @param epochBefore the leader epoch of the batch that ends at that offset, or empty if that
-     * batch was not read
+     *     batch was not read
      */
     boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore);
 
@@ -56,7 +56,7 @@ final class SegmentScanner {
    *
    * @param fromPosition the file position of the batch at which to begin
    * @param nextBaseOffset the base offset of the following segment, or {@link Long#MAX_VALUE} if
-   * there is none
+   *     there is none
    */
   boolean scan(Path file, long baseOffset, int fromPosition, long nextBaseOffset, Visitor visitor)
       throws IOException {

@@ -226,7 +226,7 @@ public final class Segment {
    * Writes batches whose offsets are already assigned to the end of the file, and indexes them.
    *
    * @throws NotWrittenException if the disk is full, or too many files are open. Nothing has
-   * changed
+   *     changed
    */
   public void append(ByteBuffer batches, int indexIntervalBytes) throws IOException {
     int from = batches.position();

@@ -291,7 +291,7 @@ public final class SegmentFile implements DiskFile {
    * Fsyncs the segment's file.
    *
    * @param isAwaited whether a client waits for it, so that a disk which does not respond for long
-   * counts as hung
+   *     counts as hung
    */
   public void fsync(boolean isAwaited) throws IOException {
     DiskFile held = held(isAwaited);

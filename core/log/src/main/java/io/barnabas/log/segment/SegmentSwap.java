@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
  * log has either all of the old files or the new file. Each step is durable before the next:
  *
  * <ol>
- * <li>The first old segment's transaction index gets the new segment's entries, which are also
- * correct for the old segments.
- * <li>The new file's name ends in {@code .cleaned}, and recovery would remove it.
- * <li>Its name ends in {@code .swap}, and recovery would complete the replacement.
- * <li>The old files' names end in {@code .deleted}.
- * <li>The new file has the name of the first old file.
+ *   <li>The first old segment's transaction index gets the new segment's entries, which are also
+ *       correct for the old segments.
+ *   <li>The new file's name ends in {@code .cleaned}, and recovery would remove it.
+ *   <li>Its name ends in {@code .swap}, and recovery would complete the replacement.
+ *   <li>The old files' names end in {@code .deleted}.
+ *   <li>The new file has the name of the first old file.
  * </ol>
  *
  * <p>The new file ends with the last offset of the last old file, which tells recovery which files
@@ -92,7 +92,7 @@ public final class SegmentSwap {
    * Completes or undoes an interrupted swap of segments when a log is opened.
    *
    * @throws CorruptLogException if a {@code .swap} file is corrupt, so that its end does not show
-   * which files it replaces
+   *     which files it replaces
    */
   public static void complete(WatchedDisk disk, Path folder, long nowMs) throws IOException {
     NavigableMap<Long, Path> logs = new TreeMap<>();

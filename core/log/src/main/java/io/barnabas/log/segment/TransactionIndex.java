@@ -108,7 +108,7 @@ public final class TransactionIndex {
    * Creates an empty transaction index.
    *
    * @param suffix the suffix of its file. If that is not {@link #SUFFIX}, {@link #save} replaces
-   * the segment's index file by this file
+   *     the segment's index file by this file
    */
   TransactionIndex(Disk disk, Path folder, long baseOffset, String suffix) {
     this.disk = disk;

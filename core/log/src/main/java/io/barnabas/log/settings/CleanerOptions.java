@@ -5,11 +5,11 @@ package io.barnabas.log.settings;
  *
  * @param enabled whether logs are compacted ({@code log.cleaner.enable})
  * @param dedupeBufferBytes the memory limit for the keys of one pass ({@code
- * log.cleaner.dedupe.buffer.size}). The records of one batch may use about as much
+ *     log.cleaner.dedupe.buffer.size}). The records of one batch may use about as much
  * @param loadFactor the fraction of that memory that may be filled, above 0 and at most 1 ({@code
- * log.cleaner.io.buffer.load.factor})
+ *     log.cleaner.io.buffer.load.factor})
  * @param ioMaxBytesPerSecond the limit for bytes read and written per second ({@code
- * log.cleaner.io.max.bytes.per.second})
+ *     log.cleaner.io.max.bytes.per.second})
  * @param backoffMs the pause when no log needs compaction ({@code log.cleaner.backoff.ms})
  */
 public record CleanerOptions(

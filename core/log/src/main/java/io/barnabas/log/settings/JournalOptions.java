@@ -8,9 +8,9 @@ import io.barnabas.world.WriteThroughFile;
  * @param fileBytes the size of each journal file, a multiple of the block size
  * @param mostFiles the maximum number of files, at least two, or 0 if there is no journal
  * @param mostRoundBytes the size limit of one write. A larger append is fsynced in its segment
- * instead
+ *     instead
  * @param delayMs how long after the first record the files are created, because startup has more
- * urgent writes
+ *     urgent writes
  */
 public record JournalOptions(int fileBytes, int mostFiles, int mostRoundBytes, int delayMs) {
   /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Kafka.
  *
  * @param compressionLevel the level of the codec in {@code compressionType}, or empty for its
- * default
+ *     default
  * @param localRetention the local retention, which is present if the topic is tiered
  */
 public record LogConfig(

@@ -4,15 +4,15 @@ package io.barnabas.log.settings;
  * The settings of a data directory.
  *
  * @param producerIdExpirationMs how long an idle producer is remembered ({@code
- * producer.id.expiration.ms})
+ *     producer.id.expiration.ms})
  * @param retentionCheckIntervalMs the interval of retention checks ({@code
- * log.retention.check.interval.ms})
+ *     log.retention.check.interval.ms})
  * @param checkpointIntervalMs the interval of recovery point checkpoints ({@code
- * log.flush.offset.checkpoint.interval.ms})
+ *     log.flush.offset.checkpoint.interval.ms})
  * @param watermarkIntervalMs the interval of high watermark checkpoints ({@code
- * replica.high.watermark.checkpoint.interval.ms})
+ *     replica.high.watermark.checkpoint.interval.ms})
  * @param scrubBytesPerSecond how fast stored batches are verified against their checksums, or 0 if
- * they are not
+ *     they are not
  * @param scrubPauseMs the pause before a log is verified again
  * @param cleaner the settings for compaction
  * @param journal the journal's size, which is reduced on a small disk

@@ -11,7 +11,7 @@ import java.util.SequencedMap;
  * segment. It keeps their file open until it is closed.
  *
  * @param baseOffset the first offset that the upload covers. The first batch begins above it after
- * a gap, and below it if the log starts inside that batch
+ *     a gap, and below it if the log starts inside that batch
  * @param endOffset the offset after the last batch
  * @param lastEpoch the leader epoch of the last batch, or -1 if it has none
  * @param batches at least one batch, with all aborted transactions that overlap the batches
