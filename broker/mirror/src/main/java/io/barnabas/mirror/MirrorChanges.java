@@ -67,7 +67,6 @@ final class MirrorChanges implements Auditor {
   private static String options(MirrorRequest.Promote promote) {
     return (promote.isForced() ? " by force" : "")
         + (promote.ignoresMissedTombstones() ? ", ignoring missed tombstones" : "")
-        + (promote.abortsUnresolved() ? ", aborting unresolved transactions" : "")
         + switch (promote.offsetChoice()) {
           case DEFAULT -> "";
           case RESTORE -> ", restoring the source's offsets";

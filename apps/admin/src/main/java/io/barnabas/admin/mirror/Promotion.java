@@ -257,7 +257,7 @@ public record Promotion(
               isForced,
               options.ignoresMissedTombstones(),
               options.offsetChoice(),
-              options.abortsUnresolved()));
+              /* keepsUnresolved= */ isForced && !options.abortsUnresolved()));
     }
     String said = "";
     for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {

@@ -181,14 +181,10 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     if (topic.isForced()) {
       return chosen;
     } else if (promote.isForced()) {
-      // The commands of earlier releases cannot send the option, and stay in use until level 4.
       require(
-          promote.abortsUnresolved()
-              || !hasMissedMarker(topic)
-              || !ReleaseLevels.hasMirrorMemory(image),
+          !promote.keepsUnresolved() || !hasMissedMarker(topic),
           ("A transaction in %s may be committed at the source, and aborting it hides its records."
-                  + " Delete the topic here to copy it anew, or promote it with --abort-unresolved,"
-                  + " using the barnabas command of the cluster's release.")
+               + " Delete the topic here to copy it anew, or promote it with --abort-unresolved.")
               .formatted(topic.name()));
       return chosen.in(Phase.SEALED, Promotion.FORCED);
     } else if (topic.promotion() == Promotion.PLANNED) {

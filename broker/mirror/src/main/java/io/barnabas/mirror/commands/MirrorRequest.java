@@ -62,8 +62,9 @@ public sealed interface MirrorRequest {
    *
    * @param ignoresMissedTombstones also changes a planned promotion that is waiting
    * @param offsetChoice also changes a promotion that is waiting, unless it is the default
-   * @param abortsUnresolved whether a forced promotion may abort transactions whose markers the
-   *     mirror has missed, and which may be committed at the source
+   * @param keepsUnresolved whether a forced promotion is refused rather than abort a transaction
+   *     whose marker the mirror has missed, and which may be committed at the source. The commands
+   *     of earlier releases check that by themselves, and never set this
    */
   record Promote(
       String name,
@@ -71,7 +72,7 @@ public sealed interface MirrorRequest {
       boolean isForced,
       boolean ignoresMissedTombstones,
       OffsetChoice offsetChoice,
-      boolean abortsUnresolved)
+      boolean keepsUnresolved)
       implements MirrorRequest {
     public Promote {
       topics = List.copyOf(topics);
@@ -95,7 +96,7 @@ public sealed interface MirrorRequest {
       this(name, topics, isForced, ignoresMissedTombstones, offsetChoice, false);
     }
 
-    public Promote abortingUnresolved() {
+    public Promote keepingUnresolved() {
       return new Promote(name, topics, isForced, ignoresMissedTombstones, offsetChoice, true);
     }
   }
@@ -141,9 +142,9 @@ public sealed interface MirrorRequest {
       case CancelPromotion _ -> out.count(6);
     }
     TaggedField.MIRROR_REQUEST.put(request, out.toByteArray());
-    if (this instanceof Promote promote && promote.abortsUnresolved()) {
+    if (this instanceof Promote promote && promote.keepsUnresolved()) {
       // This has a field of its own, which nodes of earlier releases skip.
-      TaggedField.ABORTS_UNRESOLVED.mark(request);
+      TaggedField.KEEPS_UNRESOLVED.mark(request);
     }
     return request;
   }
@@ -158,8 +159,8 @@ public sealed interface MirrorRequest {
         .find(request)
         .map(MirrorRequest::parse)
         .map(asked ->
-            asked instanceof Promote promote && TaggedField.ABORTS_UNRESOLVED.isIn(request)
-                ? promote.abortingUnresolved()
+            asked instanceof Promote promote && TaggedField.KEEPS_UNRESOLVED.isIn(request)
+                ? promote.keepingUnresolved()
                 : asked);
   }
 

@@ -311,10 +311,13 @@ class MirrorCommandsTest {
         new StopPartitions.Found(new TopicIdPartition(ID, 0, "t"), MirrorEpochs.above(3), stop);
     assertThat(decide(new StopPartitions(List.of(found)))).hasSize(1);
     var forced = new MirrorRequest.Promote("m", List.of("t"), true);
-    assertRefused(forced, "--abort-unresolved");
-    direct(forced.abortingUnresolved());
-    assertThat(topic().isForced()).isTrue();
+    var carrier = forced.keepingUnresolved().addTo(new AlterPartitionReassignmentsRequestData());
+    assertRefused(MirrorRequest.in(carrier).orElseThrow(), "--abort-unresolved");
+
+    // This is also what an earlier release's command sends for --abort-unresolved.
     direct(forced);
+    assertThat(topic().isForced()).isTrue();
+    direct(forced.keepingUnresolved());
   }
 
   @Test

@@ -22,10 +22,10 @@ public enum TaggedField {
   OPERATION_RESPONSE("DescribeClusterResponse", 10_000, "its response, as JSON"),
   BALANCER_REQUEST("AlterPartitionReassignmentsRequest", 10_000, "a command for the balancer"),
   MIRROR_REQUEST("AlterPartitionReassignmentsRequest", 10_001, "a command for a mirror"),
-  ABORTS_UNRESOLVED(
+  KEEPS_UNRESOLVED(
       "AlterPartitionReassignmentsRequest",
       10_002,
-      "a forced promotion may abort transactions whose markers were missed"),
+      "a forced promotion must not abort transactions whose markers were missed"),
   UPGRADE_PROGRESS("DescribeQuorumResponse", 10_000, "the progress of an upgrade"),
   CONTROLLERS("DescribeQuorumResponse", 10_020, "the nodes with the controller role"),
   NAMED_VOTERS("DescribeQuorumResponse", 10_021, "the configured voters"),
