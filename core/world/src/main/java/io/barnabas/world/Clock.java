@@ -1,16 +1,16 @@
 package io.barnabas.world;
 
-/** Clocks and timers. Safe for use by any thread. */
+/** Tells the time and runs timers. Thread-safe. */
 public interface Clock {
   /**
-   * Nanoseconds since an arbitrary origin. Never goes back. All durations and deadlines use this
-   * clock.
+   * Returns monotonic time in nanoseconds since an arbitrary origin. All durations and deadlines
+   * use this clock.
    */
   long nanoTime();
 
   /**
-   * Milliseconds since 1970-01-01 UTC. May jump in either direction, so it is only for timestamps
-   * that people or clients see.
+   * Returns the wall-clock time in milliseconds since 1970-01-01 UTC. It may jump in either
+   * direction, so use it only for timestamps that people or clients see.
    */
   long wallTimeMillis();
 
@@ -22,7 +22,7 @@ public interface Clock {
   Timer schedule(long delayNanos, Runnable action);
 
   interface Timer {
-    /** Cancels the action unless it has begun. */
+    /** Cancels the scheduled action. This has no effect if the action has already begun. */
     void cancel();
   }
 }

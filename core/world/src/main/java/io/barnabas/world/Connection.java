@@ -7,8 +7,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * A stream of bytes in each direction. One thread may read while another writes; neither direction
- * is for two threads at once. Any thread may close.
+ * A network connection with a stream of bytes in each direction. One thread may read while another
+ * writes, but two threads must not use the same direction at once. Any thread may close the
+ * connection.
  */
 public interface Connection extends Closeable {
   InetSocketAddress localAddress();
@@ -23,9 +24,7 @@ public interface Connection extends Closeable {
    */
   int read(ByteBuffer target) throws IOException;
 
-  /**
-   * Writes all remaining bytes of the buffers, in order. Waits while the other side does not read.
-   */
+  /** Writes all remaining bytes of the buffers, in order. Blocks while the peer does not read. */
   void write(ByteBuffer... sources) throws IOException;
 
   /**

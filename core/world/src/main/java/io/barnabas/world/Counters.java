@@ -8,18 +8,17 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The counters and durations of a node's work, for metrics and tests. Counting costs some
- * nanoseconds and never waits. Thread-safe.
+ * The named counters and duration histograms of a node, for metrics and tests. Counting takes a few
+ * nanoseconds and never blocks. Thread-safe.
  */
 public final class Counters {
   private final ConcurrentMap<Name, LongAdder> counts = new ConcurrentHashMap<>();
   private final ConcurrentMap<Name, Durations> durations = new ConcurrentHashMap<>();
 
   /**
-   * The name of a counter.
-   *
-   * @param labels distinguish counters of one kind, such as by API; only from a set that clients
-   *     cannot extend
+   * The name of a counter or histogram.
+   * @param labels distinguish counters of the same kind, for example by API. They must come from a
+   * set that clients cannot extend, so that the number of counters is bounded.
    */
   public record Name(String kind, List<String> labels) implements Comparable<Name> {
     public Name {
@@ -38,28 +37,32 @@ public final class Counters {
   }
 
   /**
-   * The counter with this name, which begins at 0. Callers keep it, because the lookup is slower
-   * than counting.
+   * Returns the counter with this kind and these labels, and creates it with the value 0 if
+   * necessary. Callers keep the result, because the lookup is slower than counting.
    */
   public LongAdder count(String kind, String... labels) {
     return counts.computeIfAbsent(new Name(kind, List.of(labels)), _ -> new LongAdder());
   }
 
   /**
-   * The durations with this name. Callers keep them, because the lookup is slower than counting.
+   * Returns the duration histogram with this kind and these labels, and creates it if necessary.
+   * Callers keep the result, because the lookup is slower than recording.
    */
   public Durations durations(String kind, String... labels) {
     return durations.computeIfAbsent(new Name(kind, List.of(labels)), _ -> new Durations());
   }
 
-  /** All counts as they are now, sorted by name. */
+  /** Returns the current values of all counters, sorted by name. */
   public Map<Name, Long> counts() {
     Map<Name, Long> now = new TreeMap<>();
     counts.forEach((name, count) -> now.put(name, count.sum()));
     return now;
   }
 
-  /** The counts of one kind that are not 0, sorted by name. */
+  /**
+   * Returns the current values of the counters of one kind, sorted by name. Counters with the value
+   * 0 are left out.
+   */
   public Map<Name, Long> countsOf(String kind) {
     Map<Name, Long> now = new TreeMap<>();
     for (Map.Entry<Name, LongAdder> each : counts.entrySet()) {

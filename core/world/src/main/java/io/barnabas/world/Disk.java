@@ -36,13 +36,15 @@ public interface Disk {
   void createDirectories(Path path) throws IOException;
 
   /**
-   * The names in a directory, sorted.
-   *
+   * Returns the names of a directory's entries, sorted and without the directory's own path.
    * @throws java.nio.file.NoSuchFileException if the directory does not exist
    */
   List<Path> list(Path directory) throws IOException;
 
-  /** Throws if it cannot tell, as after an I/O error. So does {@link #isDirectory}. */
+  /**
+   * Returns whether a file or directory exists. Unlike {@code Files.exists}, this method and {@link
+   * #isDirectory} throw after an I/O error instead of returning false.
+   */
   boolean exists(Path path) throws IOException;
 
   boolean isDirectory(Path path) throws IOException;
@@ -50,14 +52,18 @@ public interface Disk {
   boolean isSymbolicLink(Path path) throws IOException;
 
   /**
-   * The absolute path without symbolic links. The end of the path need not exist, and then stays as
-   * it is. The default is for a disk without links.
+   * Returns the absolute path with all symbolic links resolved. The last elements of the path need
+   * not exist, and are then kept as they are. The default implementation is for a disk without
+   * symbolic links.
    */
   default Path realPath(Path path) throws IOException {
     return path.toAbsolutePath().normalize();
   }
 
-  /** The top directory of the file system that a path is on, or would be created on. */
+  /**
+   * Returns the mount point of the file system that contains the path, or that would contain it
+   * once it is created.
+   */
   Path mountPoint(Path path) throws IOException;
 
   /** Whether this process may write to a file or a directory. */
@@ -68,29 +74,38 @@ public interface Disk {
   /** When a file was last changed, in milliseconds since 1970-01-01 UTC. */
   long lastModifiedMillis(Path path) throws IOException;
 
-  /** Sets that time, for a file that replaces another one and keeps its age. */
+  /**
+   * Sets a file's modification time, in milliseconds since 1970-01-01 UTC. A file that replaces
+   * another one can keep its age this way.
+   */
   void setLastModifiedMillis(Path path, long millis) throws IOException;
 
-  /** Renames a file or directory in one step. Replaces a file with the new name. */
+  /** Renames a file or directory atomically. An existing file with the new name is replaced. */
   void rename(Path from, Path to) throws IOException;
 
   /**
-   * Gives a file a second name, which must be free. That takes no space where the file system has
-   * hard links; elsewhere the file is copied. A change through one name never shows under the
-   * other: {@link #openForAppend} copies such a file before its first change.
+   * Creates a hard link to a file, or a copy if the file system has no hard links. The new name
+   * must not exist yet. A write through one name never shows under the other, because a file opened
+   * with {@link #openForAppend} is copied before its first change if it has several names.
    */
   void link(Path existing, Path link) throws IOException;
 
-  /** Whether {@link #link} would not copy a file. Tries that beside it, and removes the link. */
+  /**
+   * Returns whether {@link #link} would create a hard link to this file instead of a copy. It finds
+   * out by creating a temporary link in the file's directory and removing it again.
+   */
   boolean canHardLink(Path existing) throws IOException;
 
   /** Removes a file or an empty directory, if it exists. */
   void delete(Path path) throws IOException;
 
-  /** Makes the present names in a directory survive a crash. */
+  /**
+   * Fsyncs a directory, so that the earlier creations, removals and renames of its entries survive
+   * a crash.
+   */
   void fsyncDirectory(Path directory) throws IOException;
 
-  /** The bytes that can still be written to the disk of this path. */
+  /** Returns the free space in bytes that this process may use on the file system of the path. */
   long usableBytes(Path path) throws IOException;
 
   long totalBytes(Path path) throws IOException;
@@ -109,7 +124,7 @@ public interface Disk {
    */
   Optional<Closeable> tryLock(Path path) throws IOException;
 
-  /** The whole content of a small file. */
+  /** Reads the whole content of a small file into a heap buffer. */
   static ByteBuffer read(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.openForRead(path)) {
       ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));

@@ -11,22 +11,23 @@ import java.util.Set;
  */
 public interface DiskFile extends Closeable {
   /**
-   * A write found no free disk space, or the user's quota is used up. The disk itself is well, and
-   * a part of the bytes may have been written.
+   * A write failed because the disk is full or the user's disk quota is used up. The disk itself is
+   * healthy, and some of the bytes may have been written.
    */
   final class DiskFullException extends IOException {
-    /** The system's English messages for ENOSPC and EDQUOT. */
+    /** The operating system's English messages for the errors ENOSPC and EDQUOT. */
     public static final Set<String> MESSAGES =
         Set.of("No space left on device", "Disk quota exceeded");
 
-    /** Takes the system's message. */
+    /** Creates the exception with the operating system's error message. */
     public DiskFullException(String reason) {
       super(reason);
     }
 
     /**
-     * Whether a full disk has caused a failure. That may be the failure of a library that writes
-     * its own files, and passes on only the system's message.
+     * Returns whether a full disk caused the failure. It also compares the messages in the chain of
+     * causes, because libraries that write their own files pass on only the operating system's
+     * message.
      */
     public static boolean isCauseOf(Throwable failure) {
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -39,7 +40,7 @@ public interface DiskFile extends Closeable {
     }
   }
 
-  /** The length in bytes, including all appended bytes. */
+  /** Returns the file's length in bytes, including appended bytes that are not fsynced yet. */
   long size() throws IOException;
 
   /**
@@ -51,8 +52,9 @@ public interface DiskFile extends Closeable {
   int read(ByteBuffer target, long position) throws IOException;
 
   /**
-   * Whether a part of the file can be read without waiting for the disk, as far as the system
-   * tells. Positions past the end do not count.
+   * Returns whether a range of the file is in the page cache, so that a read would not wait for the
+   * disk. The result is the operating system's best estimate. Positions past the end of the file
+   * are ignored.
    */
   boolean isInMemory(long position, long count) throws IOException;
 
@@ -60,9 +62,9 @@ public interface DiskFile extends Closeable {
   void append(ByteBuffer... sources) throws IOException;
 
   /**
-   * Writes bytes over those at a position, and on past the end. Counts as an append.
-   *
-   * @param position not past the end
+   * Overwrites the file from a position on, and extends it if the bytes reach past its end. Like an
+   * append, this is for one thread at a time, and is durable only after an fsync.
+   * @param position must not be past the end of the file
    */
   void overwrite(ByteBuffer source, long position) throws IOException;
 
@@ -70,15 +72,16 @@ public interface DiskFile extends Closeable {
   void truncate(long size) throws IOException;
 
   /**
-   * Makes all earlier appends and truncations survive a crash. Slow; only for platform threads.
-   * After a failure it is unknown which bytes are on the disk, and a repeated fsync proves nothing.
-   * Only bytes that are written again can be fsynced.
+   * Makes all earlier appends and truncations survive a crash. It is slow, so only platform threads
+   * may call it. After a failure it is unknown which bytes are on the disk, and a repeated fsync
+   * proves nothing: the bytes must first be written again with {@link #rewrite}.
    */
   void fsync() throws IOException;
 
   /**
-   * Writes the file's bytes from a position on again in place, so that the next fsync brings them
-   * to the disk, even after a failed fsync. Counts as an append.
+   * Reads the file from a position to its end and writes the same bytes back in place, so that the
+   * next fsync makes them durable even after a failed fsync. Like an append, this is for one thread
+   * at a time.
    */
   void rewrite(long from) throws IOException;
 

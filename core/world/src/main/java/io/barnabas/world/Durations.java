@@ -8,15 +8,18 @@ import java.util.concurrent.atomic.LongAdder;
  * most a quarter too high. Thread-safe.
  */
 public final class Durations {
-  /** The buckets in each power of two. */
+  /** The number of histogram buckets into which each power of two is divided. */
   private static final int PARTS = 4;
 
   private static final int PART_BITS = 2;
 
-  /** Shorter durations share the first bucket. */
+  /**
+   * All durations below 2 to this power of nanoseconds, about a microsecond, share the first
+   * bucket.
+   */
   private static final int SHORTEST_BITS = 10;
 
-  /** These reach from a microsecond to more than an hour. */
+  /** The number of histogram buckets. They reach from a microsecond to more than an hour. */
   private static final int CLASSES = 33 * PARTS;
 
   private final AtomicLongArray classes = new AtomicLongArray(CLASSES);
@@ -68,7 +71,7 @@ public final class Durations {
     return totalNanos.sum();
   }
 
-  /** The number of durations in each bucket now. */
+  /** Returns a snapshot of the number of recorded durations in each bucket. */
   public long[] buckets() {
     long[] now = new long[CLASSES];
     for (int i = 0; i < CLASSES; i++) {
@@ -95,10 +98,10 @@ public final class Durations {
   }
 
   /**
-   * The duration that a share of the durations did not exceed; 0 if there are none.
-   *
-   * @param share from 0 to 1, such as 0.99
-   * @param buckets from {@link #buckets}, or the difference of two such results
+   * Returns a quantile of a histogram, rounded up to the upper bound of its bucket, or 0 if the
+   * histogram is empty.
+   * @param share the quantile from 0 to 1, such as 0.99
+   * @param buckets a result of {@link #buckets}, or the difference of two such results
    */
   public static long quantileNanos(double share, long[] buckets) {
     long wanted = (long) Math.ceil(share * count(buckets));

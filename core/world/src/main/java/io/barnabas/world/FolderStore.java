@@ -21,7 +21,9 @@ public final class FolderStore implements ObjectStore {
   private final Disk disk;
   private final Path root;
 
-  /** Holds files until they are complete. */
+  /**
+   * The folder in which an object is written. The file is renamed to its key when it is complete.
+   */
   private final Path incoming;
 
   public FolderStore(World world, Path root) {
@@ -54,7 +56,10 @@ public final class FolderStore implements ObjectStore {
     disk.fsyncDirectory(folder);
   }
 
-  /** Removes what crashes have left. A wrong clock can only make another write fail. */
+  /**
+   * Deletes the incomplete files that were begun before a wall-clock time, which crashes have left
+   * behind. If the clock is wrong, this can at worst make another node's upload fail.
+   */
   private void deleteIncomingBefore(long timeMs) throws IOException {
     for (Path name : disk.list(incoming)) {
       if (name.toString().compareTo(stamp(timeMs)) < 0) {

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** A connection over another one, to which it passes every call that it does not override. */
+/**
+ * A base class for connections that wrap another connection. It forwards every call that the
+ * subclass does not override.
+ */
 public abstract class ForwardingConnection implements Connection {
   protected final Connection stream;
 

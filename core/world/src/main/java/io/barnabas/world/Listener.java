@@ -6,7 +6,10 @@ import java.net.InetSocketAddress;
 
 /** A bound port that accepts connections. */
 public interface Listener extends Closeable {
-  /** The bound address, with the real port if any free one was asked for. */
+  /**
+   * Returns the bound address. If port 0 was requested, it has the port that the operating system
+   * chose.
+   */
   InetSocketAddress localAddress();
 
   /**

@@ -9,31 +9,42 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Buffers that are read like a file. It cannot be written. */
+/** A read-only file whose content is a sequence of buffers in memory. */
 public final class MemoryFile implements DiskFile {
   private final List<ByteBuffer> parts;
   private final long size;
   private final BooleanSupplier isScarce;
   private volatile boolean isClosed;
 
-  /** The remaining bytes of the buffers, which must not change until the file is closed. */
+  /**
+   * Creates a file of the buffers' remaining bytes, which must not change until the file is closed.
+   */
   public MemoryFile(ByteBuffer... buffers) {
     this(() -> false, buffers);
   }
 
-  /** A file in a cache, which tells whether others wait for its memory. */
+  /**
+   * Creates a file whose buffers belong to a cache.
+   * @param isScarce tells whether other readers are waiting for space in that cache
+   */
   public MemoryFile(BooleanSupplier isScarce, ByteBuffer... buffers) {
     this.isScarce = isScarce;
     parts = Arrays.stream(buffers).map(ByteBuffer::slice).toList();
     size = parts.stream().mapToLong(ByteBuffer::limit).sum();
   }
 
-  /** Whether others wait for space in the cache of this file. */
+  /**
+   * Returns whether other readers are waiting for space in the cache that holds this file's
+   * buffers.
+   */
   public boolean isCacheScarce() {
     return isScarce.getAsBoolean();
   }
 
-  /** Views of a range, as far as the file has it. */
+  /**
+   * Returns buffers that share a range of the file's bytes without copying them. A range that
+   * reaches past the end of the file is shortened.
+   */
   public ByteBuffer[] slices(long position, long count) throws IOException {
     if (isClosed) {
       throw new ClosedChannelException();

@@ -19,9 +19,9 @@ public interface Monitor {
   void await();
 
   /**
-   * Like {@link #await}, but only until a deadline.
-   *
-   * @param deadlineNanos on {@link Clock#nanoTime}
+   * Releases the lock and waits for a signal or a deadline, then takes the lock again. It may
+   * return early, so the caller checks its condition in a loop.
+   * @param deadlineNanos a time of {@link Clock#nanoTime}
    * @return false if the deadline has passed
    */
   boolean awaitUntil(long deadlineNanos);
@@ -52,7 +52,10 @@ public interface Monitor {
     }
   }
 
-  /** Makes a change while holding the lock, and wakes all waiting threads to look at it. */
+  /**
+   * Runs a change while holding the lock, and then wakes all waiting threads so that they check
+   * their conditions.
+   */
   default void update(Runnable change) {
     lock();
     try {

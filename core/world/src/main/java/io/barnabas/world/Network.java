@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Connections between addresses. Safe for use by any thread. */
+/** Listens on TCP ports, opens TCP connections and resolves host names. Thread-safe. */
 public interface Network {
   /**
    * Binds a port and listens on it.
@@ -36,10 +36,9 @@ public interface Network {
   }
 
   /**
-   * Looks up all addresses of a host. May take long, and then holds up a thread of the system, so
-   * it is for platform threads.
-   *
-   * @param host a name, or an address in digits
+   * Resolves a host to all its IP addresses. The lookup may take long and blocks an operating
+   * system thread, so call it on a platform thread.
+   * @param host a host name or a literal IP address
    * @throws UnknownHostException if the name has no address
    */
   List<InetAddress> addresses(String host) throws UnknownHostException;

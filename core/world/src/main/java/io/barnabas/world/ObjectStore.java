@@ -5,18 +5,20 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Named objects outside the node, as in an S3 bucket. An object appears whole or not at all. Keys
- * consist of letters, digits and {@code -_./}. Thread-safe.
- *
- * <p>All calls block, and are for platform threads. A write or deletion that has failed may still
- * take effect, also later. Reading a missing object throws {@link
+ * A store of named objects outside the node, such as an S3 bucket. An object appears completely or
+ * not at all. Keys consist of letters, digits and {@code -_./}. Thread-safe.
+ * <p>All calls block, so they are for platform threads. A write or deletion that has failed may
+ * still take effect, even later. Reading a missing object throws {@link
  * java.nio.file.NoSuchFileException}.
  */
 public interface ObjectStore extends AutoCloseable {
   /** Stores the regions, one after the other, durably as one object. */
   void put(String key, List<FileRegion> content) throws IOException;
 
-  /** Stores the remaining bytes of a buffer, whose position stays. */
+  /**
+   * Stores the remaining bytes of a buffer durably as one object, without changing the buffer's
+   * position.
+   */
   default void put(String key, ByteBuffer content) throws IOException {
     put(key, List.of(new FileRegion(new MemoryFile(content), 0, content.remaining())));
   }
@@ -39,7 +41,10 @@ public interface ObjectStore extends AutoCloseable {
    */
   List<String> list(String prefix, String after) throws IOException;
 
-  /** Makes the calls fail that wait for a response. A {@link #read} may wait for its timeout. */
+  /**
+   * Closes the client, so that calls which are waiting for a response fail. A {@link #read} may
+   * still wait until its timeout.
+   */
   @Override
   void close();
 }

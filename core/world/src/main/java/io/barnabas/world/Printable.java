@@ -4,8 +4,8 @@ import java.util.HexFormat;
 
 /**
  * Makes a client's text safe for logs and terminals. Characters that could end a line, move the
- * cursor or reorder the text become escapes of JSON. Backslashes stay, so a second pass changes
- * nothing, and JSON keeps its meaning.
+ * cursor or reorder the text are replaced by JSON escapes. Backslashes are not escaped, so escaping
+ * twice changes nothing, and JSON text keeps its meaning.
  */
 public final class Printable {
   private static final String CUT = "...";
@@ -16,18 +16,25 @@ public final class Printable {
     return escaped(text, false);
   }
 
-  /** The text on one line of at most this length, with three more dots if it was longer. */
+  /**
+   * Returns the text escaped to one line. If that is longer than {@code maxLength}, it is truncated
+   * and "..." is appended.
+   */
   public static String line(String text, int maxLength) {
-    // The first cut bounds the work; the second is for the escapes.
+    // The first truncation bounds the work. The second is needed because escapes make the text
+    // longer.
     return shortened(line(shortened(text, maxLength)), maxLength);
   }
 
-  /** The text with its line feeds and tabs. */
+  /** Escapes the control characters of a text, but keeps its line feeds and tabs. */
   public static String lines(String text) {
     return escaped(text, true);
   }
 
-  /** The text up to this length, with three more dots if it was longer. Nothing is escaped. */
+  /**
+   * Truncates a text that is longer than {@code maxLength}, and appends "..." to it. Nothing is
+   * escaped.
+   */
   public static String shortened(String text, int maxLength) {
     return text.length() <= maxLength ? text : text.substring(0, maxLength) + CUT;
   }

@@ -9,13 +9,22 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class RareLog {
   private static final String OTHERS = "";
 
-  /** Clients choose some subjects. A hash stands for the rest of a longer one. */
+  /**
+   * The maximum length to which a subject or source is stored, because clients choose some of them.
+   * The rest of a longer text is replaced by a hash.
+   */
   private static final int MAX_KEY_CHARACTERS = 256;
 
-  /** When all places are taken, a source gets more until it has this many. */
+  /**
+   * When the table of subjects is full, a source may still add subjects until it has this many, so
+   * that one client cannot suppress the log lines about all others.
+   */
   private static final int RESERVED_SUBJECTS = 5;
 
-  /** The places with all reserves, as a multiple of the usual ones. */
+  /**
+   * The hard limit on tracked subjects, including those reserved for sources, as a multiple of
+   * {@code maxSubjects}.
+   */
   private static final int RESERVE_FACTOR = 3;
 
   private static final class Written {
@@ -36,10 +45,10 @@ public final class RareLog {
   private final Map<String, Written> bySubject = new LinkedHashMap<>();
 
   /**
-   * Has logged nothing yet.
-   *
-   * @param pauseNanos the time between two lines about the same subject
-   * @param maxSubjects further subjects within one period share one line
+   * Creates a limiter that has seen no subjects yet.
+   * @param pauseNanos the minimum time between two lines about the same subject
+   * @param maxSubjects the number of subjects that are tracked separately. Further subjects within
+   * one period share one line.
    */
   public RareLog(Clock clock, long pauseNanos, int maxSubjects) {
     this.clock = clock;
@@ -47,26 +56,30 @@ public final class RareLog {
     this.maxSubjects = maxSubjects;
   }
 
-  /** Whether a line about the subject may be logged now. If so, it counts as logged. */
+  /**
+   * Returns whether a line about the subject may be logged now. If so, the subject's next line is
+   * suppressed for one period.
+   */
   public boolean isDue(String subject) {
     return take(subject).isPresent();
   }
 
   /**
-   * Like {@link #isDue}.
-   *
-   * @return the number of suppressed lines since the last one; empty if this one must be suppressed
-   *     too
+   * Decides whether a line about the subject may be logged now, and counts it as logged or
+   * suppressed.
+   * @return the number of lines suppressed since the last logged one, or empty if this line must be
+   * suppressed too
    */
   public OptionalLong take(String subject) {
     return take(OTHERS, subject);
   }
 
   /**
-   * Like {@link #take(String)}, for subjects that a client chooses. A source that takes all places
-   * does not silence the others.
-   *
-   * @param source such as the client's host or principal
+   * Decides whether a line about a subject that a client chose may be logged now. A source that
+   * fills the table of subjects does not suppress the lines of other sources.
+   * @param source identifies the client, such as its host or principal
+   * @return the number of lines suppressed since the last logged one, or empty if this line must be
+   * suppressed too
    */
   public OptionalLong take(String source, String subject) {
     lock.lock();

@@ -4,7 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The longest of recent durations. A duration counts half as much every five seconds. Thread-safe.
+ * Tracks the longest recent duration. The recorded peak decays with a half-life of five seconds.
+ * Thread-safe.
  */
 public final class RecentPeak {
   private static final double HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -17,7 +18,10 @@ public final class RecentPeak {
 
   private final AtomicReference<Peak> peak = new AtomicReference<>(new Peak(0, 0));
 
-  /** Notes a duration that ends now. */
+  /**
+   * Records a duration that has just ended. It becomes the peak unless the decayed previous peak is
+   * longer.
+   */
   public void add(long nanos, long nowNanos) {
     peak.updateAndGet(known -> known.at(nowNanos) > nanos ? known : new Peak(nanos, nowNanos));
   }

@@ -3,11 +3,16 @@ package io.barnabas.world;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** Sums up the values of the last ten seconds, for metrics. For one thread at a time. */
+/**
+ * The sum and average of the values recorded in the last ten seconds, for metrics. Not thread-safe.
+ */
 public final class RecentValues {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The present second and the ten before it, as many as Kafka looks at by default. */
+  /**
+   * The number of one-second windows: the current second and the ten before it. Kafka's quotas use
+   * as many by default.
+   */
   private static final int WINDOWS = 11;
 
   private final double[] sums = new double[WINDOWS];
@@ -25,7 +30,10 @@ public final class RecentValues {
     counts[place]++;
   }
 
-  /** The sum of the values, divided by the seconds that they cover. */
+  /**
+   * Returns the recent rate: the sum of the values of the last ten to eleven seconds, divided by
+   * that time.
+   */
   public double perSecond(long nowNanos) {
     forgetOld(nowNanos);
     double seconds =
@@ -33,7 +41,9 @@ public final class RecentValues {
     return Arrays.stream(sums).sum() / seconds;
   }
 
-  /** The average of the values; 0 if there are none. */
+  /**
+   * Returns the average of the values of the last ten to eleven seconds, or 0 if there are none.
+   */
   double average(long nowNanos) {
     forgetOld(nowNanos);
     int count = Arrays.stream(counts).sum();

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Reads regions of files, one after the other. For one thread. */
+/** An input stream that reads several file regions one after the other. Not thread-safe. */
 public final class RegionStream extends InputStream {
   private final List<FileRegion> regions;
   private int index;

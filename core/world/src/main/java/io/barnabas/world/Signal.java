@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Lets one thread pause. A pause ends after a time, when another thread calls {@link #wake}, or
- * when the owner of the thread closes this object. Safe for use by any thread.
+ * Lets one background thread pause between its steps. A pause ends after a timeout, when another
+ * thread calls {@link #wake}, or when the signal is closed to stop the thread. Thread-safe.
  */
 public final class Signal implements AutoCloseable {
   private final World world;
@@ -20,14 +20,14 @@ public final class Signal implements AutoCloseable {
     monitor = world.threads().newMonitor();
   }
 
-  /** Ends the present pause, or the next one if the thread does not pause. */
+  /** Ends the thread's current pause. If the thread is not pausing, its next pause ends at once. */
   public void wake() {
     monitor.update(() -> woken = true);
   }
 
   /**
-   * Like {@link #wake}, and also ends the present {@link #await}, if it began after the last {@link
-   * #begin}.
+   * Wakes the thread, and makes it stop waiting for a future in {@link #await}. Later waits for
+   * futures end at once too, until {@link #begin} is called.
    */
   public void abandon() {
     monitor.update(() -> {
@@ -36,12 +36,15 @@ public final class Signal implements AutoCloseable {
     });
   }
 
-  /** Must be called before a new {@link #await}: clears an earlier {@link #abandon}. */
+  /**
+   * Clears the effect of an earlier {@link #abandon} on waits for futures. The thread calls this
+   * before it starts a request whose result it will {@link #await}.
+   */
   public void begin() {
     monitor.update(() -> abandoned = false);
   }
 
-  /** Ends all present and later pauses. */
+  /** Ends the current pause or wait, and makes all later ones return at once. */
   @Override
   public void close() {
     monitor.update(() -> closed = true);
@@ -52,9 +55,8 @@ public final class Signal implements AutoCloseable {
   }
 
   /**
-   * Returns after this time, when woken, or when closed.
-   *
-   * @return whether it was woken
+   * Blocks until the time has passed, or until the signal is woken or closed.
+   * @return whether the signal was woken
    */
   public boolean pause(long nanos) {
     long deadline = world.clock().nanoTime() + nanos;
@@ -72,7 +74,7 @@ public final class Signal implements AutoCloseable {
     }
   }
 
-  /** Returns when woken or closed. */
+  /** Blocks without a timeout until the signal is woken or closed. */
   public void pause() {
     monitor.lock();
     try {
@@ -86,9 +88,9 @@ public final class Signal implements AutoCloseable {
   }
 
   /**
-   * Returns after this time or when closed. A wake-up meanwhile counts for the next pause.
-   *
-   * @return whether the thread must go on
+   * Blocks until the time has passed or the signal is closed. A wake-up does not end this wait, but
+   * is kept for the next pause.
+   * @return false if the signal is closed, so that the thread must stop
    */
   public boolean goesOnAfter(long nanos) {
     long deadline = world.clock().nanoTime() + nanos;
@@ -104,7 +106,8 @@ public final class Signal implements AutoCloseable {
   }
 
   /**
-   * Waits for a future. Returns its result, or empty if it fails, is abandoned, or takes longer.
+   * Waits for a future and returns its result. The result is empty if the future fails, the time
+   * passes, the wait is abandoned, or the signal is closed.
    */
   public <A> Optional<A> await(CompletableFuture<? extends A> future, long nanos) {
     long deadline = world.clock().nanoTime() + nanos;

@@ -1,6 +1,6 @@
 package io.barnabas.world;
 
-/** Starts threads, and makes locks whose waits have a deadline. Safe for use by any thread. */
+/** Starts threads, and creates locks whose waits can have a deadline. Thread-safe. */
 public interface Threads {
   /**
    * Starts a virtual thread, for work of which there may be thousands, such as connections. It must
@@ -18,6 +18,6 @@ public interface Threads {
   /** Makes a lock with one condition, whose waits may have a deadline. */
   Monitor newMonitor();
 
-  /** How many threads can run at the same time. */
+  /** Returns the number of processors that this process may use. */
   int processors();
 }

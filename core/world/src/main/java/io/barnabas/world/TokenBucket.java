@@ -4,9 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits the amount that its users take per second. Each amount costs time: the amount divided by
- * the rate. The bucket stores the time until which its users have paid. Each call may give another
- * rate, at which the debt is paid from then on. Thread-safe.
+ * Limits the rate at which an amount, such as bytes, is consumed. Each amount costs time, namely
+ * the amount divided by the rate, and the bucket stores the moment at which all consumption so far
+ * is paid off. Each call may pass a different rate, which then also applies to the remaining debt.
+ * Thread-safe.
  */
 public final class TokenBucket {
   private static final double MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -14,21 +15,21 @@ public final class TokenBucket {
   private final Terms terms;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // These fields are guarded by the lock.
   private long paidUntilNanos;
   private double lastPerSecond;
   private final RecentValues taken;
   private final RecentValues pausesMs;
 
   /**
-   * The limits of a bucket.
-   *
-   * @param aheadNanos after a quiet period, users may take this time's amount at once
-   * @param maxDebtNanos users never owe more time than this, however much they have taken
+   * The limits of a token bucket, as times at the bucket's rate.
+   * @param aheadNanos the burst size: after an idle period, the amount for this much time may be
+   * consumed without a delay
+   * @param maxDebtNanos the longest delay that the bucket imposes, however much was consumed
    */
   public record Terms(long aheadNanos, long maxDebtNanos) {}
 
-  /** A full bucket. */
+  /** Creates a full bucket, which allows a whole burst at once. */
   public TokenBucket(Terms terms, long nowNanos) {
     this.terms = terms;
     paidUntilNanos = nowNanos - terms.aheadNanos();
@@ -37,9 +38,8 @@ public final class TokenBucket {
   }
 
   /**
-   * Takes an amount; a negative one is given back.
-   *
-   * @return the time after which the users have paid for it; 0 if they have already
+   * Consumes an amount at the given rate. A negative amount is refunded.
+   * @return the nanoseconds for which the caller must be throttled, or 0 if it is within the rate
    */
   public long take(long nowNanos, double amount, double perSecond) {
     double most = terms.maxDebtNanos();
@@ -56,7 +56,10 @@ public final class TokenBucket {
     }
   }
 
-  /** A raised rate must not leave the users with the long debt of the old one. */
+  /**
+   * Returns the debt in nanoseconds, converted to the given rate. Without the conversion, clients
+   * would still serve the long delay of the old rate after a quota was raised.
+   */
   private long balanceAt(long nowNanos, double perSecond) {
     long balance = balance(nowNanos);
     return balance <= 0 || perSecond == lastPerSecond
@@ -64,12 +67,14 @@ public final class TokenBucket {
         : (long) Math.min(balance * (lastPerSecond / perSecond), (double) terms.maxDebtNanos());
   }
 
-  /** The time that the users owe; less than 0 if they may take something at once. */
+  /**
+   * Returns the debt in nanoseconds. It is negative if some amount may be consumed without a delay.
+   */
   private long balance(long nowNanos) {
     return Math.max(paidUntilNanos - nowNanos, -terms.aheadNanos());
   }
 
-  /** Notes that a user had to pause, for metrics. */
+  /** Records for the metrics that a client was throttled for this long. */
   public void paused(long nowNanos, long pauseNanos) {
     lock.lock();
     try {
@@ -79,7 +84,10 @@ public final class TokenBucket {
     }
   }
 
-  /** Whether a new bucket could take the place of this one. */
+  /**
+   * Returns whether the bucket has refilled completely, so that a new bucket could replace it
+   * without effect on the rate.
+   */
   boolean isFull(long nowNanos) {
     lock.lock();
     try {
@@ -99,7 +107,10 @@ public final class TokenBucket {
     }
   }
 
-  /** The average of the last pauses, in milliseconds; 0 if there were none. */
+  /**
+   * Returns the average throttle time of the last ten seconds in milliseconds, or 0 if no client
+   * was throttled.
+   */
   public double averagePauseMs(long nowNanos) {
     lock.lock();
     try {

@@ -8,9 +8,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A {@link TokenBucket} for each user that was active lately. Users may choose their names, so
- * their number is bounded: the users that come later share a bucket. Thread-safe.
- *
+ * Keeps a {@link TokenBucket} for each recently active user. Users may choose their names, so the
+ * number of buckets is bounded: beyond the limit, new users share a bucket. Thread-safe.
  * @param <K> the name of a user
  */
 public final class TokenBuckets<K> {
@@ -24,9 +23,9 @@ public final class TokenBuckets<K> {
   private final AtomicLong lastSweep;
 
   /**
-   * Has no buckets yet.
-   *
-   * @param shared the name of the bucket that a user shares with others beyond the limit
+   * Creates an empty set of buckets.
+   * @param most the number of buckets from which new users share one
+   * @param shared maps a user to the name of the bucket that it shares when the limit is reached
    */
   public TokenBuckets(
       Clock clock, int most, Function<K, TokenBucket.Terms> terms, UnaryOperator<K> shared) {
@@ -54,7 +53,10 @@ public final class TokenBuckets<K> {
         name -> new TokenBucket(terms.apply(name), now));
   }
 
-  /** The buckets that were used lately. */
+  /**
+   * Removes the buckets that are full and were not used in the last ten seconds, and returns the
+   * others.
+   */
   public Map<K, TokenBucket> inUse() {
     long now = clock.nanoTime();
     buckets.values().removeIf(bucket -> bucket.isFull(now) && bucket.perSecond(now) == 0);

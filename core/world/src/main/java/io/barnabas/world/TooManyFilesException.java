@@ -4,17 +4,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A file could not be opened or created because of a limit: the open files of this process or the
- * system, or the space for files on the disk. Nothing has changed. Another try may succeed when
- * there are fewer files.
+ * A file could not be opened or created, because this process or the system has too many open
+ * files, or the disk has no space for another file. Nothing has changed on the disk, so a retry may
+ * succeed later.
  */
 public final class TooManyFilesException extends IOException {
   private final boolean isDiskFull;
 
   /**
-   * Takes the file and the reason.
-   *
-   * @param reason the system's message
+   * Creates the exception for the file that could not be opened or created.
+   * @param reason the operating system's error message
    * @param isDiskFull whether the disk has no space for another file
    */
   public TooManyFilesException(Path file, String reason, boolean isDiskFull) {

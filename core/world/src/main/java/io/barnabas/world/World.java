@@ -4,11 +4,13 @@ import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.tasks.TaskBoard;
 import java.util.function.Supplier;
 
-/** The program's only access to the world outside itself. Safe for use by any thread. */
+/**
+ * A node's only access to time, threads, the network, disks and randomness. Tests replace it with a
+ * simulation. Thread-safe.
+ */
 public interface World {
   Clock clock();
 
-  /** Threads, and locks whose waits have a deadline. */
   Threads threads();
 
   Network network();
@@ -21,14 +23,13 @@ public interface World {
 
   TaskBoard tasks();
 
-  /** The shares of the heap that this node uses. */
+  /** Returns the account that tracks how much of each heap share this node uses. */
   HeapAccount heap();
 
   /**
-   * A client of the object store, which the caller closes. Worlds that only wrap another one for
-   * its network have none.
-   *
-   * @param real makes a client with sockets of its own; a simulation never calls it
+   * Returns a client of the object store, which the caller must close. A world that only wraps
+   * another world's network has no object store, and throws.
+   * @param real creates a client that uses real sockets. A simulation never calls it.
    */
   default ObjectStore objectStore(Supplier<ObjectStore> real) {
     throw new IllegalStateException("this world has no object store");

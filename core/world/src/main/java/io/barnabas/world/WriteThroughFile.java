@@ -5,15 +5,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file of a fixed length. The bytes are on the disk when a write returns. That costs one
- * access to the disk, because neither the file's length nor its place change. Only one thread at a
- * time may write.
+ * An open file of a fixed length whose writes are durable when they return. A write costs only one
+ * disk access, because neither the file's length nor the location of its blocks changes. Only one
+ * thread at a time may write.
  */
 public interface WriteThroughFile extends Closeable {
-  /** Positions, lengths and the addresses of buffers are multiples of this. */
+  /**
+   * The alignment for direct I/O. File positions, write lengths and buffer addresses must be
+   * multiples of it.
+   */
   int BLOCK_BYTES = 4096;
 
-  /** A buffer of so many bytes that can be written from its beginning. */
+  /**
+   * Allocates a direct buffer of this size whose address is aligned to a block, as writes require.
+   */
   static ByteBuffer newBuffer(int bytes) {
     return ByteBuffer.allocateDirect(Math.addExact(bytes, BLOCK_BYTES))
         .alignedSlice(BLOCK_BYTES)
@@ -21,10 +26,10 @@ public interface WriteThroughFile extends Closeable {
   }
 
   /**
-   * Writes all remaining bytes to a position. A crash meanwhile may leave any of their sectors
-   * written, and others not. Slow; only for platform threads.
-   *
-   * @param source from {@link #newBuffer}; its position and limit are multiples of a block
+   * Writes all remaining bytes durably at a position. A crash during the call may leave any subset
+   * of their sectors written. It is slow, so only platform threads may call it.
+   * @param source a buffer from {@link #newBuffer}, whose position and limit are multiples of the
+   * block size
    */
   void write(ByteBuffer source, long position) throws IOException;
 

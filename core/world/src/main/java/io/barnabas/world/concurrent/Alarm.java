@@ -4,7 +4,10 @@ import io.barnabas.world.Clock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The timer of a task that schedules its own next run, until it is closed. For any thread. */
+/**
+ * A timer for a recurring task that schedules its own next run. Closing the timer ends the
+ * recurrence. Thread-safe.
+ */
 public final class Alarm implements AutoCloseable {
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
@@ -15,7 +18,10 @@ public final class Alarm implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** As {@link Clock#schedule}, unless this is closed. The run before must have begun. */
+  /**
+   * Runs the task once on the clock's timer thread after a delay, unless this alarm is closed. The
+   * previously scheduled run must have begun, because only the last one can be cancelled.
+   */
   public void schedule(long delayNanos, Runnable task) {
     lock.lock();
     try {
@@ -27,7 +33,7 @@ public final class Alarm implements AutoCloseable {
     }
   }
 
-  /** Cancels the next run. One that has begun goes on. */
+  /** Cancels the scheduled run and prevents further ones. A run that has begun continues. */
   @Override
   public void close() {
     lock.lock();

@@ -5,8 +5,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * A lock that is used like a {@link Monitor}, where no thread waits for a signal. The paths of
- * records lock by hand, to allocate nothing.
+ * A reentrant lock with methods that run a lambda while holding it. Use a {@link Monitor} instead
+ * if threads must wait for a condition. Code on the produce and fetch paths calls lock and unlock
+ * directly, to avoid allocating lambdas.
  */
 public final class Mutex extends ReentrantLock {
   private static final long serialVersionUID = 1;

@@ -10,10 +10,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 /**
- * Keeps one carrier of the virtual threads out of file calls. Linux puts even a buffered write to
- * sleep when writeback falls behind, and the JDK adds no carrier for that. Without a free one, a
- * slow disk would stop all connections, including those with heartbeats. A call that finds the
- * other carriers taken runs on a platform thread. Thread-safe.
+ * Keeps one carrier thread of the virtual threads free of file calls. Linux blocks even a buffered
+ * write when writeback falls behind, and the JDK adds no carrier for that, so a slow disk could
+ * stop all connections, including those with heartbeats. If all other carriers are in file calls, a
+ * further call runs on a platform thread. Thread-safe.
  */
 final class Carriers {
   private static final String PARALLELISM = "jdk.virtualThreadScheduler.parallelism";
@@ -29,18 +29,21 @@ final class Carriers {
   private final Executor threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("barnabas-files").factory());
 
-  /** Lets all but one of this many carriers block. */
+  /** Creates a limit that lets all but one of {@code count} carrier threads be in file calls. */
   Carriers(int count) {
     carriers = new Semaphore(count - 1);
   }
 
-  /** For the carriers that the JDK has by its settings. */
+  /** Creates the limit for the number of carrier threads that this JVM is configured with. */
   static Carriers ofProcess() {
     return new Carriers(
         Integer.getInteger(PARALLELISM, Runtime.getRuntime().availableProcessors()));
   }
 
-  /** As {@link RealWorld#addCarrier}. */
+  /**
+   * Configures the JVM with one more carrier thread than there are processors, unless the operator
+   * has set the number. This must be called before the first virtual thread starts.
+   */
   static void add() {
     if (System.getProperty(PARALLELISM) == null) {
       System.setProperty(

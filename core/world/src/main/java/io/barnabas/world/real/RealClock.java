@@ -15,9 +15,9 @@ final class RealClock implements Clock {
   private static final long IDLE_SECONDS = 60;
 
   /**
-   * The thread wakes at least this often while timers are set. A new timer wakes the thread only if
-   * it is due before all others. Each request sets a long timer and nearly always cancels it.
-   * Without this short interval, each of these timers would wake the thread.
+   * The interval of a short dummy timer that is kept pending while long timers are being set. A new
+   * timer wakes the timer thread only if it is due before all others. Each request sets a long
+   * timer and nearly always cancels it, so without the dummy each request would wake the thread.
    */
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

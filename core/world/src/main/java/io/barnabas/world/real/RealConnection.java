@@ -17,26 +17,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TCP connection. Its channel is in blocking mode: a virtual thread that must wait parks.
- *
+ * A TCP connection. Its channel is in blocking mode, so a virtual thread that must wait is parked.
  * <p>The exception is {@code transferTo}, which never parks. On a socket that blocks in the kernel
- * it would hold the carrier thread until the other side reads. On a non-blocking socket it returns
- * 0. So only non-blocking sockets use it; the JDK makes a socket non-blocking at its first read or
- * write by a virtual thread. After a 0, the next few bytes go by a plain write, which parks until
- * there is space.
+ * it would hold the carrier thread until the peer reads, and on a non-blocking socket it returns 0.
+ * So it is used only on non-blocking sockets; the JDK makes a socket non-blocking at its first read
+ * or write by a virtual thread. After a result of 0, the next few bytes are sent with a plain
+ * write, which parks until the socket has space.
  */
 final class RealConnection implements Connection {
   private static final Logger LOG = LoggerFactory.getLogger(RealConnection.class);
 
   /**
-   * Small, because each connection with a slow reader holds one. After one such write, transfers go
-   * on.
+   * The size of the buffer that sends file data with a plain write when a zero-copy transfer makes
+   * no progress. It is small because each connection with a slow reader holds one.
    */
   private static final int COPY_BUFFER_BYTES = 16 * 1024;
 
   /**
-   * The JDK copies the whole rest of a heap buffer and keeps the memory for the copy, so large ones
-   * are written in parts.
+   * The most bytes of a heap buffer that are written in one call. The JDK copies all remaining
+   * bytes to native memory and keeps that memory, so large buffers are written in parts.
    */
   private static final int MAX_HEAP_WRITE_BYTES = 64 * 1024;
 
@@ -45,19 +44,22 @@ final class RealConnection implements Connection {
   private final InetSocketAddress remoteAddress;
 
   /**
-   * Held during a transfer and while the channel closes. A transfer does not stop the channel from
-   * releasing its file descriptor, so the bytes could go to the next connection that gets the same
-   * one.
+   * Held during a zero-copy transfer and while the channel is closed. A transfer does not stop the
+   * channel from releasing its file descriptor, so without the lock the bytes could go to the next
+   * connection that gets the same descriptor.
    */
   private final ReentrantLock transferOrClose = new ReentrantLock();
 
   /**
-   * Set before the lock is tried. The thread that holds the lock then checks this after releasing
-   * it, and closes the channel.
+   * Whether close was called. If a transfer holds the lock at that time, the transferring thread
+   * sees this flag after it has released the lock, and closes the channel.
    */
   private volatile boolean closing;
 
-  /** Only the writing thread uses this. */
+  /**
+   * Whether the socket is known to be non-blocking in the kernel, which makes zero-copy transfers
+   * safe. Only the writing thread uses this field.
+   */
   private boolean socketNeverBlocks;
 
   private @Nullable ByteBuffer copyBuffer;
@@ -186,8 +188,8 @@ final class RealConnection implements Connection {
   }
 
   /**
-   * Closes the connection at once, or leaves that to the present transfer, so that a hung disk does
-   * not delay the caller.
+   * Closes the connection without blocking. If a zero-copy transfer is in progress, its thread
+   * closes the channel afterwards, so that a hung disk does not delay the caller.
    */
   @Override
   public void close() {
@@ -201,7 +203,7 @@ final class RealConnection implements Connection {
     }
   }
 
-  /** Closes a channel whose last bytes do not matter. */
+  /** Closes a channel whose unsent bytes do not matter, and only logs a failure. */
   static void closeQuietly(Channel channel) {
     try {
       channel.close();

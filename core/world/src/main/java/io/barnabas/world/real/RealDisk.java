@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The machine's file systems. */
+/** Implements {@link Disk} with the machine's file systems. */
 final class RealDisk implements Disk {
   private final Carriers carriers = Carriers.ofProcess();
   private final ShortSlices slices = new ShortSlices();
@@ -47,7 +47,7 @@ final class RealDisk implements Disk {
     } catch (FileSystemException e) {
       String reason = e.getReason();
       if (reason == null) {
-        // The reason has an exception class of its own.
+        // The exception's class names the reason, so it is neither of the two limits.
         throw e;
       }
       // The order matters: RealErrors must open files to recognise a full disk, which fails
@@ -164,14 +164,17 @@ final class RealDisk implements Disk {
     return carriers.run(() -> Files.isWritable(path));
   }
 
-  /** Empty if nothing has this path. {@link Files#exists} would also say so after an I/O error. */
+  /**
+   * Returns a file's attributes, or empty if the path does not exist. It throws after an I/O error,
+   * which {@link Files#exists} would report as a missing file.
+   */
   private Optional<BasicFileAttributes> attributes(Path path) throws IOException {
     try {
       return Optional.of(carriers.run(() -> Files.readAttributes(path, BasicFileAttributes.class)));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (FileSystemException e) {
-      // ENOTDIR has no exception of its own.
+      // A parent that is not a directory (ENOTDIR) has no exception class of its own.
       Path parent = path.getParent();
       if (parent != null && !isDirectory(parent)) {
         return Optional.empty();
@@ -247,7 +250,7 @@ final class RealDisk implements Disk {
       Files.deleteIfExists(probe);
       Files.createFile(probe);
       try {
-        // On a file system that forbids running files, the system reports none as executable.
+        // On a file system that is mounted noexec, no file is reported as executable.
         return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
       } finally {
         Files.delete(probe);

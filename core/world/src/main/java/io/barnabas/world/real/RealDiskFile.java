@@ -14,18 +14,27 @@ import org.jspecify.annotations.Nullable;
 
 /** A file on the machine's disks. */
 final class RealDiskFile implements DiskFile {
-  /** Recently written bytes are in memory, so the system need not be asked. */
+  /**
+   * This many bytes at the end of the file are assumed to be in the page cache if this object wrote
+   * them, which saves a system call.
+   */
   private static final long RECENT_BYTES = 1 << 20;
 
-  /** How long the file trusts the system's word that bytes are in memory. */
+  /**
+   * How long the operating system's answer that a range is in the page cache is reused without a
+   * new check.
+   */
   private static final long TRUSTED_NANOS = 100_000_000L;
 
-  /** How far one mapping looks ahead of a quick reader, to save a mapping for each read. */
+  /**
+   * How many bytes ahead of a sequential reader are checked for being in the page cache at once, to
+   * save a memory mapping for each read.
+   */
   private static final long LOOK_AHEAD_BYTES = 16 << 20;
 
   private static final int REWRITE_BYTES = 1 << 20;
 
-  /** Bytes that were in memory at some time. */
+  /** A range of the file that was found in the page cache, and the time of that check. */
   private record Found(long from, long to, long atNanos) {}
 
   private final Path path;
@@ -33,31 +42,44 @@ final class RealDiskFile implements DiskFile {
   private final Carriers carriers;
   private final ShortSlices slices;
 
-  /** {@link #opened}, or the copy that has replaced a linked file. Readers may still use both. */
+  /**
+   * The channel for reads and writes. It is {@link #opened} until a hard-linked file is replaced by
+   * a private copy. Readers may still use the old channel after that.
+   */
   private volatile FileChannel channel;
 
-  /** Present until the first change of a file that has other names. */
+  /**
+   * Present if the file has other hard links, so that it must be copied before its first change. It
+   * is empty after that copy.
+   */
   private volatile Optional<RealLinkedFile> linked;
 
-  /** All bytes after this position were written through this object. */
+  /**
+   * The file's length when it was opened. All bytes after this position were written through this
+   * object.
+   */
   private final long endWhenOpened;
 
   /**
-   * The position of the next append. A failed append leaves it unchanged, so the next one
-   * overwrites the remains.
+   * The position of the next append. A failed append leaves it unchanged, so the next append
+   * overwrites any partly written bytes.
    */
   private volatile long end;
 
   private volatile @Nullable Found lastFound;
 
-  /** No look ahead comes before this time, because the last one found bytes missing. */
+  /**
+   * The time before which the page cache is not checked ahead of a reader, because the last such
+   * check found bytes missing.
+   */
   private volatile long looksAheadNanos = System.nanoTime();
 
   private final ReentrantLock mapping = new ReentrantLock();
 
   /**
-   * Used for mapping; opened at the first use, under the lock. Mapping through a writable channel
-   * would extend a file that another channel has truncated meanwhile.
+   * A read-only channel for memory mappings, which is opened at its first use and guarded by the
+   * mapping lock. Mapping through a writable channel would extend a file that another channel has
+   * truncated meanwhile.
    */
   private @Nullable FileChannel readOnly;
 
@@ -163,7 +185,11 @@ final class RealDiskFile implements DiskFile {
     }
   }
 
-  /** Precedes every change, so that the file's other names keep their data. */
+  /**
+   * Replaces a hard-linked file by a private copy of its first bytes, so that the data under its
+   * other names stays unchanged. Every change of the file calls this first. It does nothing if the
+   * file has only one name.
+   */
   private void unlink(long keptBytes) throws IOException {
     Optional<RealLinkedFile> shared = linked;
     if (shared.isPresent()) {

@@ -6,8 +6,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Path;
 
 /**
- * The size of a file system.
- *
+ * The free and total space of a file system.
  * @param usableBytes the bytes that this process may still write
  */
 record RealDiskSpace(long usableBytes, long totalBytes) {
@@ -18,10 +17,10 @@ record RealDiskSpace(long usableBytes, long totalBytes) {
   }
 
   /**
-   * Asks the file system of a path.
-   *
-   * @param lookup the JDK's. It fails where no mount point above the path is visible, as in a
-   *     chroot whose root is an ordinary directory. {@link File} asks without it.
+   * Returns the free and total space of the file system that contains a path.
+   * @param lookup normally {@code Files.getFileStore}. That fails if no mount point above the path
+   * is visible, as in a chroot whose root is an ordinary directory. The sizes then come from {@link
+   * File}.
    */
   static RealDiskSpace of(Path path, Lookup lookup) throws IOException {
     try {

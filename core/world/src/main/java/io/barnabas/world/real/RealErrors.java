@@ -12,9 +12,10 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * Recognises system errors by their messages, because Java does not pass on their numbers. The
- * messages are English if the {@code barnabas} command has started the process. For other languages
- * this class provokes the same error on a special file, if the system has one, and compares.
+ * Recognises operating system errors by their messages, because Java does not expose errno. The
+ * messages are English if the {@code barnabas} command has started the process. For other
+ * languages, this class provokes the same error on a special file, if the system has one, and
+ * compares the messages.
  */
 final class RealErrors {
   /** The messages of EMFILE and ENFILE. */
@@ -37,7 +38,10 @@ final class RealErrors {
     return DiskFullException.MESSAGES.contains(words) || words(FULL, WRITE).endsWith(words);
   }
 
-  /** The error of a write, as a {@link DiskFullException} if it is one. */
+  /**
+   * Converts the error of a write to a {@link DiskFullException} if its message says that the disk
+   * is full, and otherwise returns it unchanged.
+   */
   static IOException ofWrite(IOException error) {
     String words = error.getMessage();
     return words != null && isDiskFull(words) ? new DiskFullException(words) : error;

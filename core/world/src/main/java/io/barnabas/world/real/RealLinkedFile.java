@@ -17,19 +17,23 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * A file with several hard links, such as a segment that was taken over from Kafka. A write to it
- * would change the other names' data, too.
- *
- * @param key tells the file from one that takes its name later
+ * A file with several hard links, such as a segment that was taken over from Kafka. It must be
+ * copied before a write, which would otherwise change the data under the other names too.
+ * @param key the file's identity (its inode), which distinguishes it from a later file with the
+ * same name
  */
 record RealLinkedFile(Path path, Object key) {
-  /** Links a file. Where that is not possible or safe, copies it and fsyncs the copy. */
+  /**
+   * Creates a hard link to a file. If the file system has no hard links or does not count them, it
+   * copies the file and fsyncs the copy instead.
+   */
   static Path create(Path existing, Path link) throws IOException {
     if (tryLink(existing, link)) {
       if (at(link).isPresent()) {
         return link;
       }
-      // The file system does not count names, so a write would reach both.
+      // The file system does not report link counts, so a later write would change both files
+      // unnoticed.
       Files.delete(link);
     }
     Files.copy(existing, link, StandardCopyOption.COPY_ATTRIBUTES);
@@ -37,7 +41,10 @@ record RealLinkedFile(Path path, Object key) {
     return link;
   }
 
-  /** Whether {@link #create} would link this file, and not copy it. */
+  /**
+   * Returns whether {@link #create} would make a hard link to this file instead of a copy, by
+   * trying a temporary link.
+   */
   static boolean isPossible(Path existing) throws IOException {
     Path trial = existing.resolveSibling(existing.getFileName() + ".link.tmp");
     Files.deleteIfExists(trial);
@@ -55,12 +62,16 @@ record RealLinkedFile(Path path, Object key) {
     } catch (FileAlreadyExistsException | NoSuchFileException e) {
       throw e;
     } catch (FileSystemException | UnsupportedOperationException _) {
-      // The copy fails too, unless only links are the obstacle.
+      // The caller falls back to a copy, which reports the error if it is not specific to hard
+      // links.
       return false;
     }
   }
 
-  /** Empty if the file has only this name or does not exist, and where names are not counted. */
+  /**
+   * Returns the file at a path if it has several hard links. The result is empty if it has one
+   * name, does not exist, or is on a file system without link counts.
+   */
   static Optional<RealLinkedFile> at(Path path) throws IOException {
     try {
       return path.getFileSystem().supportedFileAttributeViews().contains("unix")
@@ -77,10 +88,9 @@ record RealLinkedFile(Path path, Object key) {
   }
 
   /**
-   * Replaces the link by a file of its own, durably and in one step.
-   *
-   * @param bytes how many of the first bytes are copied
-   * @return the new file, open for reading and writing
+   * Replaces this hard link by a private copy of the file, atomically and durably.
+   * @param bytes how many bytes from the start of the file are copied
+   * @return the copy, open for reading and writing
    */
   FileChannel replaceByCopy(FileChannel linked, long bytes) throws IOException {
     if (!key.equals(keyOf(path))) {

@@ -4,8 +4,8 @@ import io.barnabas.world.Monitor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A {@code ReentrantLock} and its condition. */
-@SuppressWarnings("WaitNotInLoop") // Monitor's contract asks the callers for the loop.
+/** Implements {@link Monitor} with a {@code ReentrantLock} and one condition. */
+@SuppressWarnings("WaitNotInLoop") // Monitor requires its callers to loop.
 final class RealMonitor implements Monitor {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition condition = lock.newCondition();

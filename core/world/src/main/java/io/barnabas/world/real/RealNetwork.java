@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** TCP connections. */
+/** Implements {@link Network} with the JDK's TCP sockets. */
 final class RealNetwork implements Network {
   /**
-   * The connections that the kernel holds ready for {@code accept}. The kernel may have a lower
-   * limit.
+   * The number of connections that the kernel queues until they are accepted. The kernel may have a
+   * lower limit.
    */
   private static final int BACKLOG = 1024;
 
@@ -60,7 +60,10 @@ final class RealNetwork implements Network {
     return List.of(InetAddress.getAllByName(host));
   }
 
-  /** At least 1, because 0 would mean no time limit. */
+  /**
+   * Converts a connect timeout to milliseconds. The result is at least 1, because 0 would mean no
+   * timeout.
+   */
   private static int timeoutMillis(long timeoutNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
     return Math.toIntExact(Math.clamp(millis, 1, Integer.MAX_VALUE));
@@ -92,7 +95,10 @@ final class RealNetwork implements Network {
       awaitAccept();
     }
 
-    /** If a thread waits in accept, the JDK frees the port only when that thread returns. */
+    /**
+     * Waits until no thread is in {@code accept}, because the JDK frees a closed port only when
+     * that call has returned.
+     */
     @SuppressWarnings("LockNotBeforeTry") // Only the wait for the lock matters.
     private void awaitAccept() {
       accepting.lock();

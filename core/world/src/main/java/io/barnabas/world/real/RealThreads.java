@@ -6,7 +6,10 @@ import io.barnabas.world.WorldThread;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.concurrent.TimeUnit;
 
-/** The JDK's threads. They do not keep the process alive. */
+/**
+ * Implements {@link Threads} with the JDK's threads. They are daemons, so they do not keep the
+ * process alive.
+ */
 final class RealThreads implements Threads {
   private final UncaughtExceptionHandler uncaught;
 
@@ -48,7 +51,10 @@ final class RealThreads implements Threads {
     return Runtime.getRuntime().availableProcessors();
   }
 
-  /** The program never interrupts a thread, so an interrupt is a defect. */
+  /**
+   * Returns the exception to throw after an interrupt. Barnabas never interrupts a thread, so an
+   * interrupt is a defect.
+   */
   static IllegalStateException interrupted(InterruptedException e) {
     return new IllegalStateException("a thread was interrupted", e);
   }

@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real world, through the JDK. It needs no closing, because its own threads are daemons. */
+/**
+ * The production implementation of {@link World}, which uses the JDK. It needs no closing, because
+ * its threads are daemons.
+ */
 public final class RealWorld implements World {
   private static final Logger LOG = LoggerFactory.getLogger(RealWorld.class);
 
@@ -38,28 +41,32 @@ public final class RealWorld implements World {
   }
 
   /**
-   * Asks the JDK for one more carrier of virtual threads than there are processors, unless the
-   * operator has chosen the number. One carrier never enters a file call, so with it all processors
-   * can. Must precede the process's first virtual thread and first world.
+   * Configures the JVM with one more carrier thread for virtual threads than there are processors,
+   * unless the operator has set the number. One carrier is kept free of file calls, so the extra
+   * one lets all processors make them. This must be called before the process creates its first
+   * virtual thread or world.
    */
   public static void addCarrier() {
     Carriers.add();
   }
 
-  /** Halts the process when an exception leaves a thread's body or a timer. */
+  /** Creates a world that halts the process when an exception escapes from a thread or a timer. */
   public static RealWorld create() {
     return withNetwork(new RealNetwork());
   }
 
-  /** As {@link #create()}, with another network. */
+  /**
+   * Creates a world that uses the given network, and halts the process when an exception escapes
+   * from a thread or a timer.
+   */
   public static RealWorld withNetwork(Network network) {
     return new RealWorld(RealWorld::halt, network);
   }
 
   /**
-   * Passes exceptions that leave a thread's body or a timer to a handler.
-   *
-   * @param uncaught called on the thread that failed
+   * Creates a world that passes exceptions which escape from a thread or a timer to a handler,
+   * instead of halting the process.
+   * @param uncaught is called on the thread that failed
    */
   public static RealWorld create(UncaughtExceptionHandler uncaught) {
     return new RealWorld(uncaught, new RealNetwork());
@@ -111,8 +118,8 @@ public final class RealWorld implements World {
   }
 
   /**
-   * Halts without a clean stop: after a defect the state in memory cannot be trusted, but a
-   * recovery from disk can.
+   * Logs an uncaught exception and halts the process without a clean shutdown. The state in memory
+   * can no longer be trusted, whereas recovery from disk is safe.
    */
   private static void halt(Thread thread, Throwable failure) {
     try {

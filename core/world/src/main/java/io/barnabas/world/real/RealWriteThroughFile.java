@@ -14,20 +14,30 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A file of fixed length on the machine's disks. */
+/**
+ * Implements {@link WriteThroughFile} with {@code O_DSYNC}, and with direct I/O where the file
+ * system supports it.
+ */
 final class RealWriteThroughFile implements WriteThroughFile {
-  /** Each such piece goes to the disk by itself, so that other writes get their turn between. */
+  /**
+   * The size of the writes that fill a new file with zeros. Each goes to the disk separately, so
+   * that other writes can run between them.
+   */
   private static final int ZEROS_BYTES = 512 << 10;
 
-  /** Looked up by name, because the compiler warns about a class that some JDKs lack. */
+  /**
+   * The JDK's option for direct I/O, or empty if this JDK lacks it. It is looked up by name,
+   * because the compiler warns about a direct reference to that class.
+   */
   private static final Optional<OpenOption> DIRECT = direct();
 
   private final FileChannel channel;
   private final ShortSlices slices;
 
   /**
-   * Whether {@code O_DSYNC} is not known to flush the drive's cache. On macOS only {@code
-   * F_FULLFSYNC} does, which the JDK uses for an fsync.
+   * Whether each write is followed by an fsync, because {@code O_DSYNC} is not known to flush the
+   * drive's cache on this operating system. On macOS only {@code F_FULLFSYNC} does, which the JDK
+   * uses for an fsync.
    */
   private final boolean fsyncsEachWrite;
 
@@ -54,7 +64,8 @@ final class RealWriteThroughFile implements WriteThroughFile {
    * reserved block would have to change the file's metadata, too.
    */
   static void create(Path path, int bytes) throws IOException {
-    // A crash leaves no file that is too short: it has another name until it is complete.
+    // The file has a temporary name until it is complete, so a crash never leaves a file that is
+    // too short.
     Path unfinished = path.resolveSibling(path.getFileName() + ".tmp");
     Files.deleteIfExists(unfinished);
     try (FileChannel created = channel(Files.createFile(unfinished))) {
@@ -70,14 +81,15 @@ final class RealWriteThroughFile implements WriteThroughFile {
     Files.move(unfinished, path);
   }
 
-  /**
-   * Opens a file for direct writes, or for synchronous ones where its file system has no others.
-   */
+  /** Opens a file for synchronous writes, with direct I/O if its file system supports that. */
   static WriteThroughFile open(Path path, ShortSlices slices) throws IOException {
     return open(path, slices, System.getProperty("os.name", ""));
   }
 
-  /** The same on an operating system of this name. */
+  /**
+   * Opens a file for synchronous writes as if on the named operating system. On any system but
+   * Linux, each write is followed by an fsync.
+   */
   static WriteThroughFile open(Path path, ShortSlices slices, String system) throws IOException {
     return new RealWriteThroughFile(channel(path), slices, !system.equals("Linux"));
   }
@@ -88,7 +100,10 @@ final class RealWriteThroughFile implements WriteThroughFile {
         : FileChannel.open(path, WRITE, DSYNC);
   }
 
-  /** Whether the file system's blocks are known to fit. */
+  /**
+   * Returns whether direct I/O can be tried on a path: the JDK supports it, and the file system's
+   * block size divides the alignment of the writes.
+   */
   static boolean canBeDirect(Path path, RealDiskSpace.Lookup lookup) {
     try {
       return DIRECT.isPresent() && BLOCK_BYTES % lookup.find(path).getBlockSize() == 0;

@@ -14,9 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * Combines concurrent fsyncs of one directory: all callers that wait during an fsync share the next
  * one. Without this, creating thousands of directories in one parent from several threads would
  * spend most of its time on fsyncs. Thread-safe.
- *
- * <p>After a failed fsync each later one of that directory fails, too. The system reports an error
- * only once, and perhaps not to the thread whose change was lost.
+ * <p>After a failed fsync, every later fsync of that directory fails too. The operating system
+ * reports an error only once, and perhaps not to the thread whose change was lost.
  */
 final class SharedFsyncs {
   /** Fsyncs a directory now. */
@@ -24,17 +23,26 @@ final class SharedFsyncs {
     void run(Path directory) throws IOException;
   }
 
-  /** The state of one directory, kept while a caller uses it. */
+  /**
+   * The fsync state of one directory. It exists only while a thread is fsyncing that directory or
+   * waiting to.
+   */
   private static final class Fsyncs {
     final ReentrantLock lock = new ReentrantLock();
 
-    /** The number of fsyncs that have begun. */
+    /**
+     * The number of fsyncs of the directory that have begun, which is also the sequence number of
+     * the latest.
+     */
     final AtomicLong begun = new AtomicLong();
 
     /** The number of the last successful fsync. Guarded by the lock. */
     long succeeded;
 
-    /** Only changed within operations of the map. */
+    /**
+     * The number of threads that use this state. It is changed only inside the map's atomic
+     * operations.
+     */
     int users;
   }
 
@@ -84,7 +92,7 @@ final class SharedFsyncs {
     try {
       fsync.run(directory);
     } catch (FileSystemException | TooManyFilesException | ClosedChannelException e) {
-      // The directory was not open, so there was no fsync.
+      // The directory could not be opened, so no fsync has failed and a later call may succeed.
       throw e;
     } catch (IOException e) {
       failed.put(directory, e);
@@ -92,7 +100,7 @@ final class SharedFsyncs {
     }
   }
 
-  /** The number of callers that wait for the present fsync. */
+  /** Returns the number of threads that are waiting for the running fsync of a directory to end. */
   int waiting(Path directory) {
     Fsyncs fsyncs = all.get(directory);
     return fsyncs == null ? 0 : fsyncs.lock.getQueueLength();

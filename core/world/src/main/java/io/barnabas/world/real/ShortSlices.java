@@ -20,20 +20,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks Linux for a short time slice for each thread that waits for fsyncs. When the disk is done,
- * such a thread otherwise waits up to a scheduler tick for a busy process in another control group,
- * however low that group's weight is. A short slice lets it run at once, and gives it no larger
- * share of the processors. Kernels before 6.12 ignore the request. Thread-safe.
+ * Requests a short scheduler time slice from Linux for each thread that waits for fsyncs. When the
+ * disk has finished, such a thread could otherwise wait up to a scheduler tick behind a busy
+ * process in another control group, however low that group's weight is. A short slice lets it run
+ * at once, without a larger share of the processors. Kernels before 6.12 ignore the request.
+ * Thread-safe.
  */
 final class ShortSlices {
   private static final Logger LOG = LoggerFactory.getLogger(ShortSlices.class);
 
   private static final long SLICE_NANOS = 500_000;
 
-  /** The JDK's linker takes time and memory, which a node without load should not pay. */
+  /**
+   * The number of fsyncs after which the native system call is linked. The JDK's linker costs time
+   * and memory, which an idle node should not spend.
+   */
   private static final long FSYNCS_BEFORE_LINKING = 1_000;
 
-  /** The number of {@code sched_setattr} by architecture. {@code sched_getattr} follows it. */
+  /**
+   * The system call number of {@code sched_setattr} for each architecture. The number of {@code
+   * sched_getattr} is one higher.
+   */
   private static final Map<String, Long> SETATTR = Map.of("amd64", 314L, "aarch64", 274L);
 
   // The layout of struct sched_attr.
@@ -43,7 +50,10 @@ final class ShortSlices {
   private static final int RUNTIME_AT = 24;
   private static final int SCHED_OTHER = 0;
 
-  /** So that threads which this one starts get the usual slice. */
+  /**
+   * The flag SCHED_FLAG_RESET_ON_FORK, with which threads that this thread starts get the default
+   * time slice.
+   */
   private static final long RESET_ON_FORK = 1;
 
   private record Syscall(MethodHandle handle, long setattr) {}
@@ -55,7 +65,10 @@ final class ShortSlices {
 
   private volatile Optional<Syscall> syscall = Optional.empty();
 
-  /** To be called before each fsync or synchronous write. */
+  /**
+   * Requests a short time slice for the calling platform thread, once, as soon as the system call
+   * is linked. It must be called before each fsync or synchronous write.
+   */
   void beforeFsync() {
     Optional<Syscall> linked = syscall;
     if (linked.isEmpty()) {
@@ -91,7 +104,10 @@ final class ShortSlices {
         && isHarmless();
   }
 
-  /** A container's filter of system calls refuses one, but systemd's ends the process. */
+  /**
+   * Returns whether the system call can be tried without risk. A container's seccomp filter only
+   * refuses the call, but systemd's {@code SystemCallFilter} ends the process.
+   */
   private static boolean isHarmless() {
     try {
       return System.getProperty("os.name").equals("Linux")
@@ -103,7 +119,10 @@ final class ShortSlices {
     }
   }
 
-  /** Keeps the niceness, and leaves a thread alone whose policy an operator has chosen. */
+  /**
+   * Sets a short time slice for the calling thread. It keeps the thread's nice value, and changes
+   * nothing if an operator has chosen another scheduling policy.
+   */
   private static void ask(Syscall syscall) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attr = arena.allocate(ATTR_BYTES, Long.BYTES);

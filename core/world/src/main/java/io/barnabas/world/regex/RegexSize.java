@@ -4,21 +4,24 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The size of a compiled regular expression. Each repetition with a count is written out, so thirty
- * characters may stand for a thousand million steps. Reads the syntax as RE2 does, and leaves its
- * validation to RE2. For one use.
+ * Estimates the size of a regular expression after compilation. The compiler expands each counted
+ * repetition, so thirty characters can produce a billion instructions. This class reads the syntax
+ * as RE2 does, and leaves validation to RE2.
  */
 public final class RegexSize {
-  /** The limit for one expression, in characters, classes and other steps of its program. */
+  /**
+   * The maximum size of one expression, both in characters of its text and in instructions of its
+   * compiled program.
+   */
   public static final int MAX_STEPS = 5_000;
 
-  /** Groups within groups. */
+  /** The maximum nesting depth of parenthesized groups. */
   private static final int MAX_DEPTH = 100;
 
   /** Counting stops at this size, so that the product of two sizes cannot overflow. */
   private static final long TOO_LARGE = 1L << 30;
 
-  /** A parenthesis that is not closed yet. */
+  /** The running size of a group whose closing parenthesis has not been read yet. */
   private static final class Group {
     private long steps;
 
@@ -87,7 +90,10 @@ public final class RegexSize {
     return open.element();
   }
 
-  /** A group takes two more steps, which remember its position. */
+  /**
+   * Ends the innermost group and adds its size to the enclosing one. A group needs two extra
+   * instructions, which record where it begins and ends.
+   */
   private void closeGroup() {
     next++;
     if (open.size() > 1) {
@@ -140,7 +146,10 @@ public final class RegexSize {
     next++;
   }
 
-  /** {@code {3}}, {@code {3,}} or {@code {3,5}}; anything else stands for itself. */
+  /**
+   * Reads a counted repetition such as {@code {3}}, {@code {3,}} or {@code {3,5}}, and multiplies
+   * the size of the preceding element. Any other brace is a literal character.
+   */
   private void readRepetition() {
     int end = regex.indexOf('}', next);
     String counts = end < 0 ? "" : regex.substring(next + 1, end);

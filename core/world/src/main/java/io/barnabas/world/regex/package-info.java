@@ -1,8 +1,7 @@
 /**
- * The bound on users' regular expressions.
- *
- * <p>Owns the estimate of what compiling one costs. Start at {@link
- * io.barnabas.world.regex.RegexSize}.
+ * Bounds the regular expressions that users supply. {@link io.barnabas.world.regex.RegexSize}
+ * estimates the size of the compiled program, so that an expression that is too large can be
+ * refused before it is compiled.
  */
 @NullMarked
 package io.barnabas.world.regex;
