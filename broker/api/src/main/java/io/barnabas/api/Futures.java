@@ -5,6 +5,7 @@ import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.net.Call;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -96,7 +97,8 @@ public final class Futures {
         future.whenComplete((result, failure) -> {
           try {
             call.respond(failure == null ? response.apply(result) : refusal.apply(failure));
-          } catch (RuntimeException | LinkageError | StackOverflowError e) {
+          } catch (RuntimeException | Error e) {
+            Defects.rethrowIfFatal(e);
             LOG.error("A defect: a response could not be built", e);
             call.close("The response could not be built");
           }

@@ -8,6 +8,7 @@ import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Alarm;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
@@ -112,7 +113,8 @@ public final class HangingTransactions implements AutoCloseable {
           "Idle transactions stay open, because not all coordinators respond: {}",
           String.valueOf(e.getCause()));
       forget();
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error("A defect: hanging transactions are not found now", e);
       status.failed(e.toString());
       forget();

@@ -8,6 +8,7 @@ import io.barnabas.metadata.partition.UncleanElections;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Durations;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.ApiException;
@@ -95,7 +96,8 @@ final class DecisionBatch {
       responses.add(decided.responding());
     } catch (ApiException e) {
       responses.add(() -> request.fail(e));
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       // A decision has no side effects, so the other requests are not affected.
       LOG.error("A defect: {} could not be decided", request, e);
       world.counters().count("metadata-errors").increment();

@@ -1,17 +1,14 @@
 package io.barnabas.replica;
 
-import io.barnabas.world.Monitor;
+import io.barnabas.world.Signal;
 import io.barnabas.world.World;
-import io.barnabas.world.WorldThread;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
+import io.barnabas.world.concurrent.Defects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /** A platform thread that runs queued tasks one after the other, for work that blocks on a disk. */
 public final class Worker {
@@ -27,34 +24,15 @@ public final class Worker {
    */
   private static final int MAX_OFFERED = 16;
 
-  private final World world;
-  private final Monitor monitor;
-  private final Deque<Task<?>> tasks = new ArrayDeque<>();
-  private final WorldThread thread;
-  private volatile boolean stopped;
+  private final BoundedExecutor executor;
 
-  // The delayed task and its time are guarded by the monitor.
-  private Optional<Runnable> delayed = Optional.empty();
-  private long delayedUntilNanos;
+  /** Closed when the worker stops, to end the pause of a running task. */
+  private final Signal stopSignal;
 
   public Worker(World world, String name) {
-    this.world = world;
-    monitor = world.threads().newMonitor();
-    thread = world.threads().startPlatform(name, this::run);
-  }
-
-  private record Task<T>(Supplier<T> body, CompletableFuture<T> result) {
-    void run() {
-      try {
-        result.complete(body.get());
-      } catch (RuntimeException | LinkageError | StackOverflowError e) {
-        result.completeExceptionally(e);
-      }
-    }
-
-    void refuse(RuntimeException reason) {
-      result.completeExceptionally(reason);
-    }
+    Limits limits = new Limits(() -> 1, MAX_WAITING, BoundedExecutor.UNTIL_CLOSED);
+    executor = new BoundedExecutor(world, name, limits);
+    stopSignal = new Signal(world);
   }
 
   /**
@@ -62,7 +40,7 @@ public final class Worker {
    * full, or if the worker stops before the task has begun.
    */
   public <T> CompletableFuture<T> submit(Supplier<T> body) {
-    return submit(body, MAX_WAITING);
+    return executor.submit(body, MAX_WAITING, this::refusal);
   }
 
   /**
@@ -70,40 +48,30 @@ public final class Worker {
    * tasks, because clients can send any number of requests.
    */
   public <T> CompletableFuture<T> offer(Supplier<T> body) {
-    return submit(body, MAX_OFFERED);
+    return executor.submit(body, MAX_OFFERED, this::refusal);
   }
 
-  private <T> CompletableFuture<T> submit(Supplier<T> body, int mostWaiting) {
-    Task<T> task = new Task<>(body, new CompletableFuture<>());
-    monitor.lock();
-    try {
-      if (stopped) {
-        task.refuse(stopping());
-      } else if (tasks.size() >= mostWaiting) {
-        task.refuse(new TimeoutException("Too many tasks wait for the node's disk"));
-      } else {
-        tasks.add(task);
-        monitor.signal();
-      }
-    } finally {
-      monitor.unlock();
-    }
-    return task.result();
+  private RuntimeException refusal() {
+    return isStopping()
+        ? stopping()
+        : new TimeoutException("Too many tasks wait for the node's disk");
   }
 
   /**
    * Runs a task after a pause. There is only one delayed task, so this replaces an earlier one that
-   * has not begun.
+   * has not begun. An exception from the task is discarded, so the task must report its own
+   * failures.
    */
   public void later(long pauseNanos, Runnable body) {
-    monitor.lock();
-    try {
-      delayed = Optional.of(body);
-      delayedUntilNanos = world.clock().nanoTime() + pauseNanos;
-      monitor.signal();
-    } finally {
-      monitor.unlock();
-    }
+    executor.executeDelayed(
+        pauseNanos,
+        () -> {
+          try {
+            body.run();
+          } catch (RuntimeException | Error e) {
+            Defects.rethrowIfFatal(e);
+          }
+        });
   }
 
   private static KafkaStorageException stopping() {
@@ -111,7 +79,7 @@ public final class Worker {
   }
 
   public boolean isStopping() {
-    return stopped;
+    return executor.isClosed();
   }
 
   /**
@@ -120,7 +88,7 @@ public final class Worker {
    * @throws KafkaStorageException if the worker is stopping
    */
   public void checkNotStopping() {
-    if (stopped) {
+    if (isStopping()) {
       throw stopping();
     }
   }
@@ -131,66 +99,14 @@ public final class Worker {
    * @throws KafkaStorageException if the worker is stopping
    */
   public void pause(long nanos) {
-    long endNanos = world.clock().nanoTime() + nanos;
-    monitor.lock();
-    try {
-      while (!stopped && endNanos - world.clock().nanoTime() > 0) {
-        monitor.awaitUntil(endNanos);
-      }
-    } finally {
-      monitor.unlock();
-    }
+    stopSignal.goesOnAfter(nanos);
     checkNotStopping();
-  }
-
-  private void run() {
-    for (Task<?> task = next(); task != null; task = next()) {
-      task.run();
-    }
-  }
-
-  private @Nullable Task<?> next() {
-    monitor.lock();
-    try {
-      while (tasks.isEmpty() && !stopped) {
-        if (delayed.isEmpty()) {
-          monitor.await();
-        } else if (delayedUntilNanos - world.clock().nanoTime() > 0) {
-          monitor.awaitUntil(delayedUntilNanos);
-        } else {
-          return takeDelayed();
-        }
-      }
-      return tasks.poll();
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  private Task<?> takeDelayed() {
-    Runnable body = delayed.orElseThrow();
-    delayed = Optional.empty();
-    return new Task<>(
-        () -> {
-          body.run();
-          return true;
-        },
-        new CompletableFuture<>());
   }
 
   /** Fails the waiting tasks, waits for the running task to finish, and ends the thread. */
   public void stop() {
-    List<Task<?>> refused;
-    monitor.lock();
-    try {
-      stopped = true;
-      refused = List.copyOf(tasks);
-      tasks.clear();
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
-    refused.forEach(task -> task.refuse(stopping()));
-    thread.join();
+    executor.close();
+    stopSignal.close();
+    executor.joinThreads();
   }
 }

@@ -17,8 +17,9 @@ public final class Counters {
 
   /**
    * The name of a counter or histogram.
+   *
    * @param labels distinguish counters of the same kind, for example by API. They must come from a
-   * set that clients cannot extend, so that the number of counters is bounded.
+   *     set that clients cannot extend, so that the number of counters is bounded.
    */
   public record Name(String kind, List<String> labels) implements Comparable<Name> {
     public Name {

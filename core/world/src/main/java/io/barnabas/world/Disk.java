@@ -37,6 +37,7 @@ public interface Disk {
 
   /**
    * Returns the names of a directory's entries, sorted and without the directory's own path.
+   *
    * @throws java.nio.file.NoSuchFileException if the directory does not exist
    */
   List<Path> list(Path directory) throws IOException;

@@ -64,6 +64,7 @@ public interface DiskFile extends Closeable {
   /**
    * Overwrites the file from a position on, and extends it if the bytes reach past its end. Like an
    * append, this is for one thread at a time, and is durable only after an fsync.
+   *
    * @param position must not be past the end of the file
    */
   void overwrite(ByteBuffer source, long position) throws IOException;

@@ -100,6 +100,7 @@ public final class Durations {
   /**
    * Returns a quantile of a histogram, rounded up to the upper bound of its bucket, or 0 if the
    * histogram is empty.
+   *
    * @param share the quantile from 0 to 1, such as 0.99
    * @param buckets a result of {@link #buckets}, or the difference of two such results
    */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Caches the results of a pure function of an immutable source and a key. A call with a different
  * source discards all cached results. Clients choose the keys, so their number and length are
  * bounded. Thread-safe.
+ *
  * @param <S> the source, which is compared by identity
  */
 public final class Memo<S, K, V> {
@@ -37,6 +38,7 @@ public final class Memo<S, K, V> {
 
   /**
    * Creates an empty cache.
+   *
    * @param characters returns the total length of the strings in a key
    */
   public Memo(BiFunction<S, K, V> function, ToIntFunction<K> characters) {
@@ -45,7 +47,8 @@ public final class Memo<S, K, V> {
   }
 
   /** Returns the function's result for the source and key, from the cache if possible. */
-  @SuppressWarnings("ReferenceEquality") // Comparing sources by value would cost more than it saves.
+  @SuppressWarnings(
+      "ReferenceEquality") // Comparing sources by value would cost more than it saves.
   public V get(S source, K key) {
     Results<S, K, V> known = results;
     if (known == null || known.source() != source) {

@@ -25,6 +25,7 @@ public final class MemoryFile implements DiskFile {
 
   /**
    * Creates a file whose buffers belong to a cache.
+   *
    * @param isScarce tells whether other readers are waiting for space in that cache
    */
   public MemoryFile(BooleanSupplier isScarce, ByteBuffer... buffers) {

@@ -21,6 +21,7 @@ public interface Monitor {
   /**
    * Releases the lock and waits for a signal or a deadline, then takes the lock again. It may
    * return early, so the caller checks its condition in a loop.
+   *
    * @param deadlineNanos a time of {@link Clock#nanoTime}
    * @return false if the deadline has passed
    */

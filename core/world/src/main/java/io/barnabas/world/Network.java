@@ -38,6 +38,7 @@ public interface Network {
   /**
    * Resolves a host to all its IP addresses. The lookup may take long and blocks an operating
    * system thread, so call it on a platform thread.
+   *
    * @param host a host name or a literal IP address
    * @throws UnknownHostException if the name has no address
    */

@@ -7,6 +7,7 @@ import java.util.List;
 /**
  * A store of named objects outside the node, such as an S3 bucket. An object appears completely or
  * not at all. Keys consist of letters, digits and {@code -_./}. Thread-safe.
+ *
  * <p>All calls block, so they are for platform threads. A write or deletion that has failed may
  * still take effect, even later. Reading a missing object throws {@link
  * java.nio.file.NoSuchFileException}.

@@ -46,9 +46,10 @@ public final class RareLog {
 
   /**
    * Creates a limiter that has seen no subjects yet.
+   *
    * @param pauseNanos the minimum time between two lines about the same subject
    * @param maxSubjects the number of subjects that are tracked separately. Further subjects within
-   * one period share one line.
+   *     one period share one line.
    */
   public RareLog(Clock clock, long pauseNanos, int maxSubjects) {
     this.clock = clock;
@@ -67,8 +68,9 @@ public final class RareLog {
   /**
    * Decides whether a line about the subject may be logged now, and counts it as logged or
    * suppressed.
+   *
    * @return the number of lines suppressed since the last logged one, or empty if this line must be
-   * suppressed too
+   *     suppressed too
    */
   public OptionalLong take(String subject) {
     return take(OTHERS, subject);
@@ -77,9 +79,10 @@ public final class RareLog {
   /**
    * Decides whether a line about a subject that a client chose may be logged now. A source that
    * fills the table of subjects does not suppress the lines of other sources.
+   *
    * @param source identifies the client, such as its host or principal
    * @return the number of lines suppressed since the last logged one, or empty if this line must be
-   * suppressed too
+   *     suppressed too
    */
   public OptionalLong take(String source, String subject) {
     lock.lock();

@@ -56,6 +56,7 @@ public final class Signal implements AutoCloseable {
 
   /**
    * Blocks until the time has passed, or until the signal is woken or closed.
+   *
    * @return whether the signal was woken
    */
   public boolean pause(long nanos) {
@@ -90,6 +91,7 @@ public final class Signal implements AutoCloseable {
   /**
    * Blocks until the time has passed or the signal is closed. A wake-up does not end this wait, but
    * is kept for the next pause.
+   *
    * @return false if the signal is closed, so that the thread must stop
    */
   public boolean goesOnAfter(long nanos) {

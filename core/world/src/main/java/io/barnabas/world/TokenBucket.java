@@ -23,8 +23,9 @@ public final class TokenBucket {
 
   /**
    * The limits of a token bucket, as times at the bucket's rate.
+   *
    * @param aheadNanos the burst size: after an idle period, the amount for this much time may be
-   * consumed without a delay
+   *     consumed without a delay
    * @param maxDebtNanos the longest delay that the bucket imposes, however much was consumed
    */
   public record Terms(long aheadNanos, long maxDebtNanos) {}
@@ -39,6 +40,7 @@ public final class TokenBucket {
 
   /**
    * Consumes an amount at the given rate. A negative amount is refunded.
+   *
    * @return the nanoseconds for which the caller must be throttled, or 0 if it is within the rate
    */
   public long take(long nowNanos, double amount, double perSecond) {

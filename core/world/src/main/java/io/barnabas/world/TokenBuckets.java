@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 /**
  * Keeps a {@link TokenBucket} for each recently active user. Users may choose their names, so the
  * number of buckets is bounded: beyond the limit, new users share a bucket. Thread-safe.
+ *
  * @param <K> the name of a user
  */
 public final class TokenBuckets<K> {
@@ -24,6 +25,7 @@ public final class TokenBuckets<K> {
 
   /**
    * Creates an empty set of buckets.
+   *
    * @param most the number of buckets from which new users share one
    * @param shared maps a user to the name of the bucket that it shares when the limit is reached
    */

@@ -13,6 +13,7 @@ public final class TooManyFilesException extends IOException {
 
   /**
    * Creates the exception for the file that could not be opened or created.
+   *
    * @param reason the operating system's error message
    * @param isDiskFull whether the disk has no space for another file
    */

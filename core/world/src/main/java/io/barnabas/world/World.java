@@ -29,6 +29,7 @@ public interface World {
   /**
    * Returns a client of the object store, which the caller must close. A world that only wraps
    * another world's network has no object store, and throws.
+   *
    * @param real creates a client that uses real sockets. A simulation never calls it.
    */
   default ObjectStore objectStore(Supplier<ObjectStore> real) {

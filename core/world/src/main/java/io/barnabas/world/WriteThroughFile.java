@@ -28,8 +28,9 @@ public interface WriteThroughFile extends Closeable {
   /**
    * Writes all remaining bytes durably at a position. A crash during the call may leave any subset
    * of their sectors written. It is slow, so only platform threads may call it.
+   *
    * @param source a buffer from {@link #newBuffer}, whose position and limit are multiples of the
-   * block size
+   *     block size
    */
   void write(ByteBuffer source, long position) throws IOException;
 

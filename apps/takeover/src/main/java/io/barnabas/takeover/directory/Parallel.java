@@ -1,13 +1,13 @@
 package io.barnabas.takeover.directory;
 
 import io.barnabas.world.World;
-import io.barnabas.world.WorldThread;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 /** Works on many partitions at once, because each waits for the disk repeatedly. */
 final class Parallel {
@@ -21,24 +21,22 @@ final class Parallel {
 
   /** Returns when all threads have ended. After a failure they begin no further item. */
   static <T> void forEach(World world, List<T> items, Work<T> work) throws IOException {
-    Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
     Queue<Exception> failures = new ConcurrentLinkedQueue<>();
     AtomicInteger done = new AtomicInteger();
-    Runnable body =
-        () -> {
-          for (T item = waiting.poll(); item != null && failures.isEmpty(); item = waiting.poll()) {
-            try {
-              work.on(item);
-              done.incrementAndGet();
-            } catch (IOException | RuntimeException e) {
-              failures.add(e);
-            }
-          }
-        };
-    IntStream.range(0, Math.min(THREADS, items.size()))
-        .mapToObj(i -> world.threads().startPlatform("barnabas-takeover-" + i, body))
-        .toList()
-        .forEach(WorldThread::join);
+    BoundedExecutor executor =
+        new BoundedExecutor(world, i -> "barnabas-takeover-" + i, Limits.ofThreads(() -> THREADS));
+    for (T item : items) {
+      executor.execute(() -> {
+        try {
+          work.on(item);
+          done.incrementAndGet();
+        } catch (IOException | RuntimeException e) {
+          failures.add(e);
+          executor.close();
+        }
+      });
+    }
+    executor.joinThreads();
     if (failures.peek() instanceof IOException failure) {
       throw failure;
     }

@@ -2,6 +2,7 @@ package io.barnabas.api.fetch;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -123,7 +124,8 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
     try {
       readOnce(endTurn);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error("A defect: a fetch that waited could not be answered", e);
       abandon();
       close.accept("The response could not be built");

@@ -12,6 +12,7 @@ import io.barnabas.net.peers.PeerVersions;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.world.Clock;
+import io.barnabas.world.concurrent.Defects;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,8 @@ final class ForwardedRequest {
         case Destination.There(InetSocketAddress address) -> there(address);
         case Destination.Unknown() -> later();
       }
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       // A defect. The connection is closed, as after an exception of a handler.
       response.completeExceptionally(e);
     }

@@ -9,6 +9,7 @@ import io.barnabas.net.Client;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -103,7 +104,8 @@ public final class Forwarder {
     CapturedCall call = new CapturedCall(request.version(), request.clientId(), client, access);
     try {
       ofAny(handler).handle(request.message(), call);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       return CompletableFuture.failedFuture(e);
     }
     return call.response();

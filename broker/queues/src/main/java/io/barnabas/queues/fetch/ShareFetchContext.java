@@ -7,6 +7,7 @@ import io.barnabas.queues.partition.QueueContext;
 import io.barnabas.queues.partition.SharePartitions;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.concurrent.Defects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -80,7 +81,8 @@ public record ShareFetchContext(
               ApiMessage response;
               try {
                 response = work.get();
-              } catch (RuntimeException | LinkageError | StackOverflowError e) {
+              } catch (RuntimeException | Error e) {
+                Defects.rethrowIfFatal(e);
                 LOG.error("A defect: a share consumer's request has failed", e);
                 call.close("The response could not be built");
                 return;

@@ -19,6 +19,7 @@ import io.barnabas.replica.TrafficCounters;
 import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -170,7 +171,8 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                     () -> {
                       try {
                         var _ = append(request, call, Runnable::run, waits, batches::guard);
-                      } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                      } catch (RuntimeException | Error e) {
+                        Defects.rethrowIfFatal(e);
                         LOG.error("A defect: transactional records were not appended", e);
                         call.close("The request could not be carried out");
                       } finally {

@@ -12,15 +12,19 @@ import io.barnabas.schemas.rest.RestRequest;
 import io.barnabas.schemas.rest.Routes;
 import io.barnabas.schemas.rest.Target;
 import io.barnabas.schemas.topic.Decider;
-import io.barnabas.schemas.topic.Lane;
 import io.barnabas.schemas.topic.RegistryNode;
 import io.barnabas.schemas.topic.SchemaWrite;
 import io.barnabas.schemas.topic.Snapshot;
 import io.barnabas.schemas.topic.TopicFollower;
 import io.barnabas.schemas.topic.WriteForwarder;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
+import io.barnabas.world.concurrent.Defects;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -57,10 +61,10 @@ public final class RestService {
   private final TopicFollower follower;
   private final Decider decider;
   private final WriteForwarder forwarder;
-  private final Lane quickLane;
+  private final BoundedExecutor quickExecutor;
 
   /** Parsing may take seconds, so the requests that need none do not wait behind it. */
-  private final Lane parsingLane;
+  private final BoundedExecutor parsingExecutor;
 
   private final RareLog defects;
 
@@ -70,8 +74,10 @@ public final class RestService {
     this.follower = follower;
     this.decider = decider;
     this.forwarder = forwarder;
-    quickLane = new Lane(node.world(), "barnabas-schemas-decide", 2);
-    parsingLane = new Lane(node.world(), "barnabas-schemas-parse", 2);
+    quickExecutor =
+        new BoundedExecutor(node.world(), "barnabas-schemas-decide", Limits.ofThreads(() -> 2));
+    parsingExecutor =
+        new BoundedExecutor(node.world(), "barnabas-schemas-parse", Limits.ofThreads(() -> 2));
     defects = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 16);
   }
 
@@ -86,7 +92,8 @@ public final class RestService {
       return withRetries(Routes.find(request), client, nanoTime() + patienceNanos).response();
     } catch (RestException e) {
       return e.response();
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       if (defects.isDue(e.getClass().getName())) {
         LOG.error("A defect: a request to the schema registry has failed", e);
       }
@@ -188,19 +195,33 @@ public final class RestService {
     Target target = Routes.followingAlias(sent, state.registry());
     long deadlineNanos = nanoTime() + MAX_QUEUED_NANOS;
     Outcome outcome =
-        inLane(quickLane, deadlineNanos, () -> decider.decideWithoutParsing(target, state, access))
+        computeOn(
+                quickExecutor,
+                deadlineNanos,
+                () -> decider.decideWithoutParsing(target, state, access))
             .orElseGet(() ->
-                inLane(parsingLane, deadlineNanos, () -> decider.decide(target, state, access)));
+                computeOn(
+                    parsingExecutor, deadlineNanos, () -> decider.decide(target, state, access)));
     return new Decision(target.request(), outcome);
   }
 
-  private <T> T inLane(Lane lane, long deadlineNanos, Supplier<T> task) {
-    return lane.call(() -> {
-      if (nanoTime() - deadlineNanos > 0) {
-        throw ErrorCode.UNAVAILABLE.because("Too many requests wait. Try again.");
-      }
-      return task.get();
-    });
+  /**
+   * Runs a task on a platform thread and waits for it, because a virtual thread that computes would
+   * delay Kafka clients. A task that begins after its deadline fails at once.
+   */
+  private <T> T computeOn(BoundedExecutor executor, long deadlineNanos, Supplier<T> task) {
+    CompletableFuture<T> result =
+        executor.submit(() -> {
+          if (nanoTime() - deadlineNanos > 0) {
+            throw ErrorCode.UNAVAILABLE.because("Too many requests wait. Try again.");
+          }
+          return task.get();
+        });
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   private void audit(Client client, Change change, Errors outcome) {

@@ -8,6 +8,7 @@ import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.tasks.BackgroundTask;
@@ -77,7 +78,8 @@ public final class TopicFollower {
         }
       } catch (RestException e) {
         failed(String.valueOf(e.getMessage()));
-      } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      } catch (RuntimeException | Error e) {
+        Defects.rethrowIfFatal(e);
         if (defects.isDue("")) {
           LOG.error("The schema registry cannot read {}", SchemasTopic.NAME, e);
         }

@@ -14,6 +14,8 @@ import io.barnabas.schemas.rest.RestException;
 import io.barnabas.schemas.rest.Routes;
 import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
 import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,7 @@ public final class TopicWriter {
   private final TopicFollower follower;
   private final WriteGuard guard;
   private final Decider decider;
-  private final Lane lane;
+  private final BoundedExecutor executor;
   private final HeapRations rations;
 
   public TopicWriter(RegistryNode node, TopicFollower follower, WriteGuard guard, Decider decider) {
@@ -51,14 +53,15 @@ public final class TopicWriter {
     this.follower = follower;
     this.guard = guard;
     this.decider = decider;
-    lane = new Lane(node.world(), "barnabas-schemas-write", 1);
+    executor =
+        new BoundedExecutor(node.world(), "barnabas-schemas-write", Limits.ofThreads(() -> 1));
     rations = new HeapRations(node.world().heap().of(HeapShare.SCHEMAS));
   }
 
   /** Fails only after a defect. */
   public CompletableFuture<SchemaWrite.Result> submit(SchemaWrite change) {
     long deadlineNanos = node.nanoTime() + LIMIT_NANOS;
-    return lane.submit(() -> {
+    return executor.submit(() -> {
       try {
         return SchemaWrite.Result.of(write(change, deadlineNanos));
       } catch (RestException e) {

@@ -79,7 +79,7 @@ public final class ControllerPort implements AutoCloseable {
             ? Optional.of(QuorumTls.load(world, settings))
             : Optional.empty();
     dialer = new ControllerDialer(world, security, tls);
-    streams = new RatisStreams(world.threads(), new QuorumDialer());
+    streams = new RatisStreams(world, new QuorumDialer());
     reverse = new ReverseConnections(world);
     fromControllers = new SniffingListener(world);
     offers = new ReverseOffers(world, to -> dialer.connect(to, handOver(true)), this::serve);

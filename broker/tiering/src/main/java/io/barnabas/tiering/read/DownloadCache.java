@@ -3,6 +3,7 @@ package io.barnabas.tiering.read;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.BoundedExecutor;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ final class DownloadCache<V> {
 
   private final Clock clock;
   private final Monitor monitor;
-  private final TaskQueue tasks;
+  private final BoundedExecutor tasks;
   private final long maxBytes;
   private final Consumer<V> discard;
 
@@ -103,7 +104,7 @@ final class DownloadCache<V> {
   private boolean isClosed;
 
   /** A single value may exceed the limit, and is then the only one. */
-  DownloadCache(World world, TaskQueue tasks, long maxBytes, Consumer<V> discard) {
+  DownloadCache(World world, BoundedExecutor tasks, long maxBytes, Consumer<V> discard) {
     this.tasks = tasks;
     this.maxBytes = maxBytes;
     this.discard = discard;
@@ -198,7 +199,7 @@ final class DownloadCache<V> {
 
   private Entry begin(Download<V> download) {
     Entry entry = new Entry(download);
-    if (!isClosed && tasks.offer(() -> load(entry))) {
+    if (!isClosed && tasks.execute(() -> load(entry))) {
       entries.put(download.key(), entry);
     }
     return entry;

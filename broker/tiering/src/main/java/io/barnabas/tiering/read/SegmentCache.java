@@ -15,6 +15,8 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
 import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.List;
@@ -72,8 +74,19 @@ final class SegmentCache {
 
   private <V> DownloadCache<V> cache(World world, String name, long limit, Consumer<V> discard) {
     IntSupplier threads = () -> settings.get().get(StoreSettings.READER_THREADS);
-    TaskQueue tasks = new TaskQueue(world, "barnabas-remote-" + name, threads);
+    BoundedExecutor tasks = newExecutor(world, "barnabas-remote-" + name, threads);
     return new DownloadCache<>(world, tasks, limit, discard);
+  }
+
+  /**
+   * Creates an executor for reads from the bucket. Its queue may use a tenth of the heap share for
+   * remote reads, at about a kilobyte for each task. Its threads stay for 200 ms, within which a
+   * steady consumer requests its next download.
+   */
+  static BoundedExecutor newExecutor(World world, String threadName, IntSupplier maxThreads) {
+    int maxWaiting = Math.toIntExact(HeapShare.REMOTE_READS.bytes() / 10 / 1_024);
+    Limits limits = new Limits(maxThreads, maxWaiting, TimeUnit.MILLISECONDS.toNanos(200));
+    return new BoundedExecutor(world, threadName, limits);
   }
 
   /** The first segment that ends above an offset. */

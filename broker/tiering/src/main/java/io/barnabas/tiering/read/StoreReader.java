@@ -20,6 +20,7 @@ import io.barnabas.world.MemoryFile;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.BoundedExecutor;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -54,8 +55,8 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   private final SegmentLookup lookup;
   private final Supplier<NodeSettings> settings;
   private final SegmentCache cache;
-  private final TaskQueue searches;
-  private final TaskQueue manifests;
+  private final BoundedExecutor searches;
+  private final BoundedExecutor manifests;
   private final RareLog warnings;
   private final ReadFailures failures;
 
@@ -66,8 +67,8 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     this.lookup = lookup;
     this.settings = settings;
     cache = new SegmentCache(world, objects, lookup, settings);
-    searches = new TaskQueue(world, "barnabas-remote-search", () -> THREADS);
-    manifests = new TaskQueue(world, "barnabas-remote-manifest", () -> THREADS);
+    searches = SegmentCache.newExecutor(world, "barnabas-remote-search", () -> THREADS);
+    manifests = SegmentCache.newExecutor(world, "barnabas-remote-manifest", () -> THREADS);
     failures = new ReadFailures(world.clock());
     warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 10);
   }
@@ -183,7 +184,8 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
         : Optional.of(new TieredEnd(last.endOffset(), objects.manifest(last.id()).producers()));
   }
 
-  private <T> CompletableFuture<T> submit(TaskQueue queue, TopicIdPartition id, Task<T> task) {
+  private <T> CompletableFuture<T> submit(
+      BoundedExecutor queue, TopicIdPartition id, Task<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Signal signal = new Signal(world);
     Runnable giveUp =
@@ -205,7 +207,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
           }
           timer.cancel();
         };
-    if (!queue.offer(run)) {
+    if (!queue.execute(run)) {
       timer.cancel();
       giveUp.run();
     }

@@ -12,6 +12,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -198,7 +199,8 @@ final class CommandProcessor<S, C, T> {
     Attempt attempt = new Attempt();
     try {
       attempt.add(machine.expired(state, timer, nowMs()));
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error(
           "A defect: the timer {} could not be decided. It fires again in {} s",
           timer,
@@ -218,7 +220,8 @@ final class CommandProcessor<S, C, T> {
     Attempt attempt = new Attempt();
     try {
       attempt.add(machine.deleted(state, topics, nowMs()));
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error("A defect: the deletion of {} is handled only at the next load", topics, e);
       return;
     }
@@ -279,7 +282,8 @@ final class CommandProcessor<S, C, T> {
         return Optional.empty();
       }
       return Optional.of(decision);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       // A client may repeat the command without end.
       if (defects.isDue(asked.command().getClass() + ": " + e)) {
         LOG.error("A defect: {} could not be decided", asked.command().getClass(), e);
@@ -398,7 +402,8 @@ final class CommandProcessor<S, C, T> {
     try {
       ended =
           machine.ended(state, new Producer(end.producerId(), end.producerEpoch()), end.commits());
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error("A defect: the marker of {} was not written", end, e);
       client.completeExceptionally(
           new UnknownServerException("The end of the transaction could not be decided", e));

@@ -7,6 +7,7 @@ import io.barnabas.replica.Replica;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
@@ -187,7 +188,8 @@ final class PartitionCoordinator<S, C> {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
       }
       world.clock().schedule(FAILED_NANOS, () -> start(threads));
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       notLoaded(threads, e);
     }
   }
@@ -251,7 +253,8 @@ final class PartitionCoordinator<S, C> {
       while (goesOn) {
         goesOn = runOnce(replica, processor);
       }
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       defect = Optional.of(e);
     }
     registration.cancel();
@@ -297,7 +300,8 @@ final class PartitionCoordinator<S, C> {
                 : processor.nextDeadlineNanos());
     try {
       return carryOut(work, replica, processor);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       fail(work.requests(), this::loading);
       throw e;
     }

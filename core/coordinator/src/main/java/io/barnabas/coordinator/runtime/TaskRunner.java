@@ -2,6 +2,7 @@ package io.barnabas.coordinator.runtime;
 
 import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.tasks.BackgroundTask;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -65,7 +66,8 @@ final class TaskRunner<S, C, T> {
     Set<T> now;
     try {
       now = tasks.due(replicated);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error("A defect: the new tasks could not be found. The earlier tasks go on", e);
       world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
       return;
@@ -113,7 +115,8 @@ final class TaskRunner<S, C, T> {
     } catch (ApiException e) {
       LOG.debug("{} is tried again", task, e);
       over(task, RETRY_NANOS);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error(
           "A defect: {} failed. It is tried again in {} s",
           task,

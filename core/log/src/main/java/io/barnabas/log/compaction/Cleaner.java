@@ -9,6 +9,7 @@ import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
@@ -213,7 +214,8 @@ public final class Cleaner {
     } catch (OutOfMemoryError e) {
       // Memory outside the heap has run out. A full heap would have ended the JVM.
       postpone(log, e);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       // The records of a log may provoke such an error on every replica.
       setAside(log, now, e);
     }

@@ -4,6 +4,7 @@ import io.barnabas.net.http.OpenConnections.Slot;
 import io.barnabas.world.Listener;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.concurrent.Defects;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -82,7 +83,8 @@ public final class HttpServer implements AutoCloseable {
       }
     } catch (IOException | BadBodyException e) {
       LOG.debug("The HTTP connection of {} ended", slot.connection().remoteAddress(), e);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       LOG.error("Unexpected error in an HTTP request", e);
     } finally {
       slot.close();

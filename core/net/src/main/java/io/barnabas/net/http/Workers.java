@@ -3,6 +3,7 @@ package io.barnabas.net.http;
 import io.barnabas.net.http.OpenConnections.Slot;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -142,7 +143,8 @@ public final class Workers {
           try {
             task.run();
             done.complete(null);
-          } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
+          } catch (IOException | RuntimeException | Error e) {
+            Defects.rethrowIfFatal(e);
             done.completeExceptionally(e);
           }
         };

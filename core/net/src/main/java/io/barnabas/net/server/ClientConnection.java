@@ -13,6 +13,7 @@ import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.reports.clients.FailedConnection.Cause;
 import io.barnabas.world.Connection;
+import io.barnabas.world.concurrent.Defects;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -279,7 +280,8 @@ final class ClientConnection {
     for (Runnable action : actions) {
       try {
         action.run();
-      } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      } catch (RuntimeException | Error e) {
+        Defects.rethrowIfFatal(e);
         LOG.error("A defect: a callback for the connection of {} failed.", client(), e);
       }
     }
@@ -294,7 +296,8 @@ final class ClientConnection {
       end(e.reason());
     } catch (IOException e) {
       broken(e);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       defect(e);
     } finally {
       burst.end();
@@ -494,11 +497,12 @@ final class ClientConnection {
       incoming.handle();
       incoming.call().handled();
       return true;
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      LOG.error("A defect in the handler of {}: its connection is closed.", incoming.call(), e);
     } catch (OutOfMemoryError e) {
       String reason = new NoMemoryException(e).getMessage();
       LOG.warn("Closing the connection of {}: {}.", client().remoteAddress(), reason);
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
+      LOG.error("A defect in the handler of {}: its connection is closed.", incoming.call(), e);
     } finally {
       underWay = null;
     }
@@ -534,7 +538,8 @@ final class ClientConnection {
       end(e.reason());
     } catch (IOException e) {
       broken(e);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       defect(e);
     }
   }

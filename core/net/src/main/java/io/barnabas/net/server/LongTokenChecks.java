@@ -3,6 +3,7 @@ package io.barnabas.net.server;
 import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Defects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -72,10 +73,8 @@ final class LongTokenChecks {
   private static void run(Check check, CompletableFuture<byte[]> result) {
     try {
       result.complete(check.run());
-    } catch (RefusedAuthenticationException
-        | RuntimeException
-        | LinkageError
-        | StackOverflowError e) {
+    } catch (RefusedAuthenticationException | RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       result.completeExceptionally(e);
     }
   }

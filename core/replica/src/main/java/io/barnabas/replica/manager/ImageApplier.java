@@ -2,6 +2,7 @@ package io.barnabas.replica.manager;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.Worker;
+import io.barnabas.world.concurrent.Defects;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -122,7 +123,8 @@ final class ImageApplier {
       if (isDone) {
         status.succeeded(failure);
       }
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      Defects.rethrowIfFatal(e);
       status.failed(failure, e.toString());
       if (!wasCutShort && !worker.isStopping()) {
         LOG.error("{}; trying again", failure, e);

@@ -2,12 +2,11 @@ package io.barnabas.replica.manager;
 
 import io.barnabas.replica.Worker;
 import io.barnabas.world.World;
-import io.barnabas.world.WorldThread;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -33,7 +32,7 @@ final class ReplicaOpener {
     Optional<CompletableFuture<Void>> begin();
   }
 
-  private final World world;
+  private final BoundedExecutor helpers;
   private final Worker worker;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -42,7 +41,8 @@ final class ReplicaOpener {
   private final Deque<TopicPartition> prioritized = new ArrayDeque<>();
 
   ReplicaOpener(World world, Worker worker) {
-    this.world = world;
+    Limits limits = Limits.ofThreads(() -> MAX_THREADS - 1);
+    helpers = new BoundedExecutor(world, i -> "barnabas-opening-" + (i + 1), limits);
     this.worker = worker;
   }
 
@@ -87,12 +87,11 @@ final class ReplicaOpener {
       lock.unlock();
     }
     Queue<CompletableFuture<Void>> served = new ConcurrentLinkedQueue<>();
-    List<WorldThread> others = new ArrayList<>();
     for (int i = 1; i < Math.min(MAX_THREADS, wanted.size()); i++) {
-      others.add(world.threads().startPlatform("barnabas-opening-" + i, () -> open(served)));
+      helpers.execute(() -> open(served));
     }
     open(served);
-    others.forEach(WorldThread::join);
+    helpers.joinThreads();
     // Without this wait, the next pass could open one of these replicas a second time.
     served.forEach(CompletableFuture::join);
     worker.checkNotStopping();

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A TCP connection. Its channel is in blocking mode, so a virtual thread that must wait is parked.
+ *
  * <p>The exception is {@code transferTo}, which never parks. On a socket that blocks in the kernel
  * it would hold the carrier thread until the peer reads, and on a non-blocking socket it returns 0.
  * So it is used only on non-blocking sockets; the JDK makes a socket non-blocking at its first read

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 
 /**
  * The free and total space of a file system.
+ *
  * @param usableBytes the bytes that this process may still write
  */
 record RealDiskSpace(long usableBytes, long totalBytes) {
@@ -18,9 +19,10 @@ record RealDiskSpace(long usableBytes, long totalBytes) {
 
   /**
    * Returns the free and total space of the file system that contains a path.
+   *
    * @param lookup normally {@code Files.getFileStore}. That fails if no mount point above the path
-   * is visible, as in a chroot whose root is an ordinary directory. The sizes then come from {@link
-   * File}.
+   *     is visible, as in a chroot whose root is an ordinary directory. The sizes then come from
+   *     {@link File}.
    */
   static RealDiskSpace of(Path path, Lookup lookup) throws IOException {
     try {

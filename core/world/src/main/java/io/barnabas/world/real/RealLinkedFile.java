@@ -19,8 +19,9 @@ import java.util.Optional;
 /**
  * A file with several hard links, such as a segment that was taken over from Kafka. It must be
  * copied before a write, which would otherwise change the data under the other names too.
+ *
  * @param key the file's identity (its inode), which distinguishes it from a later file with the
- * same name
+ *     same name
  */
 record RealLinkedFile(Path path, Object key) {
   /**
@@ -89,6 +90,7 @@ record RealLinkedFile(Path path, Object key) {
 
   /**
    * Replaces this hard link by a private copy of the file, atomically and durably.
+   *
    * @param bytes how many bytes from the start of the file are copied
    * @return the copy, open for reading and writing
    */

@@ -66,6 +66,7 @@ public final class RealWorld implements World {
   /**
    * Creates a world that passes exceptions which escape from a thread or a timer to a handler,
    * instead of halting the process.
+   *
    * @param uncaught is called on the thread that failed
    */
   public static RealWorld create(UncaughtExceptionHandler uncaught) {

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Combines concurrent fsyncs of one directory: all callers that wait during an fsync share the next
  * one. Without this, creating thousands of directories in one parent from several threads would
  * spend most of its time on fsyncs. Thread-safe.
+ *
  * <p>After a failed fsync, every later fsync of that directory fails too. The operating system
  * reports an error only once, and perhaps not to the thread whose change was lost.
  */

@@ -1,7 +1,7 @@
 package io.barnabas.quorum.ratis.transport;
 
 import io.barnabas.world.Connection;
-import io.barnabas.world.Threads;
+import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -28,7 +28,7 @@ public final class RatisStreams implements AutoCloseable {
   /** gRPC needs an address for a channel. It looks up no name of this form. */
   private static final InetSocketAddress ANY = InetSocketAddress.createUnresolved("quorum", 1);
 
-  private final Threads threads;
+  private final World world;
   private final Dialer dialer;
   private final EventLoopGroup loops;
   private volatile @Nullable Server server;
@@ -47,8 +47,8 @@ public final class RatisStreams implements AutoCloseable {
   }
 
   /** Takes no connections until a quorum is opened with it. */
-  public RatisStreams(Threads threads, Dialer dialer) {
-    this.threads = threads;
+  public RatisStreams(World world, Dialer dialer) {
+    this.world = world;
     this.dialer = dialer;
     RatisGlobals.configure();
     loops = new DefaultEventLoopGroup(EVENT_LOOPS, new DefaultThreadFactory("quorum-io", true));
@@ -89,7 +89,7 @@ public final class RatisStreams implements AutoCloseable {
     }
     return Optional.of(
         NettyChannelBuilder.forAddress(ANY)
-            .channelFactory(() -> new StreamChannel(threads, () -> dialer.open(member)))
+            .channelFactory(() -> new StreamChannel(world, () -> dialer.open(member)))
             .eventLoopGroup(loops)
             .usePlaintext()
             .disableRetry());
@@ -110,7 +110,7 @@ public final class RatisStreams implements AutoCloseable {
 
     void accept(Connection accepted) {
       if (open) {
-        pipeline().fireChannelRead(new StreamChannel(threads, this, accepted));
+        pipeline().fireChannelRead(new StreamChannel(world, this, accepted));
       } else {
         accepted.close();
       }

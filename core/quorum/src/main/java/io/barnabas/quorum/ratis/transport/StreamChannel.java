@@ -2,7 +2,9 @@ package io.barnabas.quorum.ratis.transport;
 
 import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.world.Connection;
-import io.barnabas.world.Threads;
+import io.barnabas.world.World;
+import io.barnabas.world.concurrent.BoundedExecutor;
+import io.barnabas.world.concurrent.BoundedExecutor.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -34,12 +36,15 @@ final class StreamChannel extends AbstractChannel {
   /** A write takes no further message once it has this many bytes. */
   private static final int WRITE_BYTES = 64 * 1024;
 
-  private final Threads threads;
+  private final World world;
   private final ChannelConfig config = new WithoutSocket(this);
   private final ByteBuffer received = ByteBuffer.allocate(READ_BYTES);
   private final @Nullable Dial dial;
-  private final StreamThread reader;
-  private final StreamThread writer;
+
+  // Each direction has a platform thread, because busy clients can keep a virtual thread waiting
+  // for longer than an election timeout.
+  private final BoundedExecutor reader;
+  private final BoundedExecutor writer;
   private volatile @Nullable Connection connection;
   private volatile boolean open = true;
   private boolean hasRead;
@@ -63,25 +68,24 @@ final class StreamChannel extends AbstractChannel {
     }
   }
 
-  StreamChannel(Threads threads, Dial dial) {
-    this(threads, null, dial, null);
+  StreamChannel(World world, Dial dial) {
+    this(world, null, dial, null);
   }
 
-  StreamChannel(Threads threads, Channel server, Connection accepted) {
-    this(threads, server, null, accepted);
+  StreamChannel(World world, Channel server, Connection accepted) {
+    this(world, server, null, accepted);
   }
 
   private StreamChannel(
-      Threads threads,
-      @Nullable Channel server,
-      @Nullable Dial dial,
-      @Nullable Connection accepted) {
+      World world, @Nullable Channel server, @Nullable Dial dial, @Nullable Connection accepted) {
     super(server);
-    this.threads = threads;
+    this.world = world;
     this.dial = dial;
     connection = accepted;
-    reader = new StreamThread(threads, "quorum-read");
-    writer = new StreamThread(threads, "quorum-write");
+    // Each direction has one call at a time, so at most one task waits.
+    Limits limits = new Limits(() -> 1, 1, BoundedExecutor.UNTIL_CLOSED);
+    reader = new BoundedExecutor(world, "quorum-read", limits);
+    writer = new BoundedExecutor(world, "quorum-write", limits);
   }
 
   private interface Waiting {
@@ -90,13 +94,13 @@ final class StreamChannel extends AbstractChannel {
   }
 
   /** A peer gets no platform thread before it has passed gRPC's TLS handshake, if it has one. */
-  private void aside(StreamThread thread, Waiting waiting) {
+  private void aside(BoundedExecutor executor, Waiting waiting) {
     Runnable task = () -> report(outcome(waiting));
     SslHandler tls = pipeline().get(SslHandler.class);
     if (hasRead && (tls == null || tls.handshakeFuture().isSuccess())) {
-      thread.run(task);
+      executor.execute(task);
     } else {
-      threads.startVirtual("quorum-stream", task);
+      world.threads().startVirtual("quorum-stream", task);
     }
   }
 
@@ -224,8 +228,8 @@ final class StreamChannel extends AbstractChannel {
   @Override
   protected void doClose() {
     open = false;
-    reader.end();
-    writer.end();
+    reader.close();
+    writer.close();
     Connection current = connection;
     if (current != null) {
       current.close();
