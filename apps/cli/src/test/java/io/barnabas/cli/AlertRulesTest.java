@@ -2,6 +2,7 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -174,7 +175,7 @@ class AlertRulesTest {
     Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
     Alerts.evaluate(
         directory,
-        Stream.of(HeapShare.values())
+        NodeCatalog.HEAP_SHARES.stream()
             .filter(HeapShare::borrows)
             .map(share ->
                 new Alerts.Case(

@@ -1,20 +1,20 @@
 package io.barnabas.cli;
 
-import static io.barnabas.world.tasks.BackgroundTask.ACCEPTING;
-import static io.barnabas.world.tasks.BackgroundTask.BACKUPS;
-import static io.barnabas.world.tasks.BackgroundTask.BALANCER;
-import static io.barnabas.world.tasks.BackgroundTask.CHECKPOINTS;
-import static io.barnabas.world.tasks.BackgroundTask.COMPACTION;
-import static io.barnabas.world.tasks.BackgroundTask.CONSISTENCY_CHECKS;
-import static io.barnabas.world.tasks.BackgroundTask.COORDINATOR_TIMERS;
-import static io.barnabas.world.tasks.BackgroundTask.JOURNAL_FILES;
-import static io.barnabas.world.tasks.BackgroundTask.METADATA_NOTES;
-import static io.barnabas.world.tasks.BackgroundTask.METADATA_SNAPSHOTS;
-import static io.barnabas.world.tasks.BackgroundTask.REMOTE_DELETIONS;
-import static io.barnabas.world.tasks.BackgroundTask.REPLICA_DELETIONS;
-import static io.barnabas.world.tasks.BackgroundTask.RETENTION;
-import static io.barnabas.world.tasks.BackgroundTask.SWEEP;
-import static io.barnabas.world.tasks.BackgroundTask.TOKEN_KEYS;
+import static io.barnabas.balancer.control.BalancerDeclarations.BALANCER;
+import static io.barnabas.coordinator.CoordinatorDeclarations.COORDINATOR_TIMERS;
+import static io.barnabas.log.settings.LogDeclarations.CHECKPOINTS;
+import static io.barnabas.log.settings.LogDeclarations.COMPACTION;
+import static io.barnabas.log.settings.LogDeclarations.CONSISTENCY_CHECKS;
+import static io.barnabas.log.settings.LogDeclarations.JOURNAL_FILES;
+import static io.barnabas.log.settings.LogDeclarations.REPLICA_DELETIONS;
+import static io.barnabas.log.settings.LogDeclarations.RETENTION;
+import static io.barnabas.net.NetworkDeclarations.ACCEPTING;
+import static io.barnabas.net.NetworkDeclarations.TOKEN_KEYS;
+import static io.barnabas.quorum.QuorumDeclarations.METADATA_SNAPSHOTS;
+import static io.barnabas.server.tasks.ServerDeclarations.METADATA_NOTES;
+import static io.barnabas.tiering.s3.TieringDeclarations.BACKUPS;
+import static io.barnabas.tiering.s3.TieringDeclarations.REMOTE_DELETIONS;
+import static io.barnabas.tiering.s3.TieringDeclarations.SWEEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.console.ConsoleSettings;
@@ -22,6 +22,7 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
 import io.barnabas.server.Node;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.server.QuorumFactory;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import io.barnabas.world.tasks.BackgroundTask;
@@ -102,7 +103,7 @@ class TaskFaultsTest {
         Files.readString(Path.of("src/test/java/io/barnabas/cli/TaskFaultsTest.java"))
             + Files.readString(simulated.resolve("FailingTasksTest.java"))
             + Files.readString(simulated.resolve("FailingTieringTasksTest.java"));
-    assertThat(BackgroundTask.values())
+    assertThat(NodeCatalog.TASKS)
         .filteredOn(task -> !Pattern.compile("fails\\(\\s*" + task + ",").matcher(tests).find())
         .containsExactlyInAnyOrderElementsOf(NOT_PROVOKED.keySet());
   }

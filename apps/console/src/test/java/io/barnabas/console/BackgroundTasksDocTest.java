@@ -2,6 +2,7 @@ package io.barnabas.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ class BackgroundTasksDocTest {
     String page = Files.readString(PAGE);
     StringBuilder wanted = new StringBuilder(page.substring(0, page.indexOf(MARK) + MARK.length()));
     wanted.append("\n| task | what it does | while it fails |\n| --- | --- | --- |\n");
-    for (BackgroundTask task : BackgroundTask.values()) {
+    for (BackgroundTask task : NodeCatalog.TASKS) {
       wanted.append("| `%s` | %s | %s |\n".formatted(task, task.duty(), task.consequence()));
     }
     if (Boolean.getBoolean("docs.rewrite")) {

@@ -56,7 +56,7 @@ public final class TaskReports {
   private static TasksReport.Failure of(
       BackgroundTask task, TaskStatus.Failure failure, Access access) {
     boolean isOfHiddenGroup =
-        task == BackgroundTask.SHARE_STATE_CHANGES
+        task.subjectsAreGroups()
             && !access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, failure.subject());
     return new TasksReport.Failure(
         isOfHiddenGroup ? HIDDEN : shown(failure.subject(), access),

@@ -1,12 +1,12 @@
 package io.barnabas.balancer;
 
 import io.barnabas.balancer.control.Balancer;
+import io.barnabas.balancer.control.BalancerDeclarations;
 import io.barnabas.balancer.control.BalancerSettings;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.world.Signal;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -80,7 +80,7 @@ final class BalancerThread implements AutoCloseable {
   }
 
   private TaskStatus status() {
-    return node.world().tasks().of(BackgroundTask.BALANCER);
+    return node.world().tasks().of(BalancerDeclarations.BALANCER);
   }
 
   private void runTerm() {

@@ -1,6 +1,7 @@
 package io.barnabas.balancer;
 
 import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.balancer.control.BalancerDeclarations;
 import io.barnabas.balancer.plan.BrokerLoads;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
@@ -10,7 +11,6 @@ import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.world.Signal;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class LoadReports implements AutoCloseable {
   private boolean hasWarned;
 
   LoadReports(InternalClient client, Signal signal, TaskBoard tasks) {
-    status = tasks.of(BackgroundTask.BALANCER);
+    status = tasks.of(BalancerDeclarations.BALANCER);
     brokers = client.toBrokers("barnabas-balancer-", PeerLimits.forControl());
     this.signal = signal;
   }

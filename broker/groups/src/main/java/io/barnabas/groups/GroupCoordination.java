@@ -1,5 +1,6 @@
 package io.barnabas.groups;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorLogic;
@@ -14,7 +15,6 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Values;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAccount;
-import io.barnabas.world.heap.HeapShare;
 import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 
@@ -43,7 +43,7 @@ public final class GroupCoordination {
       Replicas replicas,
       Optional<GroupExtension> extension,
       HeapAccount heap) {
-    long maxStateBytes = heap.of(HeapShare.GROUPS).maxBytes();
+    long maxStateBytes = heap.of(SharedDeclarations.GROUPS).maxBytes();
     Values values = settings.values();
     return new Coordinator<>(
         world,
@@ -65,6 +65,6 @@ public final class GroupCoordination {
             values.get(GroupCoordinatorSettings.LOAD_BUFFER_BYTES),
             MAX_QUEUED,
             MAX_BATCH_BYTES,
-            new StateMemory(world.clock(), heap, HeapShare.GROUPS)));
+            new StateMemory(world.clock(), heap, SharedDeclarations.GROUPS)));
   }
 }

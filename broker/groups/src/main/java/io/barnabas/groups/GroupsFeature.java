@@ -21,7 +21,6 @@ import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +59,11 @@ public final class GroupsFeature implements Feature {
     groups = new Groups(GroupCoordination.of(world, settings, replicas, extension));
     lags =
         new LagSampler(
-            world, coordinator(), replicas, extension, world.heap().of(HeapShare.LAG_TRENDS));
+            world,
+            coordinator(),
+            replicas,
+            extension,
+            world.heap().of(GroupDeclarations.LAG_TRENDS));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.barnabas.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.machine.GroupReads;
@@ -9,7 +10,6 @@ import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -67,7 +67,7 @@ class GroupMemoryTest {
             settings,
             node.replicas,
             Optional.empty(),
-            Heaps.with(HeapShare.GROUPS, maxBytes))) {
+            Heaps.with(SharedDeclarations.GROUPS, maxBytes))) {
       coordinator.accept(node.image());
       Groups groups = new Groups(coordinator);
       while (!isLoaded(groups)) {

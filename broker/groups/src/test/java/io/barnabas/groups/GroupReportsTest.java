@@ -26,7 +26,6 @@ import io.barnabas.reports.groups.SuspectsQuery;
 import io.barnabas.reports.json.Json;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -181,7 +180,7 @@ class GroupReportsTest {
               groups,
               node.replicas,
               Optional.empty(),
-              Heaps.of(HeapShare.LAG_TRENDS, sampleBytes));
+              Heaps.of(GroupDeclarations.LAG_TRENDS, sampleBytes));
       try (var _ = lags.start()) {
         body.accept(
             new Fixture(

@@ -17,6 +17,7 @@ import io.barnabas.queues.partition.QueueContext;
 import io.barnabas.queues.partition.QueueCounters;
 import io.barnabas.queues.partition.QueueMemory;
 import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.settings.ShareGroupConfig;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.ShareStateClient;
@@ -27,7 +28,6 @@ import io.barnabas.reports.queues.QueuesQuery;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Memo;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -132,7 +132,7 @@ public final class QueuesFeature implements Feature {
                 images,
                 store,
                 deadLetters,
-                new QueueMemory(world.heap().of(HeapShare.QUEUES)),
+                new QueueMemory(world.heap().of(QueueDeclarations.QUEUES)),
                 new QueueCounters());
         SharePartitions partitions = new SharePartitions(context, replicas);
         ShareSessions sessions =

@@ -14,6 +14,7 @@ import io.barnabas.schemas.service.HttpAccess;
 import io.barnabas.schemas.service.RegistryPages;
 import io.barnabas.schemas.service.RestService;
 import io.barnabas.schemas.state.Registry;
+import io.barnabas.schemas.state.SchemaDeclarations;
 import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.topic.Decider;
 import io.barnabas.schemas.topic.RegistryNode;
@@ -25,7 +26,6 @@ import io.barnabas.schemas.topic.TopicWriter;
 import io.barnabas.schemas.topic.WriteForwarder;
 import io.barnabas.schemas.topic.WriteGuard;
 import io.barnabas.schemas.validation.KnownSchemas;
-import io.barnabas.world.heap.HeapShare;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +60,8 @@ public final class SchemaRegistry implements AutoCloseable {
     follower = new TopicFollower(node, client);
     guard = new WriteGuard(node, client);
     Decider decider =
-        new Decider(guard, new NormalForms(), node.world().heap().of(HeapShare.PARSED_SCHEMAS));
+        new Decider(
+            guard, new NormalForms(), node.world().heap().of(SchemaDeclarations.PARSED_SCHEMAS));
     writer = new TopicWriter(node, follower, guard, decider);
     forwarder = new WriteForwarder(node, writer);
     service = new RestService(node, follower, decider, forwarder);

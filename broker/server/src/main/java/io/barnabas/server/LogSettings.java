@@ -7,12 +7,12 @@ import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.HeapLimits;
 import io.barnabas.log.settings.JournalOptions;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.settings.DecimalRange;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
-import io.barnabas.world.heap.HeapShare;
 
 /** The settings of the work in each data directory: checkpoints, the journal, compaction. */
 final class LogSettings {
@@ -105,7 +105,8 @@ final class LogSettings {
         new CleanerOptions(
             settings.get(COMPACTS),
             // Each directory has a cleaner.
-            Math.min(settings.get(DEDUPE_BYTES), HeapShare.COMPACTION.bytes()) / directories,
+            Math.min(settings.get(DEDUPE_BYTES), LogDeclarations.COMPACTION_MAPS.bytes())
+                / directories,
             settings.get(LOAD_FACTOR),
             settings.get(CLEANER_RATE),
             settings.get(CLEANER_BACKOFF_MS)),

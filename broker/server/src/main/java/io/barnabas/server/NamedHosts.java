@@ -1,10 +1,10 @@
 package io.barnabas.server;
 
 import io.barnabas.net.ConnectionRateLimits;
+import io.barnabas.server.tasks.ServerDeclarations;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ final class NamedHosts implements AutoCloseable {
       found.keySet().retainAll(next.ofHosts().mostOf().keySet());
       missing.stream()
           .filter(name -> !next.ofHosts().mostOf().containsKey(name))
-          .forEach(name -> world.tasks().of(BackgroundTask.HOST_LOOKUPS).isNotDue(name));
+          .forEach(name -> world.tasks().of(ServerDeclarations.HOST_LOOKUPS).isNotDue(name));
       missing.retainAll(next.ofHosts().mostOf().keySet());
       pass();
       look();
@@ -160,10 +160,13 @@ final class NamedHosts implements AutoCloseable {
     try {
       List<String> addresses = new ArrayList<>();
       world.network().addresses(name).forEach(each -> addresses.add(each.getHostAddress()));
-      world.tasks().of(BackgroundTask.HOST_LOOKUPS).succeeded(name);
+      world.tasks().of(ServerDeclarations.HOST_LOOKUPS).succeeded(name);
       return List.copyOf(addresses);
     } catch (UnknownHostException e) {
-      world.tasks().of(BackgroundTask.HOST_LOOKUPS).failed(name, "The host has no known address.");
+      world
+          .tasks()
+          .of(ServerDeclarations.HOST_LOOKUPS)
+          .failed(name, "The host has no known address.");
       LOG.warn(
           "The host {} in max.connections.per.ip.overrides has no known address. Until it has one,"
               + " max.connections.per.ip holds for it.",

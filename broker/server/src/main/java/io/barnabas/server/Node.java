@@ -108,6 +108,8 @@ public final class Node implements AutoCloseable {
     this.settings = settings;
     this.lifecycle = lifecycle;
     this.watch = watch;
+    world.heap().reserve(NodeCatalog.HEAP_SHARES);
+    world.tasks().reportInOrder(NodeCatalog.TASKS);
     live = new LiveSettings(settings);
     trail = AuditFeature.newTrail(world, settings);
     // Comes first, so that a node without certificates or ports leaves new directories empty.

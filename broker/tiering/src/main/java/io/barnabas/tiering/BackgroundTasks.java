@@ -1,5 +1,6 @@
 package io.barnabas.tiering;
 
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
@@ -85,7 +86,7 @@ final class BackgroundTasks {
   /** Returns false if it has failed. */
   private boolean attempt(String name, BackgroundTask kind, Signal signal, Task task) {
     TaskStatus status = world.tasks().of(kind);
-    status.began(name, kind == BackgroundTask.SWEEP ? HUNG_SWEEP_NANOS : HUNG_NANOS);
+    status.began(name, kind.equals(TieringDeclarations.SWEEP) ? HUNG_SWEEP_NANOS : HUNG_NANOS);
     try {
       if (task.run()) {
         status.succeeded(name);

@@ -1,12 +1,12 @@
 package io.barnabas.tiering;
 
 import static io.barnabas.tiering.BackgroundTasks.always;
-import static io.barnabas.world.tasks.BackgroundTask.BACKUPS;
-import static io.barnabas.world.tasks.BackgroundTask.BUCKET_OWNER;
-import static io.barnabas.world.tasks.BackgroundTask.REMOTE_SEGMENT_LISTS;
-import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
-import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
-import static io.barnabas.world.tasks.BackgroundTask.SWEEP;
+import static io.barnabas.tiering.s3.TieringDeclarations.BACKUPS;
+import static io.barnabas.tiering.s3.TieringDeclarations.BUCKET_OWNER;
+import static io.barnabas.tiering.s3.TieringDeclarations.REMOTE_SEGMENT_LISTS;
+import static io.barnabas.tiering.s3.TieringDeclarations.RESTORE;
+import static io.barnabas.tiering.s3.TieringDeclarations.STORE_CHECK;
+import static io.barnabas.tiering.s3.TieringDeclarations.SWEEP;
 
 import io.barnabas.api.Operation;
 import io.barnabas.reports.tiering.RestoreReport;

@@ -6,10 +6,10 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.transactions.state.TransactionDeclarations;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Alarm;
 import io.barnabas.world.concurrent.Defects;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -99,7 +99,7 @@ public final class HangingTransactions implements AutoCloseable {
   }
 
   private void run() {
-    TaskStatus status = world.tasks().of(BackgroundTask.HANGING_TRANSACTIONS);
+    TaskStatus status = world.tasks().of(TransactionDeclarations.HANGING_TRANSACTIONS);
     try {
       if (look()) {
         status.succeeded();

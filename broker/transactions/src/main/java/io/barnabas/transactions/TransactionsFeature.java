@@ -25,10 +25,10 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.transactions.state.MarkerQueues;
 import io.barnabas.transactions.state.MarkerTasks;
 import io.barnabas.transactions.state.TransactionCommand;
+import io.barnabas.transactions.state.TransactionDeclarations;
 import io.barnabas.transactions.state.TransactionMachine;
 import io.barnabas.transactions.state.TransactionsState;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,8 @@ public final class TransactionsFeature implements Feature {
                 settings.get(TransactionSettings.LOAD_BUFFER_BYTES),
                 MAX_QUEUED,
                 MAX_BATCH_BYTES,
-                new StateMemory(world.clock(), world.heap(), HeapShare.TRANSACTIONS)));
+                new StateMemory(
+                    world.clock(), world.heap(), TransactionDeclarations.TRANSACTIONS)));
   }
 
   private CompletableFuture<ClusterImage> confirmedImage() {

@@ -15,11 +15,11 @@ import io.barnabas.net.Access;
 import io.barnabas.transactions.state.PartitionsResult;
 import io.barnabas.transactions.state.ProducerResult;
 import io.barnabas.transactions.state.TransactionCommand;
+import io.barnabas.transactions.state.TransactionDeclarations;
 import io.barnabas.transactions.state.TransactionLimits;
 import io.barnabas.transactions.state.TransactionMachine;
 import io.barnabas.transactions.state.TransactionPartitions;
 import io.barnabas.transactions.state.TransactionsState;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -92,7 +92,8 @@ class TransactionAclsTest {
             1 << 20,
             100,
             1 << 20,
-            new StateMemory(node.world.clock(), node.world.heap(), HeapShare.TRANSACTIONS)));
+            new StateMemory(
+                node.world.clock(), node.world.heap(), TransactionDeclarations.TRANSACTIONS)));
   }
 
   private static void open(DataNode node, Transactions transactions) {

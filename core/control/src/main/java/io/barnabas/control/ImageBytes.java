@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
-import static io.barnabas.world.heap.HeapShare.CONFIGS;
-import static io.barnabas.world.heap.HeapShare.DELEGATION_TOKENS;
-import static io.barnabas.world.heap.HeapShare.PARTITIONS;
+import static io.barnabas.control.ControlDeclarations.CONFIGS;
+import static io.barnabas.control.ControlDeclarations.DELEGATION_TOKENS;
+import static io.barnabas.control.ControlDeclarations.PARTITIONS;
 
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.BalancerImage.PartitionId;
@@ -15,7 +15,7 @@ import io.barnabas.metadata.SecurityImage;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.heap.HeapShare;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,19 +48,21 @@ final class ImageBytes {
 
   static long of(HeapShare share, ClusterImage image, int node) {
     SecurityImage security = image.security();
-    return switch (share) {
-      case PARTITIONS ->
-          sum(image.topics(), (_, topic) -> ofTopic(topic, node))
-              + (long) PIN_BYTES * image.balancer().pinned().size()
-              + ofMoves(image);
-      case DELEGATION_TOKENS -> sum(security.delegationTokens(), (_, token) -> ofToken(token));
-      case CONFIGS ->
-          sum(image.configs(), ImageBytes::ofConfigs)
-              + sum(security.acls(), (_, acl) -> ofAcl(acl))
-              + sum(security.quotas(), (entity, values) -> values.size() * ofQuota(entity))
-              + sum(security.scramCredentials(), ImageBytes::ofCredential);
-      default -> throw new IllegalArgumentException("The image has no " + share);
-    };
+    if (share.equals(PARTITIONS)) {
+      return sum(image.topics(), (_, topic) -> ofTopic(topic, node))
+          + (long) PIN_BYTES * image.balancer().pinned().size()
+          + ofMoves(image);
+    }
+    if (share.equals(DELEGATION_TOKENS)) {
+      return sum(security.delegationTokens(), (_, token) -> ofToken(token));
+    }
+    if (share.equals(CONFIGS)) {
+      return sum(image.configs(), ImageBytes::ofConfigs)
+          + sum(security.acls(), (_, acl) -> ofAcl(acl))
+          + sum(security.quotas(), (entity, values) -> values.size() * ofQuota(entity))
+          + sum(security.scramCredentials(), ImageBytes::ofCredential);
+    }
+    throw new IllegalArgumentException("The image has no " + share);
   }
 
   /** The bytes of the queued and the running moves. */
@@ -72,7 +74,7 @@ final class ImageBytes {
   /** The bytes that some records add to each share. Some deletions are not subtracted. */
   static Map<HeapShare, Long> growth(
       ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
-    Map<HeapShare, Long> growth = new EnumMap<>(HeapShare.class);
+    Map<HeapShare, Long> growth = new HashMap<>();
     for (MetadataRecord record : records) {
       HeapShare share =
           switch (record) {

@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
-import static io.barnabas.world.heap.HeapShare.CONFIGS;
-import static io.barnabas.world.heap.HeapShare.DELEGATION_TOKENS;
-import static io.barnabas.world.heap.HeapShare.PARTITIONS;
+import static io.barnabas.control.ControlDeclarations.CONFIGS;
+import static io.barnabas.control.ControlDeclarations.DELEGATION_TOKENS;
+import static io.barnabas.control.ControlDeclarations.PARTITIONS;
 
 import io.barnabas.metadata.BalancerChange;
 import io.barnabas.metadata.ClusterImage;
@@ -14,7 +14,7 @@ import io.barnabas.world.RareLog;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -65,10 +65,10 @@ final class ImageMemory {
   private final RareLog refusals;
 
   /** The last count, plus all growth since. Only a count notices what was deleted. */
-  private final Map<HeapShare, Long> usedBytes = new EnumMap<>(HeapShare.class);
+  private final Map<HeapShare, Long> usedBytes = new HashMap<>();
 
   /** The image of each share's last refusal. Clients retry, and a count visits every entry. */
-  private final Map<HeapShare, ClusterImage> refusedAt = new EnumMap<>(HeapShare.class);
+  private final Map<HeapShare, ClusterImage> refusedAt = new HashMap<>();
 
   private ClusterImage.ActiveController countedUnder = ClusterImage.ActiveController.NONE;
 
@@ -104,12 +104,13 @@ final class ImageMemory {
       usedBytes.clear();
     }
     checkQueue(before, records, after);
-    ImageBytes.growth(before, records, after)
-        .forEach((share, bytes) -> {
-          if (bytes > 0) {
-            take(share, bytes, before, claim(share, records, bytes));
-          }
-        });
+    Map<HeapShare, Long> growth = ImageBytes.growth(before, records, after);
+    for (HeapShare share : SHARES) {
+      long bytes = growth.getOrDefault(share, 0L);
+      if (bytes > 0) {
+        take(share, bytes, before, claim(share, records, bytes));
+      }
+    }
     refusedAt.clear();
   }
 
@@ -138,7 +139,7 @@ final class ImageMemory {
     if (bytes <= INTERNAL_TOPIC_BYTES && createsInternalTopicsOnly(records)) {
       return Claim.INTERNAL_TOPIC;
     }
-    if (share != CONFIGS) {
+    if (!share.equals(CONFIGS)) {
       return Claim.ORDINARY;
     }
     return records.stream().anyMatch(ImageMemory::setsTopicOrGroupConfig)
@@ -170,7 +171,7 @@ final class ImageMemory {
           ("The cluster's %s would take %s KiB of the active controller's heap, and may take %s"
                   + " KiB. Delete some, or give the nodes a larger heap (-Xmx).")
               .formatted(share.contents(), (used + bytes) >> 10, limit >> 10);
-      if (refusals.isDue(share.name())) {
+      if (refusals.isDue(share.label())) {
         LOG.warn("A request is refused with POLICY_VIOLATION. {}", reason);
       }
       throw new PolicyViolationException(reason);

@@ -11,7 +11,6 @@ import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -176,7 +175,7 @@ public final class PreferredLeaders implements AutoCloseable {
   }
 
   private TaskStatus status() {
-    return world.tasks().of(BackgroundTask.PREFERRED_LEADERS);
+    return world.tasks().of(ControlDeclarations.PREFERRED_LEADERS);
   }
 
   /** Returns when the thread has ended. A batch that was submitted before may still take effect. */

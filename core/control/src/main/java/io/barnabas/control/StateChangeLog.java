@@ -4,7 +4,6 @@ import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.EventText;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Threads;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +31,8 @@ final class StateChangeLog implements CommittedState.EventListener {
   private static final int EVENT_BYTES = 256;
 
   /** The most events that wait to be written. */
-  static final int MAX_WAITING = (int) Math.min(8 << 20, HeapShare.EVENT_LOG.bytes()) / EVENT_BYTES;
+  static final int MAX_WAITING =
+      (int) Math.min(8 << 20, ControlDeclarations.EVENT_LOG.bytes()) / EVENT_BYTES;
 
   private final Threads threads;
   private final Consumer<String> output;

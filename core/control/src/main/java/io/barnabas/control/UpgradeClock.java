@@ -9,7 +9,6 @@ import io.barnabas.metadata.cluster.UpgradeProgress;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Alarm;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
 import java.util.List;
@@ -124,7 +123,7 @@ public final class UpgradeClock {
             .submit(command())
             .handle((result, failure) -> {
               raising = false;
-              TaskStatus status = world.tasks().of(BackgroundTask.FINALIZATION);
+              TaskStatus status = world.tasks().of(ControlDeclarations.FINALIZATION);
               if (failure != null) {
                 status.failed(String.valueOf(failure.getMessage()));
                 LOG.warn("{} could not be raised: {}", Features.RELEASE, failure.getMessage());

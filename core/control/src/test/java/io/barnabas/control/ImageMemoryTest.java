@@ -19,7 +19,7 @@ import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +44,7 @@ class ImageMemoryTest {
   private static final int OTHER_BROKER = 2;
 
   private int counts;
-  private final Map<HeapShare, HeapAllowance> heap = new EnumMap<>(HeapShare.class);
+  private final Map<HeapShare, HeapAllowance> heap = new HashMap<>();
   private final ImageMemory memory =
       new ImageMemory(
           new SimulatedWorld(1, SimulationOptions.defaults()).clock(),
@@ -149,7 +149,7 @@ class ImageMemoryTest {
     for (int i = 0; i < 220; i++) {
       pinned.add(new BalancerChange.Pinned(new PartitionId(id("a"), i), true).record());
     }
-    assertRefused(pinned, HeapShare.PARTITIONS.contents());
+    assertRefused(pinned, ControlDeclarations.PARTITIONS.contents());
     change(topic("a", 220, OTHER_BROKER));
   }
 
@@ -167,13 +167,13 @@ class ImageMemoryTest {
   @Test
   void everyNodeCountsItsOwnReplicasAndNoticesDeletions() {
     image = image.apply(topic("a", 100, OTHER_BROKER));
-    HeapAccount account = Heaps.with(HeapShare.PARTITIONS, 100_000);
+    HeapAccount account = Heaps.with(ControlDeclarations.PARTITIONS, 100_000);
     ImageMemory.countOn(OTHER_BROKER, account, () -> image);
-    assertThat(account.of(HeapShare.PARTITIONS).usedBytes()).isGreaterThan(100 * 4_500);
+    assertThat(account.of(ControlDeclarations.PARTITIONS).usedBytes()).isGreaterThan(100 * 4_500);
 
     image = image.apply(List.of(new MetadataRecord.TopicDeleted(id("a"))));
     account.recount();
-    assertThat(account.of(HeapShare.PARTITIONS).usedBytes()).isZero();
+    assertThat(account.of(ControlDeclarations.PARTITIONS).usedBytes()).isZero();
   }
 
   @Test

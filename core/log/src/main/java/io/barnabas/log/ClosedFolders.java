@@ -4,9 +4,9 @@ import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.journal.JournalledLog;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.TooManyFilesException;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ final class ClosedFolders {
   }
 
   TaskStatus deletions() {
-    return directory.world().tasks().of(BackgroundTask.REPLICA_DELETIONS);
+    return directory.world().tasks().of(LogDeclarations.REPLICA_DELETIONS);
   }
 
   /** Renames a closed partition's folder to a stray name, and keeps its files for the operator. */

@@ -1,7 +1,7 @@
 package io.barnabas.log;
 
-import static io.barnabas.world.tasks.BackgroundTask.CHECKPOINTS;
-import static io.barnabas.world.tasks.BackgroundTask.RETENTION;
+import static io.barnabas.log.settings.LogDeclarations.CHECKPOINTS;
+import static io.barnabas.log.settings.LogDeclarations.RETENTION;
 
 import io.barnabas.log.compaction.Cleaner;
 import io.barnabas.log.directory.BrokerEpochs;

@@ -18,10 +18,10 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.settings.HeapLimits;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -261,7 +261,7 @@ class HeapLimitsTest {
 
   @Test
   void otherSharesKeepNewProducersOutButMakeNoLogForgetActiveOnes() {
-    heapBytes = Heaps.bytesFor(HeapShare.PRODUCERS, LIMIT_BYTES);
+    heapBytes = Heaps.bytesFor(LogDeclarations.PRODUCERS, LIMIT_BYTES);
     run((world, logs) -> {
       PartitionLog log = log(logs, 0);
       int taken = flood(log, false);
@@ -288,12 +288,12 @@ class HeapLimitsTest {
     });
     run((world, logs) -> {
       logs.openOrCreate(ID, config);
-      assertThat(world.heap().of(HeapShare.FULL_INDEXES).usedBytes()).isGreaterThan(3_000);
+      assertThat(world.heap().of(LogDeclarations.FULL_INDEXES).usedBytes()).isGreaterThan(3_000);
     });
-    heapBytes = Heaps.bytesFor(HeapShare.FULL_INDEXES, 6_000);
+    heapBytes = Heaps.bytesFor(LogDeclarations.FULL_INDEXES, 6_000);
     run((world, logs) -> {
       PartitionLog log = logs.openOrCreate(ID, config);
-      assertThat(world.heap().of(HeapShare.FULL_INDEXES).usedBytes()).isBetween(1L, 2_100L);
+      assertThat(world.heap().of(LogDeclarations.FULL_INDEXES).usedBytes()).isBetween(1L, 2_100L);
       for (int offset = 0; offset < records; offset += 37) {
         assertThat(log.offsetForTimestamp(10L * offset).orElseThrow().offset()).isEqualTo(offset);
       }
@@ -304,7 +304,7 @@ class HeapLimitsTest {
   @Test
   void leaderEpochsCountUntilTheirRecordsAreDeleted() {
     run((world, logs) -> {
-      HeapAllowance heap = world.heap().of(HeapShare.LEADER_EPOCHS);
+      HeapAllowance heap = world.heap().of(LogDeclarations.LEADER_EPOCHS);
       PartitionLog log = log(logs, 0);
       for (int epoch = 0; epoch < 10; epoch++) {
         log.append(Samples.batch("a", "b"), new AppendContext(epoch, Origin.CLIENT));
@@ -318,7 +318,7 @@ class HeapLimitsTest {
 
   @Test
   void aCompactionWaitsForHeapInsteadOfGivingItsLogUp() {
-    heapBytes = Heaps.bytesFor(HeapShare.COMPACTION, 10_000);
+    heapBytes = Heaps.bytesFor(LogDeclarations.COMPACTION_MAPS, 10_000);
     run((world, logs) -> {
       LogConfig config = config("cleanup.policy", "compact", "segment.ms", "1");
       PartitionLog log = Compacted.log(logs, ID, config);
@@ -337,7 +337,7 @@ class HeapLimitsTest {
       Heaps.relieve(world.heap());
       assertThat(Compacted.compact(world, log)).isTrue();
       assertThat(Compacted.contents(log)).hasSize(101);
-      assertThat(world.heap().of(HeapShare.COMPACTION).usedBytes()).isZero();
+      assertThat(world.heap().of(LogDeclarations.COMPACTION_MAPS).usedBytes()).isZero();
     });
   }
 }

@@ -4,7 +4,6 @@ import io.barnabas.world.Disk;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -299,9 +298,12 @@ public final class SingleNodeQuorum implements Quorum {
       directory.snapshot(state);
       snapshotAtBytes = Math.max(options.snapshotAfterBytes(), state.length);
       snapshotAtNanos = OptionalLong.empty();
-      world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS).succeeded();
+      world.tasks().of(QuorumDeclarations.METADATA_SNAPSHOTS).succeeded();
     } catch (NotAppendedException e) {
-      world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS).failed(String.valueOf(e.getMessage()));
+      world
+          .tasks()
+          .of(QuorumDeclarations.METADATA_SNAPSHOTS)
+          .failed(String.valueOf(e.getMessage()));
       LOG.warn("The metadata log goes on without a snapshot for now: {}", e.getMessage());
       snapshotAtBytes = directory.logBytes() + options.snapshotAfterBytes();
       snapshotAtNanos = OptionalLong.of(world.clock().nanoTime() + SNAPSHOT_RETRY_NANOS);

@@ -3,6 +3,7 @@ package io.barnabas.replica;
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.partition.OffsetWaiters;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.replica.isr.FollowerPosition;
 import io.barnabas.replica.isr.LeaderState;
 import io.barnabas.replica.isr.LogBounds;
@@ -12,7 +13,6 @@ import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.remote.TieredLeadership;
 import io.barnabas.replica.remote.TieredRange;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -316,7 +316,7 @@ public final class ReplicationState {
         "The high watermark rose to %s, but the log is durable only up to offset %s."
             .formatted(highWatermark, acknowledgedEnd);
     LOG.error("{} is inconsistent, which is a defect. {}", partition, reason);
-    context.tasks().of(BackgroundTask.CONSISTENCY_CHECKS).failed(partition, reason);
+    context.tasks().of(LogDeclarations.CONSISTENCY_CHECKS).failed(partition, reason);
   }
 
   private long replicatedEnd(long acknowledgedEnd) {

@@ -3,9 +3,16 @@ package io.barnabas.conformance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.conformance.ShareRequests.Ack;
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.control.ControlDeclarations;
 import io.barnabas.harness.RawClient;
+import io.barnabas.log.settings.LogDeclarations;
+import io.barnabas.net.NetworkDeclarations;
+import io.barnabas.queues.settings.QueueDeclarations;
+import io.barnabas.records.fetch.RecordsDeclarations;
+import io.barnabas.transactions.state.TransactionDeclarations;
 import io.barnabas.world.heap.HeapShare;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,19 +62,19 @@ class FullHeapTest extends SmallNode {
 
   private static final List<HeapShare> STORED =
       List.of(
-          HeapShare.PARTITIONS,
-          HeapShare.CONFIGS,
-          HeapShare.GROUPS,
-          HeapShare.TRANSACTIONS,
-          HeapShare.SHARE_STATE,
-          HeapShare.PRODUCERS);
+          ControlDeclarations.PARTITIONS,
+          ControlDeclarations.CONFIGS,
+          SharedDeclarations.GROUPS,
+          TransactionDeclarations.TRANSACTIONS,
+          QueueDeclarations.SHARE_STATE,
+          LogDeclarations.PRODUCERS);
 
   private static final List<HeapShare> OF_CONNECTIONS =
       List.of(
-          HeapShare.QUEUES,
-          HeapShare.FETCH_SESSIONS,
-          HeapShare.WAITING_CLIENTS,
-          HeapShare.CONNECTIONS);
+          QueueDeclarations.QUEUES,
+          RecordsDeclarations.FETCH_SESSIONS,
+          NetworkDeclarations.WAITING_CLIENTS,
+          NetworkDeclarations.CONNECTIONS);
 
   private final HeapLoads loads = new HeapLoads(this);
   private final List<Closeable> clients = new ArrayList<>();
@@ -113,7 +120,7 @@ class FullHeapTest extends SmallNode {
     fillRunningWork();
     fillConnections();
     assertRefusing(STORED);
-    assertRefusing(List.of(HeapShare.SEGMENTS));
+    assertRefusing(List.of(LogDeclarations.SEGMENTS));
     assertRefusing(OF_CONNECTIONS);
     fillReservedParts();
     assertServes(jobs);
@@ -193,7 +200,7 @@ class FullHeapTest extends SmallNode {
     fillCoordinator(i -> LongRequests.initProducer(LongRequests.name(i)));
     fill(LongRequests::groupConfig, Errors.POLICY_VIOLATION);
     fill(i -> LongRequests.topic(i, 100), Errors.POLICY_VIOLATION);
-    for (int i = 0; !isRefusing(HeapShare.SEGMENTS); i++) {
+    for (int i = 0; !isRefusing(LogDeclarations.SEGMENTS); i++) {
       assertThat(i).as("rounds of new segments").isLessThan(100);
       for (int j = 0; j < 50; j++) {
         produce("rolling", 10L * (50 * i + j), 1);
@@ -215,15 +222,15 @@ class FullHeapTest extends SmallNode {
   /** These get only their reserved parts, because the account has lent everything. */
   private void fillReservedParts() throws Exception {
     loads.startCompaction();
-    Await.until("the cleaner has its map", LIMIT_MS, () -> isFull(HeapShare.COMPACTION));
+    Await.until("the cleaner has its map", LIMIT_MS, () -> isFull(LogDeclarations.COMPACTION_MAPS));
     loads.sendTooLong(LongRequests.describeGroups(150));
     loads.sendTooLong(LongRequests.waitingFetch(150));
-    assertRefusing(List.of(HeapShare.REQUESTS, HeapShare.PARTITION_REQUESTS));
+    assertRefusing(List.of(NetworkDeclarations.REQUESTS, NetworkDeclarations.PARTITION_REQUESTS));
   }
 
   /** The console consumes like any client, so some connections make way for it and come back. */
   private Closeable startExport() throws Exception {
-    String label = HeapShare.CONNECTIONS.label();
+    String label = NetworkDeclarations.CONNECTIONS.label();
     long usedBytes = metric("used_bytes").getOrDefault(label, 0L);
     int closed = Math.min(waiting.size(), CONNECTIONS_PER_ROUND + 50);
     for (int i = 0; i < closed; i++) {
@@ -253,8 +260,10 @@ class FullHeapTest extends SmallNode {
       client.send(ApiKeys.FETCH, version(ApiKeys.FETCH), LongRequests.waitingFetch(10));
     }
     Await.until(
-        "waiting fetches are closed", LIMIT_MS, () -> isRefusing(HeapShare.WAITING_CLIENTS));
-    for (int i = 0; !isRefusing(HeapShare.CONNECTIONS); i++) {
+        "waiting fetches are closed",
+        LIMIT_MS,
+        () -> isRefusing(NetworkDeclarations.WAITING_CLIENTS));
+    for (int i = 0; !isRefusing(NetworkDeclarations.CONNECTIONS); i++) {
       assertThat(i).as("rounds of new connections").isLessThan(12);
       for (int j = 0; j < CONNECTIONS_PER_ROUND; j++) {
         leaveWaiting();
@@ -296,7 +305,7 @@ class FullHeapTest extends SmallNode {
   /** With nothing left to borrow, long requests, the console and known groups still work. */
   private void assertServes(Topic jobs) throws Exception {
     try (Closeable _ = startExport()) {
-      assertThat(metric("used_bytes").get(HeapShare.CONSOLE.label()))
+      assertThat(metric("used_bytes").get(SharedDeclarations.CONSOLE.label()))
           .isGreaterThanOrEqualTo(8L << 20);
       String objects = node.jcmd("GC.class_histogram").strip();
       LOG.info(
@@ -306,7 +315,7 @@ class FullHeapTest extends SmallNode {
           metric("refusals_total"),
           objects.substring(objects.lastIndexOf('\n') + 1));
     }
-    assertThat(metric("limit_bytes").get(HeapShare.COMPACTION.label()))
+    assertThat(metric("limit_bytes").get(LogDeclarations.COMPACTION_MAPS.label()))
         .as("little more than the reserved part")
         .isLessThan(5 << 20);
     var described = (DescribeGroupsResponseData) call(LongRequests.describeGroups(20));

@@ -123,7 +123,7 @@ class ArchitectureTest {
           entry("log.settings", Set.of()),
           entry("log.batch", Set.of("log.settings")),
           entry("log.disk", Set.of()),
-          entry("log.segment", Set.of("log.batch", "log.disk")),
+          entry("log.segment", Set.of("log.settings", "log.batch", "log.disk")),
           entry("log.producer", Set.of("log.batch", "log.disk", "log.segment")),
           entry("log.recovery", Set.of("log.batch", "log.disk", "log.segment")),
           entry("log.journal", Set.of("log.settings", "log.disk", "log.segment", "log.recovery")),
@@ -186,9 +186,9 @@ class ArchitectureTest {
           entry("net.http", Set.of("net.tls")),
           entry("net.memory", Set.of("net")),
           entry("net.peers", Set.of("net.memory", "net.sasl")),
-          entry("net.sasl", Set.of()),
+          entry("net.sasl", Set.of("net")),
           entry("net.server", Set.of("net", "net.clients", "net.memory", "net.sasl", "net.tls")),
-          entry("net.tls", Set.of()));
+          entry("net.tls", Set.of("net")));
 
   /**
    * The types of log that other modules use; cli also uses all of log.inspect, and takeover writes
@@ -253,6 +253,7 @@ class ArchitectureTest {
           "log.settings.JournalOptions",
           "log.settings.LocalRetention",
           "log.settings.LogConfig",
+          "log.settings.LogDeclarations",
           "log.settings.LogDirectoryOptions",
           "log.tiered.LogUploads",
           "log.tiered.Upload",

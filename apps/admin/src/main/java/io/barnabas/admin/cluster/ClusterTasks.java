@@ -8,7 +8,6 @@ import io.barnabas.reports.json.Json;
 import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.node.TasksReport.Failure;
 import io.barnabas.reports.node.TasksReport.Task;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,9 +99,6 @@ public record ClusterTasks(
   }
 
   private List<Task> backups() {
-    return all.stream()
-        .map(OnNode::task)
-        .filter(task -> task.name().equals(BackgroundTask.BACKUPS.name()))
-        .toList();
+    return all.stream().map(OnNode::task).filter(task -> task.name().equals("BACKUPS")).toList();
   }
 }

@@ -4,10 +4,10 @@ import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.PortProtocol;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapLease;
-import io.barnabas.world.heap.HeapShare;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -29,7 +29,8 @@ public final class RequestCaller implements Caller, AutoCloseable {
 
   /** The heap for one search or export. */
   public static final long MEMORY_BYTES =
-      Math.clamp(HeapShare.CONSOLE.bytes() / 100 * PERCENT, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
+      Math.clamp(
+          SharedDeclarations.CONSOLE.bytes() / 100 * PERCENT, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
 
   /** Both end before the browser gives up. */
   private static final Map<String, String> PATIENCE =
@@ -51,7 +52,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
     this.pool = pool;
     this.user = user;
     this.routes = routes;
-    schemaHeap = HeapLease.of(world.heap().of(HeapShare.CONSOLE));
+    schemaHeap = HeapLease.of(world.heap().of(SharedDeclarations.CONSOLE));
     long beganNanos = world.clock().nanoTime();
     deadline =
         new Deadline(

@@ -1,5 +1,6 @@
 package io.barnabas.console.jmx;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.console.metrics.BeanKind;
 import io.barnabas.console.metrics.EarlyMetrics;
 import io.barnabas.console.metrics.NodeMetric;
@@ -9,7 +10,6 @@ import io.barnabas.server.NodeWatch;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class KafkaBeans {
           TopicBeans topics = new TopicBeans(parts, metrics, world.clock());
           BeanRegistry ofNode = new BeanRegistry(server, Optional.empty());
           BeanRegistry ofTopics =
-              new BeanRegistry(server, Optional.of(world.heap().of(HeapShare.MBEANS)));
+              new BeanRegistry(server, Optional.of(world.heap().of(SharedDeclarations.MBEANS)));
           Signal pause = new Signal(world);
           long tickNanos = world.clock().nanoTime();
           while (true) {

@@ -1,10 +1,10 @@
 package io.barnabas.console.metrics;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.cluster.telemetry.ClientMetricsReceiver;
 import io.barnabas.cluster.telemetry.PushingClient;
 import io.barnabas.console.otlp.OtlpMetrics;
 import io.barnabas.world.Clock;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
   private long omitted;
 
   public ClientMetrics(Clock clock) {
-    this(clock, (int) Math.min(MAX_BYTES, HeapShare.CLIENT_METRICS.bytes()));
+    this(clock, (int) Math.min(MAX_BYTES, SharedDeclarations.CLIENT_METRICS.bytes()));
   }
 
   /**

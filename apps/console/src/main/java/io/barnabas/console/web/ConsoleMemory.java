@@ -1,5 +1,6 @@
 package io.barnabas.console.web;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
 import io.barnabas.net.http.Workers;
@@ -7,7 +8,6 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -25,7 +25,7 @@ final class ConsoleMemory {
   ConsoleMemory(World world) {
     clock = world.clock();
     monitor = world.threads().newMonitor();
-    heap = world.heap().of(HeapShare.CONSOLE);
+    heap = world.heap().of(SharedDeclarations.CONSOLE);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.barnabas.console.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.console.access.AccessControl;
 import io.barnabas.console.access.AccessControl.Visit;
 import io.barnabas.console.access.AccessPolicy;
@@ -20,7 +21,6 @@ import io.barnabas.reports.json.Json;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +76,7 @@ public final class WebConsole implements AutoCloseable {
     this.cluster = cluster;
     access = new AccessControl(world, cluster, policy);
     router = new Router(Stream.concat(Endpoints.all().stream(), more.stream()).toList());
-    long fitting = HeapShare.CONSOLE.bytes() / 100 * VIEWS_PERCENT / VIEW_BYTES;
+    long fitting = SharedDeclarations.CONSOLE.bytes() / 100 * VIEWS_PERCENT / VIEW_BYTES;
     memory = new ConsoleMemory(world);
     views =
         new Workers(

@@ -2,10 +2,10 @@ package io.barnabas.console.jmx;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.console.metrics.BeanKind;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -18,7 +18,8 @@ class BeanRegistryTest {
   private static final String NAME = "kafka.log:type=Log,name=Size,topic=t,partition=";
 
   private final MBeanServer server = MBeanServerFactory.newMBeanServer();
-  private final HeapAllowance heap = new HeapAccount(1 << 20, () -> 0).of(HeapShare.MBEANS);
+  private final HeapAllowance heap =
+      new HeapAccount(1 << 20, () -> 0).of(SharedDeclarations.MBEANS);
   private final BeanRegistry registry = new BeanRegistry(server, Optional.of(heap));
 
   private static BeanSet set(Object key, int partition, int value) {

@@ -3,7 +3,7 @@ package io.barnabas.console.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.world.heap.HeapShare;
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -32,6 +32,6 @@ class ConsoleMemoryTest {
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(ran).containsExactly("two at once", "alone");
-    assertThat(world.heap().of(HeapShare.CONSOLE).usedBytes()).isZero();
+    assertThat(world.heap().of(SharedDeclarations.CONSOLE).usedBytes()).isZero();
   }
 }

@@ -5,6 +5,7 @@ import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Operation;
 import io.barnabas.api.Route;
 import io.barnabas.api.Route.Scope;
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.audit.Change;
@@ -22,7 +23,6 @@ import io.barnabas.net.Client;
 import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -181,7 +181,7 @@ public final class RequestPipeline {
     }
     next = route.arrival().apply(next);
     if (ConsoleLimitInterceptor.limits(next.api())) {
-      next = new ConsoleLimitInterceptor<>(next, HeapShare.CONSOLE.bytes());
+      next = new ConsoleLimitInterceptor<>(next, SharedDeclarations.CONSOLE.bytes());
     }
     if (route.auditor().isPresent()) {
       next = new AuditInterceptor<>(route.auditor().get(), audit, controller::image, next);

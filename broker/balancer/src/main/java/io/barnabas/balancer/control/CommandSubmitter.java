@@ -7,7 +7,6 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +29,7 @@ public final class CommandSubmitter {
 
   public CommandSubmitter(World world, Controller controller, Signal signal) {
     clock = world.clock();
-    status = world.tasks().of(BackgroundTask.BALANCER);
+    status = world.tasks().of(BalancerDeclarations.BALANCER);
     this.controller = controller;
     this.signal = signal;
     failures = new RareLog(clock, LOG_PAUSE_NANOS, SUBJECTS);

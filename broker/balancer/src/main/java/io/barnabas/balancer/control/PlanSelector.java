@@ -6,6 +6,7 @@ import io.barnabas.balancer.plan.BalancePlan;
 import io.barnabas.balancer.plan.BalancePlan.Goal;
 import io.barnabas.balancer.plan.BalancePlan.Status;
 import io.barnabas.balancer.plan.BrokerLoads;
+import io.barnabas.control.ControlDeclarations;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
@@ -15,7 +16,6 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.topic.Reassignment;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ public record PlanSelector(
   /** The plan's moves take at most an eighth of the partitions' share of the heap. */
   private static final int MOST_MOVES =
       Math.clamp(
-          HeapShare.PARTITIONS.bytes() / 8 / ManagedMove.HEAP_BYTES,
+          ControlDeclarations.PARTITIONS.bytes() / 8 / ManagedMove.HEAP_BYTES,
           1,
           ApplyBalancerRequest.MOST_TARGETS);
 

@@ -4,7 +4,6 @@ import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.metadata.MirrorStatus.Kind;
 import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.mirror.source.SourceMetadata;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.List;
@@ -76,7 +75,7 @@ final class MirrorLoop {
 
   void run() {
     String name = target.mirror().name();
-    TaskStatus status = target.node().world().tasks().of(BackgroundTask.MIRRORS);
+    TaskStatus status = target.node().world().tasks().of(MirrorDeclarations.MIRRORS);
     while (target.signal().goesOnAfter(LEAST_PAUSE_NANOS)) {
       try {
         round();

@@ -6,7 +6,6 @@ import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.mirror.commands.ChangeMirrorStatus;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ final class StatusNotes {
    */
   StatusNotes(TargetCluster target, Predicate<Note> isKept) {
     this.target = target;
-    status = target.node().world().tasks().of(BackgroundTask.MIRRORS);
+    status = target.node().world().tasks().of(MirrorDeclarations.MIRRORS);
     warnings = new RareLog(target.node().world().clock(), LOG_PAUSE_NANOS, Kind.values().length);
     byKind.putAll(
         target.storedNotes().stream()

@@ -8,7 +8,6 @@ import io.barnabas.metadata.MirrorsImage.MirroredGroup.Offset;
 import io.barnabas.mirror.control.OffsetHistory.Progress;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
@@ -30,7 +29,7 @@ class OffsetHistoryTest {
           SLOW, MirrorTopic.copying("m", "slow", SLOW));
 
   private final HeapAllowance heap =
-      new HeapAccount(128 << 20, () -> 0).of(HeapShare.MIRRORED_OFFSETS);
+      new HeapAccount(128 << 20, () -> 0).of(MirrorDeclarations.MIRRORED_OFFSETS);
   private final OffsetHistory history =
       new OffsetHistory(
           ClusterImage.empty("c"),

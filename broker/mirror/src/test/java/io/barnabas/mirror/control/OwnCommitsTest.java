@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.mirror.control.OwnCommits.Origin;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +17,7 @@ class OwnCommitsTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
   private final HeapAccount account = new HeapAccount(128 << 20, () -> 0);
-  private final HeapAllowance heap = account.of(HeapShare.MIRRORED_OFFSETS);
+  private final HeapAllowance heap = account.of(MirrorDeclarations.MIRRORED_OFFSETS);
   private final OwnCommits own = new OwnCommits("old", List.of(), heap);
 
   private void fill(String group, String topic) {

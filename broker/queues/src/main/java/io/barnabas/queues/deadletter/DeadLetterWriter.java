@@ -2,6 +2,7 @@ package io.barnabas.queues.deadletter;
 
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.settings.ShareGroupConfig;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.StateRange;
@@ -9,7 +10,6 @@ import io.barnabas.replica.Replica;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +36,12 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
 
   public DeadLetterWriter(
       World world, LiveSettings settings, Supplier<ClusterImage> images, InternalClient client) {
-    this(world, settings, images, client, world.heap().of(HeapShare.DEAD_LETTERS).maxBytes());
+    this(
+        world,
+        settings,
+        images,
+        client,
+        world.heap().of(QueueDeclarations.DEAD_LETTERS).maxBytes());
   }
 
   DeadLetterWriter(

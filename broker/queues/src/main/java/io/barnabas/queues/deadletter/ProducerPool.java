@@ -1,10 +1,10 @@
 package io.barnabas.queues.deadletter;
 
 import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +46,7 @@ final class ProducerPool implements AutoCloseable {
     this.world = world;
     this.client = client;
     monitor = world.threads().newMonitor();
-    heap = world.heap().of(HeapShare.DEAD_LETTERS);
+    heap = world.heap().of(QueueDeclarations.DEAD_LETTERS);
     freeBytes = maxBufferBytes;
   }
 

@@ -4,12 +4,12 @@ import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.groups.assignor.PartitionId;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.groups.state.GroupsState;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateStore;
 import io.barnabas.queues.state.StateSummary;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +31,7 @@ final class ShareStateTasks implements RemoteTasks<GroupsState, GroupCommand, Sh
   private final TaskStatus status;
 
   ShareStateTasks(World world, ShareStateStore store) {
-    status = world.tasks().of(BackgroundTask.SHARE_STATE_CHANGES);
+    status = world.tasks().of(QueueDeclarations.SHARE_STATE_CHANGES);
     this.store = store;
     failures = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_GROUPS);
   }

@@ -9,6 +9,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.state.CoordinatorQueue.Batch;
 import io.barnabas.queues.state.StateMessages.Result;
 import io.barnabas.reports.tags.TaggedField;
@@ -16,7 +17,6 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Mutex;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
     this.images = images;
     brokers = client.toBrokers("barnabas-share-state-", PeerLimits.forControl());
     creator = client.newTopicCreator();
-    summaries = world.heap().of(HeapShare.SHARE_SUMMARIES);
+    summaries = world.heap().of(QueueDeclarations.SHARE_SUMMARIES);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ShareStateTopic;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.queues.QueuePosition;
@@ -17,7 +18,6 @@ import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class ShareStateFeature implements Feature {
       World world, NodeSettings settings, Controller controller, Replicas replicas) {
     this.settings = settings;
     this.controller = controller;
-    heap = world.heap().of(HeapShare.SHARE_STATE);
+    heap = world.heap().of(QueueDeclarations.SHARE_STATE);
     runtime =
         new Coordinator<>(
             world,
@@ -56,7 +56,7 @@ public final class ShareStateFeature implements Feature {
                 settings.get(ShareSettings.LOAD_BUFFER_BYTES),
                 MAX_QUEUED,
                 ShareStateMachine.MAX_MESSAGE_BYTES / 2,
-                new StateMemory(world.clock(), world.heap(), HeapShare.SHARE_STATE)));
+                new StateMemory(world.clock(), world.heap(), QueueDeclarations.SHARE_STATE)));
   }
 
   /** The positions of the share partitions that this node coordinates. Does no I/O. */

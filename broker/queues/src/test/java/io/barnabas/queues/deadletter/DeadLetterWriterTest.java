@@ -8,13 +8,13 @@ import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.settings.ShareGroupSettings;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.DeadLetterCause;
 import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -241,7 +241,7 @@ class DeadLetterWriterTest {
         control -> {
           World world = control.world();
           Heaps.exhaust(world.heap());
-          HeapAllowance heap = world.heap().of(HeapShare.DEAD_LETTERS);
+          HeapAllowance heap = world.heap().of(QueueDeclarations.DEAD_LETTERS);
           BufferLimit small = BufferLimit.initial(heap.maxBytes());
           try (ProducerPool pool = new ProducerPool(world, control.client(), small.maxBytes())) {
             assertThatThrownBy(() -> pool.lease("dlq", small.raisedTo(small.maxBytes())))

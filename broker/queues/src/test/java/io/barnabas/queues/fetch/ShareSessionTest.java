@@ -9,13 +9,13 @@ import io.barnabas.queues.partition.QueueContext;
 import io.barnabas.queues.partition.QueueCounters;
 import io.barnabas.queues.partition.QueueMemory;
 import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.queues.settings.ShareGroupConfig;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateClient;
 import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.Memo;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +32,7 @@ class ShareSessionTest {
             DataNode.with(
                 control.world(),
                 node -> {
-                  QueueMemory memory = new QueueMemory(Heaps.of(HeapShare.QUEUES, 200_000));
+                  QueueMemory memory = new QueueMemory(Heaps.of(QueueDeclarations.QUEUES, 200_000));
                   QueueContext context = context(control, node, memory);
                   ShareSessions sessions =
                       new ShareSessions(context, new SharePartitions(context, node.replicas), 2);
@@ -64,7 +64,7 @@ class ShareSessionTest {
             DataNode.with(
                 control.world(),
                 node -> {
-                  QueueMemory memory = new QueueMemory(Heaps.of(HeapShare.QUEUES, 200_000));
+                  QueueMemory memory = new QueueMemory(Heaps.of(QueueDeclarations.QUEUES, 200_000));
                   QueueContext context = context(control, node, memory);
                   SharePartitions partitions = new SharePartitions(context, node.replicas);
                   ShareSessions sessions = new ShareSessions(context, partitions, 999);

@@ -9,6 +9,7 @@ import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.GroupCoordination;
 import io.barnabas.groups.GroupCoordinatorSettings;
+import io.barnabas.groups.GroupDeclarations;
 import io.barnabas.groups.machine.GroupExtension;
 import io.barnabas.groups.reports.GroupReporters;
 import io.barnabas.groups.reports.LagSampler;
@@ -27,7 +28,6 @@ import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -272,7 +272,7 @@ class ShareGroupHandlersTest {
               it.coordinator,
               it.node.replicas,
               it.extension,
-              Heaps.of(HeapShare.LAG_TRENDS, 10_000));
+              Heaps.of(GroupDeclarations.LAG_TRENDS, 10_000));
       try (var _ = lags.start()) {
         it.pass(15);
         it.store.isDown = true;

@@ -2,8 +2,8 @@ package io.barnabas.queues.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import java.util.OptionalInt;
@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class StateHeapBudgetTest {
-  private final HeapAllowance heap = Heaps.of(HeapShare.SHARE_STATE, 1_000_000);
+  private final HeapAllowance heap = Heaps.of(QueueDeclarations.SHARE_STATE, 1_000_000);
 
   private static SharePartitionKey key(String group, int partition) {
     return new SharePartitionKey(group, ShareStateDriver.TOPIC, partition);
@@ -48,7 +48,7 @@ class StateHeapBudgetTest {
 
   @Test
   void aLargeHeapSetsNoLimit() {
-    HeapAllowance large = Heaps.of(HeapShare.SHARE_STATE, 80_000_000);
+    HeapAllowance large = Heaps.of(QueueDeclarations.SHARE_STATE, 80_000_000);
     assertThat(StateHeapBudget.of(key("a", 0), large, List::of)).isEmpty();
   }
 }

@@ -2,7 +2,6 @@ package io.barnabas.records.fetch;
 
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -46,8 +45,9 @@ final class FetchSessions {
   FetchSessions(World world, int slots) {
     this.world = world;
     this.slots = slots;
-    heap = world.heap().of(HeapShare.FETCH_SESSIONS);
-    ofBrokers = new FollowerSessions(world.heap().of(HeapShare.FOLLOWER_SESSIONS), this::close);
+    heap = world.heap().of(RecordsDeclarations.FETCH_SESSIONS);
+    ofBrokers =
+        new FollowerSessions(world.heap().of(RecordsDeclarations.FOLLOWER_SESSIONS), this::close);
     openSessions = world.counters().count("open-fetch-sessions");
     evictions = world.counters().count("fetch-session-evictions");
   }

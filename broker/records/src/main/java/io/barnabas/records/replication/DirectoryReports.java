@@ -13,11 +13,11 @@ import io.barnabas.metadata.partition.AssignReplicasToDirs;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
 import io.barnabas.metadata.recovery.ReplicaHealth;
 import io.barnabas.metadata.recovery.ReplicaVersion;
+import io.barnabas.records.fetch.RecordsDeclarations;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,7 +86,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   /** Compares each new image with the replicas' directories. */
   DirectoryReports(
       World world, NodeIdentity self, Controller controller, ActiveController activeController) {
-    status = world.tasks().of(BackgroundTask.DIRECTORY_REPORTS);
+    status = world.tasks().of(RecordsDeclarations.DIRECTORY_REPORTS);
     this.self = self;
     this.activeController = activeController;
     signal = new Signal(world);

@@ -2,7 +2,6 @@ package io.barnabas.records.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Heaps;
@@ -25,7 +24,7 @@ class FetchSessionsTest {
   private final FetchSessions sessions;
 
   FetchSessionsTest() {
-    world.resizeHeap(Heaps.bytesFor(HeapShare.FETCH_SESSIONS, 200_000));
+    world.resizeHeap(Heaps.bytesFor(RecordsDeclarations.FETCH_SESSIONS, 200_000));
     sessions = new FetchSessions(world, 1_000);
   }
 
@@ -124,7 +123,7 @@ class FetchSessionsTest {
           .isPresent();
       world.runFor(TimeUnit.MINUTES.toNanos(3));
     }
-    assertThat(world.heap().of(HeapShare.FOLLOWER_SESSIONS).usedBytes())
+    assertThat(world.heap().of(RecordsDeclarations.FOLLOWER_SESSIONS).usedBytes())
         .isEqualTo(FetchSession.bytesOf(partition(LONGEST, 0).key()));
   }
 

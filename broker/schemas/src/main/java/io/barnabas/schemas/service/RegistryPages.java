@@ -14,11 +14,11 @@ import io.barnabas.reports.schemas.SchemaStats;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.rest.RestException;
 import io.barnabas.schemas.rest.RestRequest;
+import io.barnabas.schemas.state.SchemaDeclarations;
 import io.barnabas.schemas.topic.RegistryNode;
 import io.barnabas.world.Counters;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapLease;
-import io.barnabas.world.heap.HeapShare;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -68,7 +68,7 @@ public final class RegistryPages implements HttpServer.Pages {
     this.service = service;
     counters = node.world().counters();
     logins = new HttpLogins(node.world(), http);
-    heap = node.world().heap().of(HeapShare.SCHEMA_REQUESTS);
+    heap = node.world().heap().of(SchemaDeclarations.SCHEMA_REQUESTS);
   }
 
   @Override

@@ -13,10 +13,10 @@ import io.barnabas.schemas.rest.Outcome;
 import io.barnabas.schemas.rest.RestException;
 import io.barnabas.schemas.rest.Routes;
 import io.barnabas.schemas.state.Registry;
+import io.barnabas.schemas.state.SchemaDeclarations;
 import io.barnabas.schemas.state.SchemaRecord;
 import io.barnabas.world.concurrent.BoundedExecutor;
 import io.barnabas.world.concurrent.BoundedExecutor.Limits;
-import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class TopicWriter {
     this.decider = decider;
     executor =
         new BoundedExecutor(node.world(), "barnabas-schemas-write", Limits.ofThreads(() -> 1));
-    rations = new HeapRations(node.world().heap().of(HeapShare.SCHEMAS));
+    rations = new HeapRations(node.world().heap().of(SchemaDeclarations.STORED_SCHEMAS));
   }
 
   /** Fails only after a defect. */

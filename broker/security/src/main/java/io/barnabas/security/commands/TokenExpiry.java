@@ -2,9 +2,9 @@ package io.barnabas.security.commands;
 
 import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
+import io.barnabas.security.settings.SecurityDeclarations;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Alarm;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
 import org.apache.kafka.common.errors.NotControllerException;
@@ -40,7 +40,7 @@ public final class TokenExpiry implements AutoCloseable {
 
   /** Runs on the control thread, so it must not wait. */
   private void decided(Integer removed, @Nullable Throwable failure) {
-    TaskStatus status = world.tasks().of(BackgroundTask.TOKEN_EXPIRY);
+    TaskStatus status = world.tasks().of(SecurityDeclarations.TOKEN_EXPIRY);
     if (failure == null) {
       status.succeeded();
       if (removed > 0) {

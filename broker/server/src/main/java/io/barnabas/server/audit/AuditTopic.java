@@ -9,10 +9,10 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.server.tasks.ServerDeclarations;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -130,7 +130,7 @@ final class AuditTopic implements AutoCloseable {
 
   private Errors tryToWrite(List<Line> lines) {
     Errors error = produce(lines);
-    TaskStatus status = world.tasks().of(BackgroundTask.AUDIT_TOPIC);
+    TaskStatus status = world.tasks().of(ServerDeclarations.AUDIT_TOPIC);
     if (error == Errors.NONE) {
       status.succeeded();
     } else {

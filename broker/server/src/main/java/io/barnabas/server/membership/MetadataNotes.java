@@ -7,11 +7,11 @@ import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.server.tasks.ServerDeclarations;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Mutex;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class MetadataNotes implements AutoCloseable {
   /** Writes one directory's notes in turn. Of the images that wait, only the newest is written. */
   private final class Writer {
     private final LogDirectory directory;
-    private final TaskStatus status = world.tasks().of(BackgroundTask.METADATA_NOTES);
+    private final TaskStatus status = world.tasks().of(ServerDeclarations.METADATA_NOTES);
     private final RareLog warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(5), 1);
     private final AtomicReference<Optional<ClusterImage>> due =
         new AtomicReference<>(Optional.empty());

@@ -1,15 +1,15 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.reports.json.Json;
 import io.barnabas.tiering.format.ChecksumFrame;
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.Clock;
 import io.barnabas.world.ObjectStore;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public final class Backups {
   public Backups(ObjectStore store, World world) {
     this.store = store;
     clock = world.clock();
-    deletions = world.tasks().of(BackgroundTask.REMOTE_DELETIONS);
+    deletions = world.tasks().of(TieringDeclarations.REMOTE_DELETIONS);
     warnings = new RareLog(clock, TimeUnit.MINUTES.toNanos(5), 1);
   }
 
@@ -162,7 +162,7 @@ public final class Backups {
 
   /** The size of the largest value that this node reads. */
   static int maxBytes() {
-    return Math.clamp(HeapShare.GROUPS.bytes(), 0, 1 << 30);
+    return Math.clamp(SharedDeclarations.GROUPS.bytes(), 0, 1 << 30);
   }
 
   byte[] read(String key) throws IOException {

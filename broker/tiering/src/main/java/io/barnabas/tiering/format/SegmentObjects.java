@@ -1,9 +1,9 @@
 package io.barnabas.tiering.format;
 
 import io.barnabas.log.segment.LogSlice;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.world.ObjectStore;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class SegmentObjects {
 
   public Manifest manifest(SegmentId id) throws IOException {
     // The producers of a longer one would not fit into this node.
-    int maxBytes = Math.clamp(HeapShare.PRODUCERS.bytes(), 0, 1 << 30);
+    int maxBytes = Math.clamp(LogDeclarations.PRODUCERS.bytes(), 0, 1 << 30);
     String key = id.manifestKey();
     return ChecksumFrame.read(key, store.get(key, maxBytes), in -> Manifest.readFrom(id, in));
   }

@@ -11,13 +11,13 @@ import io.barnabas.tiering.read.DownloadCache.Download;
 import io.barnabas.tiering.read.DownloadCache.Loader;
 import io.barnabas.tiering.read.PagePool.Pages;
 import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.BoundedExecutor;
 import io.barnabas.world.concurrent.BoundedExecutor.Limits;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class SegmentCache {
     clock = world.clock();
     rate = new TokenBucket(RATE, clock.nanoTime());
     closed = new Signal(world);
-    long heap = HeapShare.REMOTE_READS.bytes();
+    long heap = TieringDeclarations.REMOTE_READS.bytes();
     segments = cache(world, "lookup", Math.min(heap / 10, MAX_LOOKUP_BYTES), _ -> {});
     indexes = cache(world, "index", Math.min(heap * 2 / 5, MAX_INDEX_BYTES), _ -> {});
     chunks = cache(world, "read", settings.get().get(StoreSettings.CACHE_BYTES), pool::giveBack);
@@ -84,7 +84,7 @@ final class SegmentCache {
    * steady consumer requests its next download.
    */
   static BoundedExecutor newExecutor(World world, String threadName, IntSupplier maxThreads) {
-    int maxWaiting = Math.toIntExact(HeapShare.REMOTE_READS.bytes() / 10 / 1_024);
+    int maxWaiting = Math.toIntExact(TieringDeclarations.REMOTE_READS.bytes() / 10 / 1_024);
     Limits limits = new Limits(maxThreads, maxWaiting, TimeUnit.MILLISECONDS.toNanos(200));
     return new BoundedExecutor(world, threadName, limits);
   }

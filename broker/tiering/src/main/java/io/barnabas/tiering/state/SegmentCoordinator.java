@@ -10,11 +10,11 @@ import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.SegmentRequests.Request;
 import io.barnabas.tiering.state.SegmentRequests.Response;
 import io.barnabas.tiering.state.SegmentRequests.Responses;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,8 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
 
   /** Coordinates nothing until its runtime gets an image. */
   public static SegmentCoordinator of(World world, NodeSettings settings, Replicas replicas) {
-    StateMemory memory = new StateMemory(world.clock(), world.heap(), HeapShare.REMOTE_SEGMENTS);
+    StateMemory memory =
+        new StateMemory(world.clock(), world.heap(), TieringDeclarations.REMOTE_SEGMENTS);
     CoordinatorOptions options =
         new CoordinatorOptions(
             RemoteSegmentsTopic.NAME,

@@ -5,10 +5,10 @@ import io.barnabas.reports.tiering.TieringStats.Traffic;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,7 @@ public final class CountedObjects {
   private final Counts deletions = new Counts();
 
   public CountedObjects(SegmentObjects objects, World world) {
-    status = world.tasks().of(BackgroundTask.REMOTE_DELETIONS);
+    status = world.tasks().of(TieringDeclarations.REMOTE_DELETIONS);
     warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(5), 1);
     this.objects = objects;
   }

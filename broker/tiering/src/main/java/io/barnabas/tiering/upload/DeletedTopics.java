@@ -1,6 +1,7 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.SegmentCoordinator;
@@ -8,7 +9,6 @@ import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieredLogs;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class DeletedTopics {
 
   private final SegmentCoordinator coordinator;
   private final Runnable wake;
-  private final long maxTopics = HeapShare.REMOTE_READS.bytes() / 10 / TOPIC_BYTES;
+  private final long maxTopics = TieringDeclarations.REMOTE_READS.bytes() / 10 / TOPIC_BYTES;
   private final Monitor lock;
 
   // Guarded by the lock.

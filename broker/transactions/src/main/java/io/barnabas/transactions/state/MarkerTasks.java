@@ -5,7 +5,6 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +66,7 @@ public final class MarkerTasks
     this.world = world;
     this.images = images;
     this.queues = queues;
-    status = world.tasks().of(BackgroundTask.TRANSACTION_MARKERS);
+    status = world.tasks().of(TransactionDeclarations.TRANSACTION_MARKERS);
     reminders = new RareLog(world.clock(), REMINDER_NANOS, MAX_REMINDERS);
   }
 

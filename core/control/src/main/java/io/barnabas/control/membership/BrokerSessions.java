@@ -1,5 +1,6 @@
 package io.barnabas.control.membership;
 
+import io.barnabas.control.ControlDeclarations;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
@@ -10,7 +11,6 @@ import io.barnabas.quorum.Leadership;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -318,7 +318,7 @@ public final class BrokerSessions implements AutoCloseable {
             .submit(new FenceBrokers(brokers))
             .whenComplete((_, failure) -> {
               if (failure == null) {
-                world.tasks().of(BackgroundTask.FENCING).succeeded();
+                world.tasks().of(ControlDeclarations.FENCING).succeeded();
               } else {
                 retryLater(ended, failure);
               }
@@ -330,7 +330,7 @@ public final class BrokerSessions implements AutoCloseable {
     monitor.lock();
     try {
       if (active) {
-        world.tasks().of(BackgroundTask.FENCING).failed(String.valueOf(failure.getMessage()));
+        world.tasks().of(ControlDeclarations.FENCING).failed(String.valueOf(failure.getMessage()));
         ended.forEach((broker, session) -> {
           if (session.endAgain(next)) {
             LOG.warn(

@@ -1,12 +1,12 @@
 package io.barnabas.control.membership;
 
 import io.barnabas.control.ActiveController;
+import io.barnabas.control.ControlDeclarations;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.Optional;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
@@ -47,7 +47,7 @@ public final class ControllerRegistrar implements AutoCloseable {
     this.controller = controller;
     this.activeController = activeController;
     signal = new Signal(world);
-    status = world.tasks().of(BackgroundTask.CONTROLLER_REGISTRATION);
+    status = world.tasks().of(ControlDeclarations.CONTROLLER_REGISTRATION);
     controller.onImage(image -> signal.wake());
     controller.onLeadership(leadership -> signal.abandon());
     thread = world.threads().startVirtual("controller-registrar", this::run);

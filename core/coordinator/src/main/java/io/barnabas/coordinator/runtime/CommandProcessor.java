@@ -1,6 +1,7 @@
 package io.barnabas.coordinator.runtime;
 
 import io.barnabas.coordinator.CoordinatorDecision;
+import io.barnabas.coordinator.CoordinatorDeclarations;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.HeapGrowth;
@@ -13,7 +14,6 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Defects;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -206,7 +206,7 @@ final class CommandProcessor<S, C, T> {
           timer,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
-      world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
+      world.tasks().of(CoordinatorDeclarations.COORDINATOR_TIMERS).failed(e.toString());
       timers.set(timer, world.clock().nanoTime(), DEFECT_RETRY_NANOS);
       return;
     }

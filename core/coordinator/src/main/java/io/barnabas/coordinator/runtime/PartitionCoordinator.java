@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.runtime;
 
+import io.barnabas.coordinator.CoordinatorDeclarations;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
@@ -8,7 +9,6 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Defects;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -209,7 +209,7 @@ final class PartitionCoordinator<S, C> {
   }
 
   private TaskStatus loads() {
-    return world.tasks().of(BackgroundTask.COORDINATOR_LOADS);
+    return world.tasks().of(CoordinatorDeclarations.COORDINATOR_LOADS);
   }
 
   /** A newer epoch counts, too: the next image reports it. */
@@ -279,7 +279,7 @@ final class PartitionCoordinator<S, C> {
     }
     world
         .tasks()
-        .of(BackgroundTask.COORDINATOR_TIMERS)
+        .of(CoordinatorDeclarations.COORDINATOR_TIMERS)
         .failed(partition.toString(), defect.toString());
     boolean wasSound = world.clock().nanoTime() - served.sinceNanos() >= MAX_PAUSE_NANOS;
     long pauseNanos = wasSound ? MIN_PAUSE_NANOS : backoffNanos;

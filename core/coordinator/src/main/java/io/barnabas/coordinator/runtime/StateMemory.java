@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.runtime;
 
+import io.barnabas.coordinator.CoordinatorDeclarations;
 import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
@@ -50,7 +51,7 @@ public final class StateMemory {
   public StateMemory(Clock clock, HeapAccount account, HeapShare share) {
     this.clock = clock;
     heap = account.of(share);
-    backlog = new CommandBacklog(account.of(HeapShare.QUEUED_JOINS));
+    backlog = new CommandBacklog(account.of(CoordinatorDeclarations.QUEUED_JOINS));
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), 1);
     countedNanos = clock.nanoTime() - COUNT_NANOS;
   }

@@ -1,9 +1,9 @@
 package io.barnabas.coordinator.runtime;
 
+import io.barnabas.coordinator.CoordinatorDeclarations;
 import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Defects;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -69,7 +69,7 @@ final class TaskRunner<S, C, T> {
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       LOG.error("A defect: the new tasks could not be found. The earlier tasks go on", e);
-      world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
+      world.tasks().of(CoordinatorDeclarations.COORDINATOR_TIMERS).failed(e.toString());
       return;
     }
     lock.lock();
@@ -122,7 +122,7 @@ final class TaskRunner<S, C, T> {
           task,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
-      world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
+      world.tasks().of(CoordinatorDeclarations.COORDINATOR_TIMERS).failed(e.toString());
       over(task, DEFECT_RETRY_NANOS);
     }
   }

@@ -2,7 +2,7 @@ package io.barnabas.coordinator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.heap.HeapShare;
+import io.barnabas.coordinator.CoordinatorDeclarations;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The bound on the heap for commands that are not decided yet. */
 class CommandBacklogTest {
   private final CommandBacklog backlog =
-      new CommandBacklog(Heaps.of(HeapShare.QUEUED_JOINS, 100_000));
+      new CommandBacklog(Heaps.of(CoordinatorDeclarations.QUEUED_JOINS, 100_000));
   private final List<QueuedRequest<String>> queue = new ArrayList<>();
 
   private CompletableFuture<Object> submit(String command, long bytes) {

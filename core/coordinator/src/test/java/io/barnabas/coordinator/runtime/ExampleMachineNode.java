@@ -15,11 +15,11 @@ import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.link.RecoveryLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,7 +79,7 @@ final class ExampleMachineNode implements AutoCloseable {
                 1_000,
                 QUEUE,
                 15_000,
-                new StateMemory(world.clock(), world.heap(), HeapShare.GROUPS)));
+                new StateMemory(world.clock(), world.heap(), Heaps.EXAMPLE)));
   }
 
   ExampleMachineNode leading(int epoch) {

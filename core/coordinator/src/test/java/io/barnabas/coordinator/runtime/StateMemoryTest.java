@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.world.Clock;
 import io.barnabas.world.heap.HeapAccount;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Heaps;
@@ -20,8 +19,7 @@ class StateMemoryTest {
   @Test
   void growthThatCannotBeRefusedStillCounts() {
     Clock clock = new SimulatedWorld(1, SimulationOptions.defaults()).clock();
-    StateMemory memory =
-        new StateMemory(clock, Heaps.with(HeapShare.GROUPS, 1_000), HeapShare.GROUPS);
+    StateMemory memory = new StateMemory(clock, Heaps.with(Heaps.EXAMPLE, 1_000), Heaps.EXAMPLE);
     AtomicLong bytes = new AtomicLong();
     CountedState state = new CountedState(bytes::get, _ -> 0);
     memory.add(state);
@@ -33,8 +31,8 @@ class StateMemoryTest {
   @Test
   void knownGroupsKeepTheirReserveWhenOtherSharesTakeTheRest() {
     Clock clock = new SimulatedWorld(1, SimulationOptions.defaults()).clock();
-    HeapAccount account = Heaps.with(HeapShare.GROUPS, 14_000);
-    StateMemory memory = new StateMemory(clock, account, HeapShare.GROUPS);
+    HeapAccount account = Heaps.with(Heaps.EXAMPLE, 14_000);
+    StateMemory memory = new StateMemory(clock, account, Heaps.EXAMPLE);
     AtomicLong bytes = new AtomicLong(8_000);
     CountedState state = new CountedState(bytes::get, _ -> 0);
     memory.add(state);
@@ -45,21 +43,21 @@ class StateMemoryTest {
     assertThat(memory.take(state, new HeapGrowth(2_000, false), Optional.empty())).isTrue();
     bytes.addAndGet(2_000);
     assertThat(memory.take(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
-    assertThat(account.of(HeapShare.GROUPS).refusals()).isEqualTo(2);
+    assertThat(account.of(Heaps.EXAMPLE).refusals()).isEqualTo(2);
 
     bytes.set(0);
     account.recount();
-    assertThat(account.of(HeapShare.GROUPS).usedBytes()).isZero();
+    assertThat(account.of(Heaps.EXAMPLE).usedBytes()).isZero();
   }
 
   /** Names whose sizes follow what the memory allows. */
   private static final class Names {
-    final HeapAccount account = Heaps.with(HeapShare.GROUPS, 1_000_000);
+    final HeapAccount account = Heaps.with(Heaps.EXAMPLE, 1_000_000);
     final Map<String, Long> sizes = new HashMap<>();
     final CountedState state = new CountedState(this::total, name -> sizes.getOrDefault(name, 0L));
     final StateMemory memory =
         new StateMemory(
-            new SimulatedWorld(1, SimulationOptions.defaults()).clock(), account, HeapShare.GROUPS);
+            new SimulatedWorld(1, SimulationOptions.defaults()).clock(), account, Heaps.EXAMPLE);
 
     Names() {
       memory.add(state);

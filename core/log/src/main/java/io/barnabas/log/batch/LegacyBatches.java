@@ -1,6 +1,6 @@
 package io.barnabas.log.batch;
 
-import io.barnabas.world.heap.HeapShare;
+import io.barnabas.log.settings.LogDeclarations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -70,7 +70,7 @@ public final class LegacyBatches {
   }
 
   private static void checkHeap(long bytes) throws IOException {
-    if (bytes > HeapShare.MIRRORED_BATCH.bytes()) {
+    if (bytes > LogDeclarations.MIRRORED_BATCH.bytes()) {
       throw new IOException("its records need a larger heap");
     }
   }

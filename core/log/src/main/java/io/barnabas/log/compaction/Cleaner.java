@@ -6,11 +6,11 @@ import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.CleanerOptions;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.concurrent.Defects;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,7 +92,7 @@ public final class Cleaner {
   private void report() {
     failures.keySet().removeIf(log -> !tried.contains(log) && !isAside(log));
     failures.keySet().removeIf(log -> !isCompacted(log));
-    TaskStatus status = world.tasks().of(BackgroundTask.COMPACTION);
+    TaskStatus status = world.tasks().of(LogDeclarations.COMPACTION);
     if (failures.isEmpty()) {
       status.succeeded(directory.toString());
       return;

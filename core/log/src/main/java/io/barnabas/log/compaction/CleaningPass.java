@@ -11,8 +11,8 @@ import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.TimeIndex;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class CleaningPass {
       return false;
     }
     long from = cleanable.firstDirty();
-    HeapAllowance heap = log.context().directory.world().heap().of(HeapShare.COMPACTION);
+    HeapAllowance heap = log.context().directory.world().heap().of(LogDeclarations.COMPACTION_MAPS);
     long wanted = OffsetMap.bytes(options.dedupeBufferBytes(), options.loadFactor(), upTo - from);
     long taken = heap.takeUpTo(wanted);
     long end;

@@ -1,13 +1,13 @@
 package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.concurrent.Mutex;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -181,12 +181,12 @@ final class JournalSpaceManager {
         checkpoint();
         ready = true;
       }
-      world.tasks().of(BackgroundTask.JOURNAL_FILES).succeeded(files.directory().toString());
+      world.tasks().of(LogDeclarations.JOURNAL_FILES).succeeded(files.directory().toString());
       return true;
     } catch (IOException e) {
       world
           .tasks()
-          .of(BackgroundTask.JOURNAL_FILES)
+          .of(LogDeclarations.JOURNAL_FILES)
           .failed(files.directory().toString(), String.valueOf(e.getMessage()));
       if (complaints.isDue("")) {
         LOG.warn(

@@ -2,7 +2,7 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.segment.TransactionIndex;
-import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.log.settings.LogDeclarations;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +49,6 @@ final class LogInvariants {
         "The log ends at offset %s, but its state has %s at offset %s."
             .formatted(endOffset, what, offset);
     LOG.error("{} is inconsistent, which is a defect. {}", partition, reason);
-    log.directory.world().tasks().of(BackgroundTask.CONSISTENCY_CHECKS).failed(partition, reason);
+    log.directory.world().tasks().of(LogDeclarations.CONSISTENCY_CHECKS).failed(partition, reason);
   }
 }

@@ -5,10 +5,10 @@ import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -40,7 +40,8 @@ public final class Segment {
    * The heap size at which one segment's index entries are always thinned. This limit also applies
    * during recovery and compaction, when no log accounts for them.
    */
-  public static final long MOST_DENSE_BYTES = HeapShare.ACTIVE_INDEXES.bytes() / HeapBudget.PARTS;
+  public static final long MOST_DENSE_BYTES =
+      LogDeclarations.ACTIVE_INDEXES.bytes() / HeapBudget.PARTS;
 
   public final long baseOffset;
   final Path folder;

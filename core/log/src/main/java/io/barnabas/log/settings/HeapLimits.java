@@ -1,7 +1,5 @@
 package io.barnabas.log.settings;
 
-import io.barnabas.world.heap.HeapShare;
-
 /**
  * The heap limits for all logs of one data directory together.
  *
@@ -16,8 +14,8 @@ public record HeapLimits(long producerBytes, long segmentBytes, long indexBytes)
    */
   public static HeapLimits forEachOf(int directories) {
     return new HeapLimits(
-        HeapShare.PRODUCERS.bytes() / directories,
-        HeapShare.SEGMENTS.bytes() / directories,
-        HeapShare.ACTIVE_INDEXES.bytes() / directories);
+        LogDeclarations.PRODUCERS.bytes() / directories,
+        LogDeclarations.SEGMENTS.bytes() / directories,
+        LogDeclarations.ACTIVE_INDEXES.bytes() / directories);
   }
 }

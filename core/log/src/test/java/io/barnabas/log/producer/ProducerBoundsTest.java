@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.producer.ProducerStates.Written;
 import io.barnabas.log.segment.LeaderEpoch;
-import io.barnabas.world.heap.HeapShare;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ class ProducerBoundsTest {
 
   private static ProducerStates withHeap(int bytes) {
     return new ProducerStates(
-        new HeapBudget(Heaps.of(HeapShare.PRODUCERS, bytes), bytes).open(), "t-0");
+        new HeapBudget(Heaps.of(LogDeclarations.PRODUCERS, bytes), bytes).open(), "t-0");
   }
 
   private static ByteBuffer batch(long producerId, long offset, int sequence, int count) {

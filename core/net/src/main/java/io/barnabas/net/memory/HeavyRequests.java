@@ -1,5 +1,6 @@
 package io.barnabas.net.memory;
 
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
@@ -50,9 +51,9 @@ public final class HeavyRequests {
   private final Lane others;
 
   public HeavyRequests(World world) {
-    withDisks = new Lane(world, HeapShare.PARTITION_REQUESTS);
-    ofUnauthenticated = new Lane(world, HeapShare.LOGIN_REQUESTS);
-    others = new Lane(world, HeapShare.REQUESTS);
+    withDisks = new Lane(world, NetworkDeclarations.PARTITION_REQUESTS);
+    ofUnauthenticated = new Lane(world, NetworkDeclarations.LOGIN_REQUESTS);
+    others = new Lane(world, NetworkDeclarations.REQUESTS);
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.barnabas.net.memory;
 
-import io.barnabas.world.heap.HeapShare;
+import io.barnabas.net.NetworkDeclarations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Readable;
  */
 public final class RequestBytes implements Readable {
   /** The most heap for one request. */
-  public static final long MAX_HEAP_BYTES = HeapShare.REQUESTS.bytes();
+  public static final long MAX_HEAP_BYTES = NetworkDeclarations.REQUESTS.bytes();
 
   /** The most heap for the objects that one read leads to. */
   static final int READ_BYTES = 40;

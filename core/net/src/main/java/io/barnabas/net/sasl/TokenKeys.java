@@ -2,10 +2,10 @@ package io.barnabas.net.sasl;
 
 import static java.util.stream.Collectors.joining;
 
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.security.Key;
 import java.util.List;
@@ -131,7 +131,10 @@ public final class TokenKeys implements AutoCloseable {
       }
       end(text, resolver);
       problem = "";
-      world.tasks().of(BackgroundTask.TOKEN_KEYS).succeeded(String.valueOf(settings.address()));
+      world
+          .tasks()
+          .of(NetworkDeclarations.TOKEN_KEYS)
+          .succeeded(String.valueOf(settings.address()));
       return true;
     } catch (IOException | JoseException | RuntimeException e) {
       tell(String.valueOf(e.getMessage()), before.text().isEmpty());
@@ -156,7 +159,10 @@ public final class TokenKeys implements AutoCloseable {
               : "The previous keys stay in use.");
     }
     problem = reason;
-    world.tasks().of(BackgroundTask.TOKEN_KEYS).failed(String.valueOf(settings.address()), reason);
+    world
+        .tasks()
+        .of(NetworkDeclarations.TOKEN_KEYS)
+        .failed(String.valueOf(settings.address()), reason);
   }
 
   private void begin() {

@@ -5,6 +5,7 @@ import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.ConnectionRateLimits;
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.net.clients.ClientTable;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
@@ -16,8 +17,6 @@ import io.barnabas.world.RecentValues;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.heap.HeapShare;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -101,16 +100,16 @@ public final class ClientServer implements Closeable {
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
             new WaitingMemory(
-                world.heap().of(HeapShare.WAITING_CLIENTS),
-                world.heap().of(HeapShare.QUEUED_REQUESTS),
-                world.heap().of(HeapShare.QUEUED_WRITES)),
+                world.heap().of(NetworkDeclarations.WAITING_CLIENTS),
+                world.heap().of(NetworkDeclarations.QUEUED_REQUESTS),
+                world.heap().of(NetworkDeclarations.QUEUED_WRITES)),
             new LongTokenChecks(world),
             new FailedAuthenticationDelay(world),
             new FailedHandshakes(world.clock()),
             places,
             admission,
             new RequestCounters(world),
-            new ClientTable(world.clock(), HeapShare.CLIENTS.bytes()),
+            new ClientTable(world.clock(), NetworkDeclarations.CLIENTS.bytes()),
             this::gone);
     ListenerApis.Early first =
         new ListenerApis.Early(
@@ -274,7 +273,7 @@ public final class ClientServer implements Closeable {
   // --- accepting
 
   private void acceptConnections(BoundListeners.Bound bound, ListenerApis serving) {
-    var status = world.tasks().of(BackgroundTask.ACCEPTING);
+    var status = world.tasks().of(NetworkDeclarations.ACCEPTING);
     boolean failing = false;
     while (!isClosed()) {
       try {

@@ -1,9 +1,9 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -71,7 +71,7 @@ final class ConnectionSlots {
    */
   ConnectionSlots(World world, int most, int mostSpare, Optional<String> ofNodes) {
     monitor = world.threads().newMonitor();
-    heap = world.heap().of(HeapShare.CONNECTIONS);
+    heap = world.heap().of(NetworkDeclarations.CONNECTIONS);
     this.most = most;
     this.mostSpare = mostSpare;
     this.ofNodes = ofNodes;

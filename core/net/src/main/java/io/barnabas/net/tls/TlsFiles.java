@@ -1,6 +1,6 @@
 package io.barnabas.net.tls;
 
-import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.tasks.TaskStatus;
 import org.slf4j.Logger;
@@ -38,7 +38,7 @@ public final class TlsFiles {
 
   /** Reads the files again if they have changed, and passes on their content if it is valid. */
   public void renew(TaskBoard tasks, Use use) {
-    TaskStatus status = tasks.of(BackgroundTask.CERTIFICATES);
+    TaskStatus status = tasks.of(NetworkDeclarations.CERTIFICATES);
     String listener = inUse.settings().listener();
     if (!inUse.isOutdated()) {
       status.succeeded(listener);

@@ -2,8 +2,8 @@ package io.barnabas.net.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -34,7 +34,7 @@ class HeavyRequestsTest {
   @Test
   void aLongRequestBorrowsItsHeapAndAlwaysGetsTheReservedPart() {
     world.resizeHeap(100_000_000);
-    HeapAllowance heap = world.heap().of(HeapShare.REQUESTS);
+    HeapAllowance heap = world.heap().of(NetworkDeclarations.REQUESTS);
     ByteBuffer frame = ByteBuffer.allocate(1 << 20).putShort(0, ApiKeys.METADATA.id);
     RunEnd end =
         world.run(() -> {

@@ -2,7 +2,7 @@ package io.barnabas.net.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.heap.HeapShare;
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 class WaitingMemoryTest {
   private final WaitingMemory memory =
       new WaitingMemory(
-          Heaps.of(HeapShare.WAITING_CLIENTS, 100),
-          Heaps.of(HeapShare.QUEUED_REQUESTS, 100),
-          Heaps.of(HeapShare.QUEUED_WRITES, 100));
+          Heaps.of(NetworkDeclarations.WAITING_CLIENTS, 100),
+          Heaps.of(NetworkDeclarations.QUEUED_REQUESTS, 100),
+          Heaps.of(NetworkDeclarations.QUEUED_WRITES, 100));
   private final List<String> evicted = new ArrayList<>();
 
   private WaitingMemory.Account holding(String name, long bytes) {

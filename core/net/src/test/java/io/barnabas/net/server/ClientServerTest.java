@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.ConnectionLimits;
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.net.BindException;
@@ -358,7 +358,7 @@ class ClientServerTest {
 
   @Test
   void connectionsBeyondTheHeapAreClosed() throws IOException {
-    HeapAllowance heap = world.heap().of(HeapShare.CONNECTIONS);
+    HeapAllowance heap = world.heap().of(NetworkDeclarations.CONNECTIONS);
     heap.add(heap.freeBytes() - 20_000);
     try (ClientServer server = start(metadata(ClientServerTest::echo));
         TestClient first = connect(server)) {

@@ -6,13 +6,13 @@ import io.barnabas.net.Admission;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.net.ConnectionLimits;
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.net.clients.ClientTable;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.SlabPool;
 import io.barnabas.net.memory.WaitingMemory;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.io.IOException;
@@ -57,9 +57,9 @@ class ConnectionEndsTest {
 
   private static WaitingMemory waiting(long requestBytes, long writeBytes) {
     return new WaitingMemory(
-        Heaps.of(HeapShare.WAITING_CLIENTS, 1L << 40),
-        Heaps.of(HeapShare.QUEUED_REQUESTS, requestBytes),
-        Heaps.of(HeapShare.QUEUED_WRITES, writeBytes));
+        Heaps.of(NetworkDeclarations.WAITING_CLIENTS, 1L << 40),
+        Heaps.of(NetworkDeclarations.QUEUED_REQUESTS, requestBytes),
+        Heaps.of(NetworkDeclarations.QUEUED_WRITES, writeBytes));
   }
 
   @AfterEach

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
 import io.barnabas.net.ConnectionLimits;
+import io.barnabas.net.NetworkDeclarations;
 import io.barnabas.net.clients.ClientTable;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.SlabPool;
 import io.barnabas.net.memory.WaitingMemory;
 import io.barnabas.world.heap.HeapAllowance;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Heaps;
@@ -35,8 +35,8 @@ class ConnectionSlotsTest {
   private final ServerResources shared;
 
   ConnectionSlotsTest() {
-    world.resizeHeap(Heaps.bytesFor(HeapShare.CONNECTIONS, PLACES * (12L << 10) + 100));
-    heap = world.heap().of(HeapShare.CONNECTIONS);
+    world.resizeHeap(Heaps.bytesFor(NetworkDeclarations.CONNECTIONS, PLACES * (12L << 10) + 100));
+    heap = world.heap().of(NetworkDeclarations.CONNECTIONS);
     slots = new ConnectionSlots(world, 1_000, ConnectionSlots.SPARE, Optional.empty());
     ConnectionLimits limits = new ConnectionLimits(1_000, 1 << 20, 1 << 20, 600_000);
     SlabPool pool = new SlabPool(/* processors= */ 2);
@@ -48,9 +48,9 @@ class ConnectionSlotsTest {
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
             new WaitingMemory(
-                world.heap().of(HeapShare.WAITING_CLIENTS),
-                world.heap().of(HeapShare.QUEUED_REQUESTS),
-                world.heap().of(HeapShare.QUEUED_WRITES)),
+                world.heap().of(NetworkDeclarations.WAITING_CLIENTS),
+                world.heap().of(NetworkDeclarations.QUEUED_REQUESTS),
+                world.heap().of(NetworkDeclarations.QUEUED_WRITES)),
             new LongTokenChecks(world),
             new FailedAuthenticationDelay(world),
             new FailedHandshakes(world.clock()),

@@ -6,6 +6,7 @@ import io.barnabas.log.MissingDirectoryException;
 import io.barnabas.log.OfflineDirectoryException;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -98,7 +99,7 @@ final class DirectoryReconciler {
     passes =
         new ImageApplier(
             worker,
-            status(BackgroundTask.REPLICA_CHANGES),
+            status(ReplicaDeclarations.REPLICA_CHANGES),
             "Partitions in %s cannot be opened, changed or deleted".formatted(directory.path()),
             RETRY_NANOS,
             this::applyImage);
@@ -201,7 +202,7 @@ final class DirectoryReconciler {
     node.missing().logNewlyMissing();
     resumeMoves();
     diff.endPass(wanted);
-    TaskStatus deletions = status(BackgroundTask.REPLICA_DELETIONS);
+    TaskStatus deletions = status(LogDeclarations.REPLICA_DELETIONS);
     return !node.strays().deleteUnneeded(directory, wanted, deletions) || diff.hasTopicsToRecheck();
   }
 
@@ -317,7 +318,8 @@ final class DirectoryReconciler {
       }
     } catch (IOException | RuntimeException e) {
       LOG.error("{} cannot be deleted", id, e);
-      status(BackgroundTask.REPLICA_DELETIONS).failed(id.topicPartition().toString(), e.toString());
+      status(LogDeclarations.REPLICA_DELETIONS)
+          .failed(id.topicPartition().toString(), e.toString());
     }
     if (isHome || node.locations().hasNoDirectory(id)) {
       node.forgetReplica(id);
@@ -498,7 +500,7 @@ final class DirectoryReconciler {
     Optional<Replica> open = openReplicas.replica(id);
     if (open.isPresent()) {
       LOG.error("{} cannot be changed", id, cause);
-      status(BackgroundTask.REPLICA_CHANGES)
+      status(ReplicaDeclarations.REPLICA_CHANGES)
           .failed(id.topicPartition().toString(), cause.toString());
       if (open.get().log().isUsable()) {
         diff.recheckTopic(id.topicId());

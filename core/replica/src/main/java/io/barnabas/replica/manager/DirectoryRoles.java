@@ -11,7 +11,6 @@ import io.barnabas.replica.fetcher.Fetchers;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -61,7 +60,7 @@ final class DirectoryRoles {
     diff = new ImageDiff(self);
     this.fetchers = fetchers;
     worker = new Worker(world, "barnabas-roles");
-    status = world.tasks().of(BackgroundTask.REPLICA_CHANGES);
+    status = world.tasks().of(ReplicaDeclarations.REPLICA_CHANGES);
     passes =
         new ImageApplier(
             worker,

@@ -9,7 +9,6 @@ import io.barnabas.replica.Worker;
 import io.barnabas.replica.throttle.ReplicationQuota;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Mutex;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -296,7 +295,7 @@ final class ReplicaMover {
     }
 
     private TaskStatus status() {
-      return world.tasks().of(BackgroundTask.DIRECTORY_MOVES);
+      return world.tasks().of(ReplicaDeclarations.DIRECTORY_MOVES);
     }
 
     private boolean isRunning(LogMove move) {

@@ -9,6 +9,7 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -19,7 +20,6 @@ import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.remote.RemoteReader;
 import io.barnabas.replica.remote.TieredEnd;
 import io.barnabas.replica.remote.TieredRange;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,7 +105,7 @@ class FollowerStartTest extends FollowerFixture {
   private static ByteBuffer snapshotOf(long producerId) {
     ProducerStates states =
         new ProducerStates(
-            new HeapBudget(Heaps.of(HeapShare.PRODUCERS, 1 << 20), 1 << 20).open(), "t-0");
+            new HeapBudget(Heaps.of(LogDeclarations.PRODUCERS, 1 << 20), 1 << 20).open(), "t-0");
     states.note(
         MemoryRecords.withIdempotentRecords(
                 Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(new byte[1]))

@@ -9,23 +9,29 @@ import java.util.function.LongSupplier;
 /** The one place where a node's background tasks report their outcomes. Thread-safe. */
 public final class TaskBoard {
   private final LongSupplier nanoTime;
-  private final Map<BackgroundTask, TaskStatus> statuses = new ConcurrentHashMap<>();
+  private final Map<String, TaskStatus> statuses = new ConcurrentHashMap<>();
   private final Map<String, CertificateExpiry> certificates = new ConcurrentHashMap<>();
+  private volatile List<BackgroundTask> order = List.of();
 
   public TaskBoard(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
+  /** Sets the order in which tasks are reported. */
+  public void reportInOrder(List<BackgroundTask> tasks) {
+    order = List.copyOf(tasks);
+  }
+
   /** A task counts as one of this node from the first call on. */
   public TaskStatus of(BackgroundTask task) {
-    return statuses.computeIfAbsent(task, _ -> new TaskStatus(task, nanoTime));
+    return statuses.computeIfAbsent(task.name(), _ -> new TaskStatus(task, nanoTime));
   }
 
   /** The tasks of this node, in the order of their declaration. */
   public List<TaskStatus.Outcomes> outcomes() {
     return statuses.values().stream()
         .map(TaskStatus::outcomes)
-        .sorted(Comparator.comparing(TaskStatus.Outcomes::task))
+        .sorted(Comparator.comparingInt(each -> order.indexOf(each.task())))
         .toList();
   }
 

@@ -3,12 +3,31 @@ package io.barnabas.world.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.tasks.TaskStatus.Failure;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TaskStatusTest {
+  private static final BackgroundTask BACKUPS = task("BACKUPS", Retries.quickly(5));
+  private static final BackgroundTask FENCING = task("FENCING", Retries.whileDue(5, 10));
+  private static final BackgroundTask REPLICA_DELETIONS = task("DELETIONS", Retries.RARELY);
+
   private long nowNanos;
   private final TaskBoard board = new TaskBoard(() -> nowNanos);
+
+  private static BackgroundTask task(String name, Retries retries) {
+    return BackgroundTask.named(name, retries, "works").whileFailing("Work waits.", "Retry.");
+  }
+
+  @Test
+  void tasksAreReportedInTheGivenOrder() {
+    board.reportInOrder(List.of(FENCING, REPLICA_DELETIONS, BACKUPS));
+    board.of(BACKUPS).succeeded();
+    board.of(FENCING).succeeded();
+    assertThat(board.outcomes())
+        .extracting(TaskStatus.Outcomes::task)
+        .containsExactly(FENCING, BACKUPS);
+  }
 
   private void pass(long seconds) {
     nowNanos += TimeUnit.SECONDS.toNanos(seconds);
@@ -16,7 +35,7 @@ class TaskStatusTest {
 
   @Test
   void aFailureCountsOnceItHasRecurredForLongEnough() {
-    TaskStatus status = board.of(BackgroundTask.BACKUPS);
+    TaskStatus status = board.of(BACKUPS);
     status.succeeded();
     status.failed("denied");
     pass(60);
@@ -32,7 +51,7 @@ class TaskStatusTest {
 
   @Test
   void theFirstFailureOfARareTaskCountsUntilItsNextSuccess() {
-    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
+    TaskStatus status = board.of(REPLICA_DELETIONS);
     status.failed("denied");
     pass(TimeUnit.DAYS.toSeconds(30));
     assertThat(status.outcomes().isFailing()).isTrue();
@@ -42,7 +61,7 @@ class TaskStatusTest {
 
   @Test
   void oneSubjectsSuccessHidesNoFailureOfAnother() {
-    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
+    TaskStatus status = board.of(REPLICA_DELETIONS);
     status.failed("a", "denied");
     status.succeeded("b");
     assertThat(status.outcomes().isFailing()).isTrue();
@@ -50,7 +69,7 @@ class TaskStatusTest {
 
   @Test
   void havingNothingToDoIsNoSuccess() {
-    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
+    TaskStatus status = board.of(REPLICA_DELETIONS);
     status.failed("a", "denied");
     status.isNotDue("a");
     assertThat(status.outcomes().failures()).isEmpty();
@@ -59,7 +78,7 @@ class TaskStatusTest {
 
   @Test
   void failuresThatAreFarApartDoNotAddUp() {
-    TaskStatus status = board.of(BackgroundTask.FENCING);
+    TaskStatus status = board.of(FENCING);
     status.failed("no quorum");
     pass(3_600);
     assertThat(status.outcomes().failures()).isEmpty();
@@ -69,7 +88,7 @@ class TaskStatusTest {
 
   @Test
   void anAttemptThatDoesNotEndFails() {
-    TaskStatus status = board.of(BackgroundTask.BACKUPS);
+    TaskStatus status = board.of(BACKUPS);
     status.began("", TimeUnit.SECONDS.toNanos(10));
     pass(10);
     assertThat(status.outcomes().failures()).isEmpty();
@@ -81,7 +100,7 @@ class TaskStatusTest {
 
   @Test
   void subjectsAndReasonsAreBounded() {
-    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
+    TaskStatus status = board.of(REPLICA_DELETIONS);
     String text = "x".repeat(10_000);
     for (int i = 0; i < 1_000; i++) {
       status.failed(i + text, text);

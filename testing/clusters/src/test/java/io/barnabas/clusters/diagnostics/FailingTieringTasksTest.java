@@ -9,11 +9,11 @@ import static io.barnabas.clusters.diagnostics.TaskFaults.outcomes;
 import static io.barnabas.clusters.diagnostics.TaskFaults.recovers;
 import static io.barnabas.clusters.diagnostics.TaskFaults.run;
 import static io.barnabas.clusters.diagnostics.TaskFaults.sleep;
-import static io.barnabas.world.tasks.BackgroundTask.BUCKET_OWNER;
-import static io.barnabas.world.tasks.BackgroundTask.REMOTE_SEGMENT_LISTS;
-import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
-import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
-import static io.barnabas.world.tasks.BackgroundTask.SWEEP;
+import static io.barnabas.tiering.s3.TieringDeclarations.BUCKET_OWNER;
+import static io.barnabas.tiering.s3.TieringDeclarations.REMOTE_SEGMENT_LISTS;
+import static io.barnabas.tiering.s3.TieringDeclarations.RESTORE;
+import static io.barnabas.tiering.s3.TieringDeclarations.STORE_CHECK;
+import static io.barnabas.tiering.s3.TieringDeclarations.SWEEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.Requests;
@@ -114,7 +114,9 @@ class FailingTieringTasksTest {
           await(
               cluster,
               LIMIT_MS,
-              _ -> outcomes(cluster).anyMatch(it -> it.task() == SWEEP && it.failedAttempts() > 0));
+              _ ->
+                  outcomes(cluster)
+                      .anyMatch(it -> it.task().equals(SWEEP) && it.failedAttempts() > 0));
           assertThat(failing(cluster)).isEmpty();
           await(cluster, 40_000, all -> !all.isEmpty());
           cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);

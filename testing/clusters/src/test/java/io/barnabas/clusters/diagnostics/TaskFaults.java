@@ -65,7 +65,8 @@ final class TaskFaults {
   /** Waits until a task fails for this reason, and checks that the report is steady. */
   static void fails(BackgroundTask task, SimulatedCluster cluster, String reason) {
     Predicate<List<TaskStatus.Outcomes>> isReported =
-        all -> all.stream().anyMatch(it -> it.task() == task && it.toString().contains(reason));
+        all ->
+            all.stream().anyMatch(it -> it.task().equals(task) && it.toString().contains(reason));
     await(cluster, LIMIT_MS, isReported);
     for (int second = 0; second < 15; second++) {
       sleep(cluster, 1_000);

@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.node.TasksQuery;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.tags.OperationFields;
+import io.barnabas.schemas.state.SchemaDeclarations;
 import io.barnabas.world.heap.HeapAccount;
-import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,8 +50,8 @@ class RegistryFairnessTest {
           ann.register("first", "'int'");
           int leader = ann.leader();
           HeapAccount heap = cluster.world().machine(SimulatedCluster.machine(leader)).heap();
-          while (heap.of(HeapShare.SCHEMAS).limitBytes() > 2 << 20) {
-            heap.of(HeapShare.COMPACTION).add(64 << 10);
+          while (heap.of(SchemaDeclarations.STORED_SCHEMAS).limitBytes() > 2 << 20) {
+            heap.of(LogDeclarations.COMPACTION_MAPS).add(64 << 10);
           }
 
           // Each context is another subject, and the node forwards the changes.

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.schemas.state.SchemaDeclarations;
 import io.barnabas.schemas.topic.SchemasTopic;
-import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -252,7 +252,10 @@ class RestApiTest {
     String large = "{'type':'fixed','name':'F','size':1,'doc':'%s'}";
     Rest.run(rest -> {
       rest.cluster().kill(1);
-      rest.cluster().world().machine("n1").resizeHeap(Heaps.bytesFor(HeapShare.SCHEMAS, 300_000));
+      rest.cluster()
+          .world()
+          .machine("n1")
+          .resizeHeap(Heaps.bytesFor(SchemaDeclarations.STORED_SCHEMAS, 300_000));
       rest.cluster().startAll();
       rest.register("a", large.formatted("a".repeat(100_000)));
       rest.register("b", large.formatted("b".repeat(100_000)));

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.log.settings.LogDeclarations;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.node.TasksQuery;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieringQuery;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskBoard;
 import java.io.IOException;
 import java.util.HashMap;
@@ -225,10 +226,10 @@ class TenantsTest {
           TaskBoard tasks =
               cluster.world().machine(SimulatedCluster.machine(cluster.other())).tasks();
           tasks
-              .of(BackgroundTask.COMPACTION)
+              .of(LogDeclarations.COMPACTION)
               .failed("/data", "orders-0 and /data/pay-roll-1/x fail");
-          tasks.of(BackgroundTask.SHARE_STATE_CHANGES).failed(GROUP, "timeout");
-          tasks.of(BackgroundTask.SHARE_STATE_CHANGES).failed("auditors", "auditors timed out");
+          tasks.of(QueueDeclarations.SHARE_STATE_CHANGES).failed(GROUP, "timeout");
+          tasks.of(QueueDeclarations.SHARE_STATE_CHANGES).failed("auditors", "auditors timed out");
           try (TestClient bob = bob(cluster);
               TestClient admin = cluster.peer(cluster.other())) {
             assertThat(ask(bob, new TasksQuery()))

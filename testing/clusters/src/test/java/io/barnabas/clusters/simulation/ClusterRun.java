@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation;
 
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
@@ -10,7 +11,6 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.WorldEvent;
-import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -257,7 +257,7 @@ public abstract class ClusterRun {
     List<String> alarms = new ArrayList<>();
     for (int id : nodes.running()) {
       nodes.on(id).tasks().outcomes().stream()
-          .filter(it -> it.isFailing() && it.task() != BackgroundTask.JOURNAL_FILES)
+          .filter(it -> it.isFailing() && !it.task().equals(LogDeclarations.JOURNAL_FILES))
           .forEach(it -> alarms.add(id + ": " + it));
       nodes.parts(id).tiering().stream()
           .flatMap(stats -> stats.partitions().stream())

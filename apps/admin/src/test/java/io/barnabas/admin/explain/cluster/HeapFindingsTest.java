@@ -12,6 +12,10 @@ import org.junit.jupiter.api.Test;
 class HeapFindingsTest {
   private static final long REFUSED_MS = 1_000_000;
 
+  private static HeapShare.Builder share(String label) {
+    return HeapShare.named(label, label);
+  }
+
   private static HeapUse use(HeapShare share, long limitMib, OptionalLong refusedMs) {
     return new HeapUse(
         share.label(),
@@ -28,9 +32,18 @@ class HeapFindingsTest {
   void onlyAShareThatHoldsUpClientsIsAProblemAndOnlyForAMinute() {
     List<HeapUse> shares =
         List.of(
-            use(HeapShare.GROUPS, 4, OptionalLong.of(REFUSED_MS)),
-            use(HeapShare.FETCH_SESSIONS, 8, OptionalLong.of(REFUSED_MS)),
-            use(HeapShare.CONNECTIONS, 3, OptionalLong.empty()));
+            use(
+                share("groups").holdsUpClientsAtLimit("Groups are refused."),
+                4,
+                OptionalLong.of(REFUSED_MS)),
+            use(
+                share("fetch_sessions").degradesAtLimit("Sessions are evicted."),
+                8,
+                OptionalLong.of(REFUSED_MS)),
+            use(
+                share("connections").holdsUpClientsAtLimit("Clients wait."),
+                3,
+                OptionalLong.empty()));
 
     List<Finding> found = HeapFindings.of(2, shares, REFUSED_MS + 59_000);
 

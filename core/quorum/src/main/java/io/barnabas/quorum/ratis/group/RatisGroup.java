@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis.group;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.NotLeadingException;
+import io.barnabas.quorum.QuorumDeclarations;
 import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.group.Proposals.Proposal;
@@ -13,7 +14,6 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.Objects;
@@ -354,7 +354,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
             .whenComplete((reply, thrown) -> {
               responded.run();
               Throwable cause = thrown == null ? reply.getException() : thrown;
-              TaskStatus status = world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS);
+              TaskStatus status = world.tasks().of(QuorumDeclarations.METADATA_SNAPSHOTS);
               if (cause == null) {
                 status.succeeded();
               } else {

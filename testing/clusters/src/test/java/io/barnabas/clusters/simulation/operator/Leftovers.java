@@ -4,13 +4,17 @@ import io.barnabas.api.simulated.DirectoryCopy;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.coordinator.CoordinatorDeclarations;
 import io.barnabas.log.directory.PartitionFolders;
+import io.barnabas.log.settings.LogDeclarations;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.recovery.ReplicaHealth;
+import io.barnabas.net.NetworkDeclarations;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -18,7 +22,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,25 +34,25 @@ import org.apache.kafka.common.TopicPartition;
 public final class Leftovers {
   /** These count work that is under way. */
   private static final Set<HeapShare> PASSING =
-      EnumSet.of(
-          HeapShare.SHARE_SUMMARIES,
-          HeapShare.DEAD_LETTERS,
-          HeapShare.COMPACTION,
-          HeapShare.PARTITION_REQUESTS,
-          HeapShare.LOGIN_REQUESTS,
-          HeapShare.REQUESTS,
-          HeapShare.QUEUED_REQUESTS,
-          HeapShare.QUEUED_WRITES,
-          HeapShare.QUEUED_JOINS);
+      Set.of(
+          QueueDeclarations.SHARE_SUMMARIES,
+          QueueDeclarations.DEAD_LETTERS,
+          LogDeclarations.COMPACTION_MAPS,
+          NetworkDeclarations.PARTITION_REQUESTS,
+          NetworkDeclarations.LOGIN_REQUESTS,
+          NetworkDeclarations.REQUESTS,
+          NetworkDeclarations.QUEUED_REQUESTS,
+          NetworkDeclarations.QUEUED_WRITES,
+          CoordinatorDeclarations.QUEUED_JOINS);
 
   /** These count what the open logs hold. */
   private static final Set<HeapShare> OF_LOGS =
-      EnumSet.of(
-          HeapShare.PRODUCERS,
-          HeapShare.SEGMENTS,
-          HeapShare.ACTIVE_INDEXES,
-          HeapShare.FULL_INDEXES,
-          HeapShare.LEADER_EPOCHS);
+      Set.of(
+          LogDeclarations.PRODUCERS,
+          LogDeclarations.SEGMENTS,
+          LogDeclarations.ACTIVE_INDEXES,
+          LogDeclarations.FULL_INDEXES,
+          LogDeclarations.LEADER_EPOCHS);
 
   private final ClusterRun run;
   private final Nodes nodes;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.queues.ShareSessionClient.Ack;
 import io.barnabas.clusters.simulation.queues.ShareSessionClient.Acquired;
+import io.barnabas.queues.settings.QueueDeclarations;
 import io.barnabas.reports.queues.HeapLimit;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
@@ -41,7 +42,7 @@ class QueueHeapTest {
 
         ShareSessionClient healthy = join("healthy", Map.of());
         assertThat(take(healthy)).hasSize(POLL_RECORDS);
-        assertThat(heapOf(stuck.node(), HeapShare.QUEUES).refusedMs()).isPresent();
+        assertThat(heapOf(stuck.node(), QueueDeclarations.QUEUES).refusedMs()).isPresent();
       }
     }.carryOut();
   }
@@ -63,7 +64,7 @@ class QueueHeapTest {
         }
         int coordinator = leader(Topic.SHARE_GROUP_STATE_TOPIC_NAME, 0).orElseThrow();
         nodes().on(coordinator).heap().recount();
-        HeapAllowance stored = heapOf(coordinator, HeapShare.SHARE_STATE);
+        HeapAllowance stored = heapOf(coordinator, QueueDeclarations.SHARE_STATE);
         assertThat(stored.usedBytes()).isBetween(stored.maxBytes() / 2, stored.maxBytes() * 4 / 5);
 
         ShareSessionClient late = join("late", Map.of());

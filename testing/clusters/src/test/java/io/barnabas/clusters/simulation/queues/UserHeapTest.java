@@ -2,7 +2,9 @@ package io.barnabas.clusters.simulation.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.SharedDeclarations;
 import io.barnabas.clusters.simulation.Client;
+import io.barnabas.transactions.state.TransactionDeclarations;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import java.util.List;
@@ -28,7 +30,7 @@ class UserHeapTest {
     new Script(
             CoordinatorType.GROUP,
             Topic.GROUP_METADATA_TOPIC_NAME,
-            HeapShare.GROUPS,
+            SharedDeclarations.GROUPS,
             UserHeapTest::commit)
         .carryOut();
   }
@@ -38,7 +40,7 @@ class UserHeapTest {
     new Script(
             CoordinatorType.TRANSACTION,
             Topic.TRANSACTION_STATE_TOPIC_NAME,
-            HeapShare.TRANSACTIONS,
+            TransactionDeclarations.TRANSACTIONS,
             id ->
                 new InitProducerIdRequestData()
                     .setTransactionalId(id)

@@ -17,6 +17,7 @@ import io.barnabas.reports.tiering.ClaimBucketRequest;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
+import io.barnabas.tiering.s3.TieringDeclarations;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.OwnerToken;
 import io.barnabas.world.simulated.RunEnd;
@@ -185,7 +186,7 @@ class CopiedDisksTest {
 
               assertThat(keys(".log")).isEqualTo(segments);
               assertThat(keys("/segments-")).isNotEmpty().isEqualTo(lists);
-              assertThat(copy.failingTasks()).contains(BackgroundTask.BUCKET_OWNER);
+              assertThat(copy.failingTasks()).contains(TieringDeclarations.BUCKET_OWNER);
               assertThat(copy.ask(new TieringQuery(Optional.empty())).partitions())
                   .anyMatch(it -> it.failure().orElseThrow().reason().contains("tiering claim"));
               assertThat(copy.send(new ClaimBucketRequest()).errorMessage())

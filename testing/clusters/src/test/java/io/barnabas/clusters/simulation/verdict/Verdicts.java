@@ -15,7 +15,7 @@ import io.barnabas.admin.explain.group.GroupProblem;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.tools.Tools;
-import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.log.settings.LogDeclarations;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class Verdicts {
     /** Without those that say nothing about the present cluster. */
     List<Finding> warnings() {
       return explanation.findings().stream()
-          .filter(it -> it.isProblem() && !it.what().contains(BackgroundTask.JOURNAL_FILES.duty()))
+          .filter(it -> it.isProblem() && !it.what().contains(LogDeclarations.JOURNAL_FILES.duty()))
           .filter(it -> !OF_THE_PAST.contains(it.cause()) && !OF_ENDED_CLIENTS.contains(it.cause()))
           .toList();
     }
@@ -57,9 +57,9 @@ public final class Verdicts {
     /** A simulated disk is too small for a whole journal, and the node rightly says so. */
     boolean hasHealthyStatus() {
       return status.isHealthy()
-          || (toDo().equals(List.of(BackgroundTask.JOURNAL_FILES.remedy()))
+          || (toDo().equals(List.of(LogDeclarations.JOURNAL_FILES.remedy()))
               && status.failingTasks().stream()
-                  .allMatch(it -> it.task().name().equals(BackgroundTask.JOURNAL_FILES.name())));
+                  .allMatch(it -> it.task().name().equals(LogDeclarations.JOURNAL_FILES.name())));
     }
 
     /** Without the advice to give topics more replicas, which a healthy cluster gets too. */

@@ -1,7 +1,9 @@
-package io.barnabas.world.heap;
+package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -38,16 +40,16 @@ class HeapDocsTest {
             | --- | --- | ---: | ---: | --- |
             """);
     BigDecimal reserved = BigDecimal.ZERO;
-    for (HeapShare share : HeapShare.values()) {
-      reserved = reserved.add(BigDecimal.valueOf(share.reservedPercent));
+    for (HeapShare share : NodeCatalog.HEAP_SHARES) {
+      reserved = reserved.add(BigDecimal.valueOf(share.reservedPercent()));
       text.append(
           "| `%s` | %s | %s | %s%s | %s |\n"
               .formatted(
                   share.label(),
                   share.contents(),
-                  percent(BigDecimal.valueOf(share.reservedPercent)),
-                  percent(BigDecimal.valueOf(share.limitPercent)),
-                  share.leastLimitMib == 0 ? "" : ", at least " + share.leastLimitMib + " MiB",
+                  percent(BigDecimal.valueOf(share.reservedPercent())),
+                  percent(BigDecimal.valueOf(share.limitPercent())),
+                  share.minLimitMib() == 0 ? "" : ", at least " + share.minLimitMib() + " MiB",
                   share.atLimit()));
     }
     BigDecimal account = BigDecimal.valueOf(HeapAccount.PERCENT);
