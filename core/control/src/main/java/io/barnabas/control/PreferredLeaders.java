@@ -7,6 +7,7 @@ import io.barnabas.metadata.history.Flapping;
 import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.metadata.partition.RestorePreferredLeaders;
 import io.barnabas.metadata.partition.RestorePreferredLeaders.Candidate;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -132,7 +133,7 @@ public final class PreferredLeaders implements AutoCloseable {
   private static long failures(List<ClusterEvent> events) {
     return Flapping.failures(events, it -> it.kind().name(), it -> it.cause().type().name()).size()
         + events.stream()
-            .filter(it -> it.kind() == ClusterEvent.Kind.DISK_IMPAIRED)
+            .filter(it -> it.kind() == EventKind.DISK_IMPAIRED)
             .filter(it -> it.cause().type() == Cause.Type.DISK_HUNG)
             .count();
   }

@@ -2,6 +2,7 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.EventText;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Threads;
 import java.util.ArrayDeque;
@@ -120,8 +121,7 @@ final class StateChangeLog implements CommittedState.EventListener {
     Map<String, List<String>> alike = new LinkedHashMap<>();
     for (ClusterEvent event : events) {
       if (event instanceof ClusterEvent.OfPartition each
-          && (events.size() > MAX_SINGLE_LINES
-              || each.kind() == ClusterEvent.Kind.PARTITION_CREATED)) {
+          && (events.size() > MAX_SINGLE_LINES || each.kind() == EventKind.PARTITION_CREATED)) {
         alike
             .computeIfAbsent(EventText.whatAndWhy(each), _ -> new ArrayList<>())
             .add(each.partition().topicPartition().toString());

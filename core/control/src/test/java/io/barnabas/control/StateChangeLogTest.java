@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.Transition;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class StateChangeLogTest {
   private static final Cause CAUSE = Cause.of(Cause.Type.CONNECTION_LOST, 2);
   private static final ClusterEvent FENCED =
-      new ClusterEvent.OfNode(0, ClusterEvent.Kind.BROKER_FENCED, 2, CAUSE);
+      new ClusterEvent.OfNode(0, EventKind.BROKER_FENCED, 2, CAUSE);
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
   private final List<String> lines = new ArrayList<>();
@@ -42,8 +43,7 @@ class StateChangeLogTest {
     return IntStream.range(0, partitions)
         .mapToObj(number -> new TopicIdPartition(new Uuid(1, 2), number, "orders"))
         .<ClusterEvent>map(id ->
-            new ClusterEvent.OfPartition(
-                0, ClusterEvent.Kind.ISR_SHRANK, 2, CAUSE, id, 0, transition))
+            new ClusterEvent.OfPartition(0, EventKind.ISR_SHRANK, 2, CAUSE, id, 0, transition))
         .toList();
   }
 

@@ -8,10 +8,10 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.history.ClusterEvent;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.metadata.topic.Reassignment;
+import io.barnabas.reports.events.EventKind;
 import java.util.EnumSet;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -33,27 +33,30 @@ public record BalancerDeadlines(
   private static final int WATCHED_PART = 6;
 
   /** The last of these has begun an absence, or ended the maintenance that excused it. */
-  private static final Set<Kind> LEAVING =
+  private static final Set<EventKind> LEAVING =
       Set.of(
-          Kind.BROKER_FENCED,
-          Kind.BROKER_SHUTTING_DOWN,
-          Kind.BROKER_UNFENCED,
-          Kind.MAINTENANCE_ENDED);
+          EventKind.BROKER_FENCED,
+          EventKind.BROKER_SHUTTING_DOWN,
+          EventKind.BROKER_UNFENCED,
+          EventKind.MAINTENANCE_ENDED);
 
   /** The same for a log directory. */
-  private static final Set<Kind> OF_DISKS =
+  private static final Set<EventKind> OF_DISKS =
       Set.of(
-          Kind.BROKER_REGISTERED, Kind.DISK_IMPAIRED, Kind.DISK_RECOVERED, Kind.MAINTENANCE_ENDED);
+          EventKind.BROKER_REGISTERED,
+          EventKind.DISK_IMPAIRED,
+          EventKind.DISK_RECOVERED,
+          EventKind.MAINTENANCE_ENDED);
 
-  private static final Set<Kind> UNSETTLING =
+  private static final Set<EventKind> UNSETTLING =
       Set.of(
-          Kind.BROKER_REGISTERED,
-          Kind.BROKER_UNFENCED,
-          Kind.BROKER_FENCED,
-          Kind.BROKER_SHUTTING_DOWN,
-          Kind.BROKER_UNREGISTERED,
-          Kind.MAINTENANCE_BEGAN,
-          Kind.MAINTENANCE_ENDED);
+          EventKind.BROKER_REGISTERED,
+          EventKind.BROKER_UNFENCED,
+          EventKind.BROKER_FENCED,
+          EventKind.BROKER_SHUTTING_DOWN,
+          EventKind.BROKER_UNREGISTERED,
+          EventKind.MAINTENANCE_BEGAN,
+          EventKind.MAINTENANCE_ENDED);
 
   private static final Set<Cause.Type> OF_OPERATORS =
       Set.of(
@@ -81,7 +84,7 @@ public record BalancerDeadlines(
   /** The same for an absent broker, if the active controller stays. */
   public long lostAtMs(int broker) {
     long awayMs = awaySinceMs(broker);
-    long watchedMs = Math.max(awayMs, last(Set.of(Kind.CONTROLLER_CHANGED), _ -> true));
+    long watchedMs = Math.max(awayMs, last(Set.of(EventKind.CONTROLLER_CHANGED), _ -> true));
     return lostAtMs(settings, awayMs, watchedMs, AbsenceTracker.isBeingReplaced(image, broker));
   }
 
@@ -89,9 +92,9 @@ public record BalancerDeadlines(
     IntPredicate its = node -> node == broker;
     long leftMs = last(LEAVING, its);
     // A broker that hangs, or was unregistered while it ran, has not been fenced.
-    return leftMs > last(Set.of(Kind.BROKER_UNFENCED), its)
+    return leftMs > last(Set.of(EventKind.BROKER_UNFENCED), its)
         ? leftMs
-        : last(EnumSet.allOf(Kind.class), its);
+        : last(EnumSet.allOf(EventKind.class), its);
   }
 
   long directoryAwaySinceMs(int broker) {
@@ -99,7 +102,7 @@ public record BalancerDeadlines(
   }
 
   /** Without such an event, the time at which the history began. */
-  private long last(Set<Kind> kinds, IntPredicate nodes) {
+  private long last(Set<EventKind> kinds, IntPredicate nodes) {
     return history
         .ofNodes()
         .filter(each -> kinds.contains(each.kind()))
@@ -148,7 +151,7 @@ public record BalancerDeadlines(
   private long lastReassignmentMs() {
     return history
         .ofPartitions(_ -> true, OptionalInt.empty())
-        .filter(each -> each.kind() == Kind.REPLICAS_CHANGED)
+        .filter(each -> each.kind() == EventKind.REPLICAS_CHANGED)
         .map(each -> (ClusterEvent.OfPartition) each.event())
         .gather(Gatherers.windowSliding(2))
         .mapToLong(pair -> operatorsTimeMs(pair.getFirst(), pair.getLast()))

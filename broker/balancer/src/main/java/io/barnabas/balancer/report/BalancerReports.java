@@ -21,6 +21,7 @@ import io.barnabas.reports.Query;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport;
 import io.barnabas.reports.balancer.PinsQuery;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.json.Json;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Clock;
@@ -172,8 +173,7 @@ public record BalancerReports(
   private static OptionalLong overruledMs(Stream<StoredEvent> events) {
     return events
         .filter(each ->
-            each.kind() == ClusterEvent.Kind.REPLICAS_CHANGED
-                || each.kind() == ClusterEvent.Kind.BALANCER_PAUSED)
+            each.kind() == EventKind.REPLICAS_CHANGED || each.kind() == EventKind.BALANCER_PAUSED)
         .map(StoredEvent::event)
         .filter(event -> OVERRULING.contains(event.cause().type()))
         .mapToLong(ClusterEvent::timeMs)

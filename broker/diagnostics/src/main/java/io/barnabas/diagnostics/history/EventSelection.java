@@ -96,7 +96,7 @@ record EventSelection(ClusterHistory history, EventsQuery query, Access access) 
         query.node().isPresent() || query.sinceMs().isPresent() || query.untilMs().isPresent();
     return stored.sequence() > after()
         && (stored.isCurrent() || !query.currentOnly())
-        && (query.kinds().isEmpty() || query.kinds().contains(ReportedEvents.kind(stored.kind())))
+        && (query.kinds().isEmpty() || query.kinds().contains(stored.kind()))
         && (!needsBody || matches(stored.event()));
   }
 

@@ -6,7 +6,6 @@ import io.barnabas.metadata.history.EventText;
 import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.metadata.history.Transition;
 import io.barnabas.reports.events.Event;
-import io.barnabas.reports.events.EventKind;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -23,7 +22,7 @@ final class ReportedEvents {
     return new Event(
         stored.sequence(),
         event.timeMs(),
-        kind(event.kind()),
+        event.kind(),
         event.cause().type().name(),
         event.cause().inWords(),
         EventText.of(event),
@@ -34,10 +33,6 @@ final class ReportedEvents {
         Optional.empty(),
         ofPartition.map(ReportedEvents::change),
         details(event.cause()));
-  }
-
-  static EventKind kind(ClusterEvent.Kind kind) {
-    return EventKind.valueOf(kind.name());
   }
 
   private static OptionalInt number(int value) {

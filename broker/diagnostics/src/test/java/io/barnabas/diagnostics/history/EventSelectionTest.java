@@ -9,7 +9,6 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.FenceBrokers;
-import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.MetadataSnapshot;
 import io.barnabas.net.Access;
@@ -140,11 +139,5 @@ class EventSelectionTest {
         .get()
         .asString()
         .endsWith("barnabas cluster features upgrade barnabas.version=2");
-  }
-
-  @Test
-  void everyKindHasItsNameInReports() {
-    assertThat(ClusterEvent.Kind.values())
-        .allMatch(kind -> ReportedEvents.kind(kind).name().equals(kind.name()));
   }
 }

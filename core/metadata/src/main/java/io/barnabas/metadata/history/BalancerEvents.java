@@ -5,7 +5,7 @@ import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
+import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class BalancerEvents {
       case BalancerChange.Marked(Mark mark, boolean isSet) -> take(mark, isSet);
       case BalancerChange.Stalled(Optional<Cause> cause) ->
           emit(
-              cause.isPresent() ? Kind.BALANCER_STALLED : Kind.BALANCER_STALL_ENDED,
+              cause.isPresent() ? EventKind.BALANCER_STALLED : EventKind.BALANCER_STALL_ENDED,
               Cause.NO_NODE,
               cause.orElse(Cause.of(Cause.Type.STALL_ENDED)));
       case BalancerChange.Pinned _,
@@ -52,25 +52,25 @@ final class BalancerEvents {
     switch (mark.kind()) {
       case PAUSED ->
           emit(
-              isSet ? Kind.BALANCER_PAUSED : Kind.BALANCER_RESUMED,
+              isSet ? EventKind.BALANCER_PAUSED : EventKind.BALANCER_RESUMED,
               Cause.NO_NODE,
               Cause.of(isSet ? whyPaused() : Cause.Type.BALANCER_RESUMED));
       case MAINTENANCE ->
           emit(
-              isSet ? Kind.MAINTENANCE_BEGAN : Kind.MAINTENANCE_ENDED,
+              isSet ? EventKind.MAINTENANCE_BEGAN : EventKind.MAINTENANCE_ENDED,
               node,
               Cause.of(isSet ? Cause.Type.MAINTENANCE : Cause.Type.MAINTENANCE_ENDED, node));
       case VOTER_LOST -> {
         if (isSet) {
           lostVoters.addFirst(node);
         } else {
-          emit(Kind.VOTER_REPLACEMENT_ENDED, node, Cause.of(Cause.Type.VOTER_LOST, node));
+          emit(EventKind.VOTER_REPLACEMENT_ENDED, node, Cause.of(Cause.Type.VOTER_LOST, node));
         }
       }
       case VOTER_CHOSEN -> {
         if (isSet && !lostVoters.isEmpty()) {
           Cause cause = Cause.of(Cause.Type.VOTER_LOST, lostVoters.getFirst());
-          emit(Kind.VOTER_REPLACEMENT_BEGAN, node, cause);
+          emit(EventKind.VOTER_REPLACEMENT_BEGAN, node, cause);
         }
       }
       case UPGRADED, FILLING, VOTER_DUE, VOTER_INTERIM -> {}
@@ -86,7 +86,7 @@ final class BalancerEvents {
         : Cause.Type.BALANCER_PAUSED;
   }
 
-  private void emit(Kind kind, int node, Cause cause) {
+  private void emit(EventKind kind, int node, Cause cause) {
     events.accept(new ClusterEvent.OfNode(timeMs, kind, node, cause));
   }
 }

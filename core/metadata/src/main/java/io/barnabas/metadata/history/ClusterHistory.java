@@ -6,6 +6,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -157,8 +158,7 @@ public final class ClusterHistory {
     }
 
     private void add(ClusterEvent.OfNode event) {
-      int node =
-          event.kind() == ClusterEvent.Kind.CONTROLLER_CHANGED ? ACTIVE_CONTROLLER : event.node();
+      int node = event.kind() == EventKind.CONTROLLER_CHANGED ? ACTIVE_CONTROLLER : event.node();
       Timeline before = newNodes.getOrDefault(node, Timeline.EMPTY);
       newNodes =
           newNodes.plus(node, before.plus(sequence, event, share(NODES_BYTES, nodes.size())));

@@ -2,6 +2,7 @@ package io.barnabas.metadata.history;
 
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.history.Transition.State;
+import io.barnabas.reports.events.EventKind;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -10,14 +11,14 @@ import java.util.stream.Stream;
 /** Events as lines, with the phrases that Kafka logs for the same changes. */
 public final class EventText {
   /** The causes of these would only repeat them. */
-  private static final Set<ClusterEvent.Kind> SELF_EXPLAINING =
+  private static final Set<EventKind> SELF_EXPLAINING =
       Set.of(
-          ClusterEvent.Kind.PARTITION_CREATED,
-          ClusterEvent.Kind.BALANCER_STALL_ENDED,
-          ClusterEvent.Kind.BALANCER_RESUMED,
-          ClusterEvent.Kind.MAINTENANCE_BEGAN,
-          ClusterEvent.Kind.MAINTENANCE_ENDED,
-          ClusterEvent.Kind.VOTER_REPLACEMENT_ENDED);
+          EventKind.PARTITION_CREATED,
+          EventKind.BALANCER_STALL_ENDED,
+          EventKind.BALANCER_RESUMED,
+          EventKind.MAINTENANCE_BEGAN,
+          EventKind.MAINTENANCE_ENDED,
+          EventKind.VOTER_REPLACEMENT_ENDED);
 
   private EventText() {}
 
@@ -30,7 +31,7 @@ public final class EventText {
               .formatted(
                   each.partition().topicPartition(),
                   whatAndWhy(event),
-                  each.kind() == ClusterEvent.Kind.LEADER_CHANGED
+                  each.kind() == EventKind.LEADER_CHANGED
                       ? "; leader epoch " + each.leaderEpoch()
                       : "");
     };
@@ -101,7 +102,7 @@ public final class EventText {
   }
 
   private static String eligible(ClusterEvent.OfPartition event) {
-    return event.kind() == ClusterEvent.Kind.LEADER_CHANGED
+    return event.kind() == EventKind.LEADER_CHANGED
         ? "; eligible replicas: " + ids(event.transition().eligible())
         : "";
   }

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.history;
 
 import io.barnabas.metadata.Cause;
+import io.barnabas.reports.events.EventKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -31,12 +32,12 @@ public final class Flapping {
       List<E> events, Function<E, String> kind, Function<E, String> cause) {
     List<E> fencings =
         events.stream()
-            .filter(it -> kind.apply(it).equals(ClusterEvent.Kind.BROKER_FENCED.name()))
+            .filter(it -> kind.apply(it).equals(EventKind.BROKER_FENCED.name()))
             .filter(it -> !PLANNED.contains(cause.apply(it)))
             .toList();
     List<E> crashes =
         events.stream()
-            .filter(it -> kind.apply(it).equals(ClusterEvent.Kind.BROKER_REGISTERED.name()))
+            .filter(it -> kind.apply(it).equals(EventKind.BROKER_REGISTERED.name()))
             .filter(it -> cause.apply(it).equals(Cause.Type.CRASH.name()))
             .toList();
     return crashes.size() >= fencings.size() ? crashes : fencings;

@@ -4,7 +4,7 @@ import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
+import io.barnabas.reports.events.EventKind;
 import java.util.function.Consumer;
 import org.pcollections.PMap;
 
@@ -35,11 +35,11 @@ final class NodeEvents {
 
   void take(MetadataRecord.BrokerUnregistered record) {
     brokers = brokers.minus(record.id());
-    emit(Kind.BROKER_UNREGISTERED, record.id(), Cause.Type.UNREGISTERED);
+    emit(EventKind.BROKER_UNREGISTERED, record.id(), Cause.Type.UNREGISTERED);
   }
 
   void take(MetadataRecord.ControllerActivated record) {
-    emit(Kind.CONTROLLER_CHANGED, record.id(), whyActive(record.id()));
+    emit(EventKind.CONTROLLER_CHANGED, record.id(), whyActive(record.id()));
   }
 
   /** Raft has no reasons for its elections, but the image tells how the last controller left. */
@@ -62,15 +62,15 @@ final class NodeEvents {
     brokers = brokers.plus(id, after);
     boolean wasFenced = before == null || before.fenced();
     if (!wasFenced && after.fenced()) {
-      emit(Kind.BROKER_FENCED, id, cause);
+      emit(EventKind.BROKER_FENCED, id, cause);
     }
     if (before == null || before.epoch() != after.epoch()) {
-      emit(Kind.BROKER_REGISTERED, id, cause);
+      emit(EventKind.BROKER_REGISTERED, id, cause);
     } else if (cause.type() != Cause.Type.REBOOTSTRAP) {
       compare(before, after, cause);
     }
     if (wasFenced && !after.fenced()) {
-      emit(Kind.BROKER_UNFENCED, id, cause);
+      emit(EventKind.BROKER_UNFENCED, id, cause);
     }
   }
 
@@ -78,33 +78,33 @@ final class NodeEvents {
   private void compare(BrokerImage before, BrokerImage after, Cause cause) {
     int id = after.id();
     if (!after.directories().containsAll(before.directories())) {
-      emit(Kind.DISK_IMPAIRED, id, Cause.Type.DISK_FAILED);
+      emit(EventKind.DISK_IMPAIRED, id, Cause.Type.DISK_FAILED);
     }
     if (before.full().stream()
         .anyMatch(each -> after.directories().contains(each) && !after.full().contains(each))) {
-      emit(Kind.DISK_RECOVERED, id, Cause.Type.DISK_FREED);
+      emit(EventKind.DISK_RECOVERED, id, Cause.Type.DISK_FREED);
     }
     if (!before.full().containsAll(after.full())) {
-      emit(Kind.DISK_IMPAIRED, id, Cause.Type.DISK_FULL);
+      emit(EventKind.DISK_IMPAIRED, id, Cause.Type.DISK_FULL);
     }
     if (!before.hangs() && after.hangs()) {
-      emit(Kind.DISK_IMPAIRED, id, Cause.Type.DISK_HUNG);
+      emit(EventKind.DISK_IMPAIRED, id, Cause.Type.DISK_HUNG);
     }
     if (after.fenced()) {
       return;
     }
     if (!before.inControlledShutdown() && after.inControlledShutdown()) {
-      emit(Kind.BROKER_SHUTTING_DOWN, id, cause);
+      emit(EventKind.BROKER_SHUTTING_DOWN, id, cause);
     } else if (before.hangs() && !after.hangs()) {
-      emit(Kind.DISK_RECOVERED, id, Cause.Type.DISK_RESPONDS);
+      emit(EventKind.DISK_RECOVERED, id, Cause.Type.DISK_RESPONDS);
     }
   }
 
-  private void emit(Kind kind, int node, Cause.Type type) {
+  private void emit(EventKind kind, int node, Cause.Type type) {
     emit(kind, node, Cause.of(type, node));
   }
 
-  private void emit(Kind kind, int node, Cause cause) {
+  private void emit(EventKind kind, int node, Cause cause) {
     events.accept(new ClusterEvent.OfNode(timeMs, kind, node, cause));
   }
 }

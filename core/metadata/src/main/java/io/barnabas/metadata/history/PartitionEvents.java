@@ -5,8 +5,8 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
 import io.barnabas.metadata.history.Transition.State;
+import io.barnabas.reports.events.EventKind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ final class PartitionEvents {
     Emitter emitter =
         new Emitter(id, state, new Transition(State.NOT_CREATED, State.of(state), false));
     Cause created = Cause.of(Cause.Type.CREATED);
-    emitter.emit(Kind.PARTITION_CREATED, state.leader(), created);
+    emitter.emit(EventKind.PARTITION_CREATED, state.leader(), created);
     emitter.emitAddedReplicas(created);
   }
 
@@ -80,20 +80,20 @@ final class PartitionEvents {
             new Transition(State.of(before), State.of(after), isUnclean(before, after, causes)));
     if (!before.replicas().equals(after.replicas())
         || before.isReassigning() != after.isReassigning()) {
-      emitter.emit(Kind.REPLICAS_CHANGED, Cause.NO_NODE, causes.general());
+      emitter.emit(EventKind.REPLICAS_CHANGED, Cause.NO_NODE, causes.general());
       emitter.emitAddedReplicas(causes.general());
     }
     for (int replica : after.isr()) {
       if (!before.isr().contains(replica)) {
-        emitter.emit(Kind.ISR_EXPANDED, replica, causes.about(replica));
+        emitter.emit(EventKind.ISR_EXPANDED, replica, causes.about(replica));
       }
     }
     if (before.leader() != after.leader()) {
-      emitter.emit(Kind.LEADER_CHANGED, after.leader(), causes.about(before.leader()));
+      emitter.emit(EventKind.LEADER_CHANGED, after.leader(), causes.about(before.leader()));
     }
     for (int replica : before.isr()) {
       if (!after.isr().contains(replica)) {
-        emitter.emit(Kind.ISR_SHRANK, replica, causes.about(replica));
+        emitter.emit(EventKind.ISR_SHRANK, replica, causes.about(replica));
       }
     }
   }
@@ -127,7 +127,7 @@ final class PartitionEvents {
       this.transition = transition;
     }
 
-    void emit(Kind kind, int node, Cause cause) {
+    void emit(EventKind kind, int node, Cause cause) {
       events.accept(
           new ClusterEvent.OfPartition(timeMs, kind, node, cause, id, leaderEpoch, transition));
     }
@@ -136,7 +136,7 @@ final class PartitionEvents {
       for (int replica : transition.after().replicas()) {
         if (!transition.before().replicas().contains(replica)
             && !transition.after().isr().contains(replica)) {
-          emit(Kind.REPLICA_ADDED, replica, cause);
+          emit(EventKind.REPLICA_ADDED, replica, cause);
         }
       }
     }

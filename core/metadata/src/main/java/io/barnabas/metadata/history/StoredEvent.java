@@ -3,7 +3,7 @@ package io.barnabas.metadata.history;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
+import io.barnabas.reports.events.EventKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,10 @@ public final class StoredEvent {
   private static final int NODE_AT = 12;
   private static final int KIND_AT = 16;
   private static final int CURRENT_AT = 17;
-  private static final List<Kind> KINDS = List.of(Kind.values());
+
+  /** The kinds that are stored, by ordinal. The events of groups are not in the metadata. */
+  private static final List<EventKind> KINDS =
+      List.of(EventKind.values()).subList(0, EventKind.GROUP_REBALANCING.ordinal());
 
   private final ByteBuffer bytes;
   private final int start;
@@ -52,7 +55,7 @@ public final class StoredEvent {
         .putLong(sequence)
         .putInt(event.node())
         .put((byte) event.kind().ordinal())
-        .put((byte) (event.kind() == Kind.ISR_EXPANDED ? 0 : 1))
+        .put((byte) (event.kind() == EventKind.ISR_EXPANDED ? 0 : 1))
         .put(body)
         .array();
   }
@@ -79,7 +82,7 @@ public final class StoredEvent {
     return bytes.getInt(start + NODE_AT);
   }
 
-  public Kind kind() {
+  public EventKind kind() {
     return KINDS.get(bytes.get(start + KIND_AT));
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.metadata.history;
 
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
+import io.barnabas.reports.events.EventKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class Timeline {
     MAINTENANCE,
     VOTER;
 
-    static Sort of(Kind kind) {
+    static Sort of(EventKind kind) {
       return switch (kind) {
         case PARTITION_CREATED, LEADER_CHANGED -> LEADER;
         case ISR_SHRANK, ISR_EXPANDED, REPLICA_ADDED -> ABSENCE;
@@ -45,6 +45,12 @@ final class Timeline {
         case BALANCER_PAUSED, BALANCER_RESUMED -> PAUSE;
         case MAINTENANCE_BEGAN, MAINTENANCE_ENDED -> MAINTENANCE;
         case VOTER_REPLACEMENT_BEGAN, VOTER_REPLACEMENT_ENDED -> VOTER;
+        case GROUP_REBALANCING,
+            GROUP_STABILIZED,
+            GROUP_MEMBER_CHANGED,
+            GROUP_OFFSETS_CHANGED,
+            UNKNOWN ->
+            throw new IllegalArgumentException("The metadata has no event of kind " + kind);
       };
     }
   }

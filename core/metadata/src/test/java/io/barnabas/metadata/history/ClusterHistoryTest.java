@@ -15,8 +15,8 @@ import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.UnreadableMetadataException;
 import io.barnabas.metadata.cluster.FenceBrokers;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
 import io.barnabas.metadata.recovery.IsrTrust;
+import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -104,7 +104,7 @@ class ClusterHistoryTest {
     assertThat(of("flaps").filter(StoredEvent::isCurrent).map(StoredEvent::event))
         .allMatch(event -> event.cause().equals(crash) && event.timeMs() == crashMs)
         .extracting(ClusterEvent::kind)
-        .containsExactly(Kind.LEADER_CHANGED, Kind.ISR_SHRANK);
+        .containsExactly(EventKind.LEADER_CHANGED, EventKind.ISR_SHRANK);
   }
 
   @Test
@@ -122,7 +122,7 @@ class ClusterHistoryTest {
     }
     assertThat(of("calm")).hasSize(5);
     assertThat(state.history().ofNodes().map(StoredEvent::kind))
-        .containsExactly(Kind.BROKER_FENCED);
+        .containsExactly(EventKind.BROKER_FENCED);
     assertThat(droppableBytes(of("large")))
         .isBetween(ClusterHistory.PARTITIONS_BYTES / 2, ClusterHistory.PARTITIONS_BYTES);
     assertThat(
@@ -172,7 +172,7 @@ class ClusterHistoryTest {
     assertThat(state.history().beganMs()).hasValue(nowMs);
     apply(fence(1));
     assertThat(of("t").map(StoredEvent::kind))
-        .containsExactly(Kind.LEADER_CHANGED, Kind.ISR_SHRANK);
+        .containsExactly(EventKind.LEADER_CHANGED, EventKind.ISR_SHRANK);
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.barnabas.metadata.partition.AssignReplicasToDirs;
 import io.barnabas.metadata.partition.ElectLeaders;
 import io.barnabas.metadata.partition.RestorePreferredLeaders;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
+import io.barnabas.reports.events.EventKind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -227,7 +228,7 @@ class DecisionEventsTest {
                 + " REASSIGNMENT_COMPLETED, REASSIGNMENT_CANCELLED, FOLLOWER_SILENT, FOLLOWER_SLOW,"
                 + " FOLLOWER_STUCK, FOLLOWER_CAUGHT_UP, LEADER_PROPOSAL, RESTORE, REBOOTSTRAP,"
                 + " QUORUM_ELECTION");
-    assertThat(Arrays.toString(ClusterEvent.Kind.values()))
+    assertThat(Arrays.toString(EventKind.values()))
         .startsWith(
             "[PARTITION_CREATED, LEADER_CHANGED, ISR_SHRANK, ISR_EXPANDED, REPLICAS_CHANGED,"
                 + " REPLICA_ADDED, BROKER_REGISTERED, BROKER_UNFENCED, BROKER_FENCED,"

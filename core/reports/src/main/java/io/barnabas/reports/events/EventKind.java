@@ -1,6 +1,10 @@
 package io.barnabas.reports.events;
 
-/** What an {@link Event} changed. */
+/**
+ * What an event changed in a partition, a node or a group. Reports use the names. The cluster
+ * metadata stores the kinds before {@link #GROUP_REBALANCING} by ordinal, so a new kind that it
+ * stores must be added directly before that one.
+ */
 public enum EventKind {
   /** A partition exists, and has its first leader. */
   PARTITION_CREATED,

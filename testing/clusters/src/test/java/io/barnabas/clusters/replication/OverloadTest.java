@@ -9,6 +9,7 @@ import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.StoredEvent;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedMachine;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class OverloadTest {
         .history()
         .ofNodes()
         .map(StoredEvent::event)
-        .filter(event -> event.kind() == ClusterEvent.Kind.BROKER_FENCED)
+        .filter(event -> event.kind() == EventKind.BROKER_FENCED)
         .toList();
   }
 

@@ -13,6 +13,7 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.topic.Reassignment;
+import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -72,9 +73,9 @@ final class HarmlessMoves implements EventChecker.Listener {
         });
     for (ClusterEvent event : events) {
       if (event instanceof ClusterEvent.OfPartition each
-          && event.kind() == ClusterEvent.Kind.REPLICAS_CHANGED) {
+          && event.kind() == EventKind.REPLICAS_CHANGED) {
         see(before, after, each);
-      } else if (event.kind() == ClusterEvent.Kind.BROKER_UNREGISTERED) {
+      } else if (event.kind() == EventKind.BROKER_UNREGISTERED) {
         placed.values().removeIf(replicas -> replicas.contains(event.node()));
       }
     }

@@ -18,8 +18,8 @@ import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.history.ClusterEvent;
-import io.barnabas.metadata.history.ClusterEvent.Kind;
 import io.barnabas.metadata.history.Transition;
+import io.barnabas.reports.events.EventKind;
 import java.util.List;
 
 /**
@@ -101,12 +101,13 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
   private boolean wasInjected(ClusterEvent event) {
     int node = event.cause().node();
     return switch (event.cause().type()) {
-      case FIRST_START -> event.kind() == Kind.CONTROLLER_CHANGED || before.broker(node).isEmpty();
+      case FIRST_START ->
+          event.kind() == EventKind.CONTROLLER_CHANGED || before.broker(node).isEmpty();
       // A node also stops when its disk fails.
       case CONTROLLED_SHUTDOWN, RESTART ->
           faults.hit(node, STOP, DISK_ERROR, FULL_DISK)
               // An only voter names this for each of its new terms.
-              || (event.kind() == Kind.CONTROLLER_CHANGED && before.controllers().size() <= 1);
+              || (event.kind() == EventKind.CONTROLLER_CHANGED && before.controllers().size() <= 1);
       case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
       case LOGS_COMPARED, CRASH_SUSPECTED -> mayAnyHaveLostRecords(event);
       // Only proof that a process has ended shortens its session.
@@ -133,7 +134,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       case FENCED ->
           before.broker(node).orElseThrow().fenced()
               || entry.stream()
-                  .anyMatch(each -> each.kind() == Kind.BROKER_FENCED && each.node() == node);
+                  .anyMatch(each -> each.kind() == EventKind.BROKER_FENCED && each.node() == node);
       case REASSIGNMENT_STARTED -> faults.hit(OPERATOR, REASSIGNMENT);
       case REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT, Fault.BALANCER);
       case BROKER_LOST, VOTER_LOST, TARGET_LOST -> faults.isDisturbed(node);

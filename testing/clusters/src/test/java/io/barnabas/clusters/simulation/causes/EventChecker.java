@@ -11,6 +11,7 @@ import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.EventText;
 import io.barnabas.metadata.history.MetadataSnapshot;
 import io.barnabas.metadata.history.StoredEvent;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.world.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -143,9 +144,9 @@ public final class EventChecker {
   private void checkBroker(int id, boolean isFenced, List<ClusterEvent> events) {
     boolean fenced = last.image().broker(id).map(each -> each.fenced()).orElse(true);
     for (ClusterEvent event : events) {
-      if (event.node() == id && event.kind() == ClusterEvent.Kind.BROKER_FENCED) {
+      if (event.node() == id && event.kind() == EventKind.BROKER_FENCED) {
         fenced = true;
-      } else if (event.node() == id && event.kind() == ClusterEvent.Kind.BROKER_UNFENCED) {
+      } else if (event.node() == id && event.kind() == EventKind.BROKER_UNFENCED) {
         fenced = false;
       }
     }

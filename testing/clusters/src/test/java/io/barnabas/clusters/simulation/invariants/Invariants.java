@@ -12,6 +12,7 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.server.NodeParts;
 import io.barnabas.world.simulated.SimulatedMachine;
 import java.io.IOException;
@@ -200,7 +201,7 @@ public final class Invariants implements SimulatedFeature {
             partition.mayLoseRecordsIn(state.leaderEpoch());
           }
           WatchedNode node = byId.get(change.node());
-          if (change.kind() == ClusterEvent.Kind.ISR_EXPANDED
+          if (change.kind() == EventKind.ISR_EXPANDED
               && state.leader() != change.node()
               && node != null
               && !node.earlierEpoch.equals(brokerEpoch(node.id))) {

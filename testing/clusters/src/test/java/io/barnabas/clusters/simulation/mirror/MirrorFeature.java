@@ -21,6 +21,7 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.replica.Replica;
+import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -244,7 +245,7 @@ public final class MirrorFeature implements SimulatedFeature {
   private void missLoss(ClusterEvent event) {
     if (event instanceof ClusterEvent.OfPartition change
         && change.transition().unclean()
-        && change.kind() == ClusterEvent.Kind.LEADER_CHANGED) {
+        && change.kind() == EventKind.LEADER_CHANGED) {
       TopicPartition partition = change.partition().topicPartition();
       long copied = target.logEnd(partition).orElse(0);
       target.tell("is cut off from the source");

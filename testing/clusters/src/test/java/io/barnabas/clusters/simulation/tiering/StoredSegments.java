@@ -5,6 +5,7 @@ import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.Namespaces;
@@ -41,7 +42,7 @@ public final class StoredSegments {
     before.topics().keySet().stream()
         .filter(id -> !after.topics().containsKey(id))
         .forEach(deleted::add);
-    if (events.stream().anyMatch(it -> it.kind() == ClusterEvent.Kind.BROKER_REGISTERED)) {
+    if (events.stream().anyMatch(it -> it.kind() == EventKind.BROKER_REGISTERED)) {
       mayStay.addAll(deleted);
     }
   }
