@@ -7,6 +7,7 @@ import io.barnabas.reports.events.EventKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -28,7 +29,7 @@ public final class StoredEvent {
 
   /** The kinds that are stored, by ordinal. The events of groups are not in the metadata. */
   private static final List<EventKind> KINDS =
-      List.of(EventKind.values()).subList(0, EventKind.GROUP_REBALANCING.ordinal());
+      Stream.of(EventKind.values()).takeWhile(it -> it != EventKind.GROUP_REBALANCING).toList();
 
   private final ByteBuffer bytes;
   private final int start;
