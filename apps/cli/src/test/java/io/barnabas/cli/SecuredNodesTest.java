@@ -2,7 +2,14 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.client.AdminClients;
 import io.barnabas.admin.explain.ClusterCause;
+import io.barnabas.admin.records.PageLimits;
+import io.barnabas.admin.records.RecordDecoder;
+import io.barnabas.admin.records.RecordFilter;
+import io.barnabas.admin.records.RecordScanner;
+import io.barnabas.admin.records.ScanRequest;
+import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.cli.Operator.Advice;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
@@ -11,7 +18,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +89,12 @@ class SecuredNodesTest {
     terminal.await(3, "cluster ready-to-stop 2", "already missing node 1");
     terminal.await(0, "cluster ready-to-stop 1 --avoidable");
     assertThat(terminal.output("events")).contains("Broker 2");
+    // Kafka's admin client picks a broker at random, so one run would prove little.
+    for (int run = 0; run < 8; run++) {
+      assertThat(terminal.output("topics list")).containsPattern("\nt +2 ");
+    }
+    terminal.output("topics config set t retention.ms=1000000");
+    terminal.output("topics create u");
   }
 
   @Test
@@ -95,8 +112,40 @@ class SecuredNodesTest {
       Terminal.Result disks = client(cluster.node(2).address(), "SSL", trust).run("cluster disks");
       assertThat(disks.output()).contains("node-2");
       assertThat(disks.errors()).contains("Node 1 cannot be asked");
-      assertThat(client(cluster.node(1).address(), "SSL", trust).errors(1, "cluster status"))
-          .contains("The TLS handshake failed");
+      for (String command : List.of("cluster status", "topics config get t")) {
+        assertThat(client(cluster.node(1).address(), "SSL", trust).errors(1, command))
+            .contains("The TLS handshake failed");
+      }
+      Map<String, String> impatient = new HashMap<>(trust);
+      impatient.put("default.api.timeout.ms", "2000");
+      impatient.put("request.timeout.ms", "2000");
+      assertThat(client(both, "SSL", impatient).errors(1, "cluster config get --node 1"))
+          .contains("Node 1 cannot be asked", "subject alternative name");
+      impatient.putAll(Map.of("bootstrap.servers", both, "security.protocol", "SSL"));
+      assertThat(warningsOfAScan(impatient))
+          .singleElement()
+          .asString()
+          .contains("node 1 cannot be asked", "subject alternative name");
+    }
+  }
+
+  /** What the console's tab of records shows above the records of the topic t. */
+  private static List<String> warningsOfAScan(Map<String, String> settings) {
+    Properties config = new Properties();
+    config.putAll(settings);
+    var all =
+        new ScanRequest(
+            "t",
+            List.of(),
+            ScanRequest.Order.OLDEST_FIRST,
+            new LogPosition.Beginning(),
+            new LogPosition.End(),
+            IsolationLevel.READ_UNCOMMITTED,
+            RecordFilter.ALL);
+    var decoder = new RecordDecoder(Optional.empty(), Optional.empty());
+    try (Admin admin = AdminClients.create(config, (_, _) -> {});
+        var scanner = new RecordScanner(admin, config, 1 << 24, decoder)) {
+      return scanner.page(all, Optional.empty(), new PageLimits(1, 1, 1)).warnings();
     }
   }
 

@@ -2,6 +2,7 @@ package io.barnabas.admin.records;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.records.ScanCursor.Range;
 import io.barnabas.admin.records.ScanPage.Stop;
@@ -15,6 +16,7 @@ import java.io.Closeable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
  * Browses, searches and exports the records of a topic. It joins no group, and needs only the
@@ -45,6 +49,8 @@ public final class RecordScanner implements Closeable {
   private static final int EXPORT_PAUSES = 40;
 
   private static final long EXPORT_PAUSE_MS = 250;
+  private static final int SILENCE_LIMIT_MS = 1_000;
+  private static final String NO_RESPONSE = "no leader responds";
 
   private final Admin admin;
   private final NodeClient client;
@@ -96,7 +102,7 @@ public final class RecordScanner implements Closeable {
       scanned = scanned.plus(scan.scanned());
       ranges.put(scan.partition(), scan.range());
     }
-    List<String> unavailable = unavailable(chosen, ranges.keySet(), scans);
+    List<String> unavailable = unavailable(topic, chosen, ranges.keySet(), scans);
     Stop stop = stop(scans, page, !unavailable.isEmpty());
     List<String> warnings = new ArrayList<>(unavailable);
     warnings.addAll(scanned.warnings());
@@ -184,12 +190,24 @@ public final class RecordScanner implements Closeable {
   }
 
   /** One sentence for each reason why partitions cannot be read. */
-  private static List<String> unavailable(
-      Set<TopicPartition> chosen, Set<Integer> withRange, List<PartitionScan> scans) {
+  private List<String> unavailable(
+      TopicDescription topic,
+      Set<TopicPartition> chosen,
+      Set<Integer> withRange,
+      List<PartitionScan> scans) {
     Map<Integer, String> reasons = new TreeMap<>();
-    chosen.stream()
-        .filter(id -> !withRange.contains(id.partition()))
-        .forEach(id -> reasons.put(id.partition(), "no leader responds"));
+    Map<Node, String> byLeader = new HashMap<>();
+    for (TopicPartitionInfo each : topic.partitions()) {
+      int number = each.partition();
+      if (chosen.contains(new TopicPartition(topic.name(), number))
+          && !withRange.contains(number)) {
+        reasons.put(
+            number,
+            Topics.hasLeader(each)
+                ? byLeader.computeIfAbsent(each.leader(), this::whySilent)
+                : NO_RESPONSE);
+      }
+    }
     scans.forEach(scan -> scan.unavailable().ifPresent(it -> reasons.put(scan.partition(), it)));
     Map<String, List<Integer>> byReason = new TreeMap<>();
     reasons.forEach(
@@ -197,6 +215,16 @@ public final class RecordScanner implements Closeable {
     return byReason.entrySet().stream()
         .map(each -> "%s cannot be read now: %s.".formatted(named(each.getValue()), each.getKey()))
         .toList();
+  }
+
+  /** The admin client does not say for which node a handshake has failed, so this tries one. */
+  private String whySilent(Node leader) {
+    var _ = client.connect(List.of(leader), SILENCE_LIMIT_MS);
+    return client
+        .failedHandshake(leader)
+        .map(it -> "node %s cannot be asked. %s".formatted(leader.id(), ErrorMessages.of(it)))
+        .map(text -> text.replaceFirst("\\.$", ""))
+        .orElse(NO_RESPONSE);
   }
 
   private static String named(List<Integer> partitions) {
@@ -214,7 +242,7 @@ public final class RecordScanner implements Closeable {
     SortedMap<Integer, Range> ranges =
         ScanRanges.read(led(topic, chosen), request, chosen, Map.of());
     if (ranges.size() < chosen.size()) {
-      throw new AdminException(unavailable(chosen, ranges.keySet(), List.of()).getFirst());
+      throw new AdminException(unavailable(topic, chosen, ranges.keySet(), List.of()).getFirst());
     }
     ScanBudget endless = new ScanBudget(Long.MAX_VALUE, Long.MAX_VALUE);
     RangeReader.Context context = context(topic, request, endless);

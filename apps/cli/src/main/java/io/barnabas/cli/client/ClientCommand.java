@@ -1,5 +1,6 @@
 package io.barnabas.cli.client;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.client.Reports;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.TimeoutException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -32,6 +34,10 @@ public abstract class ClientCommand implements Callable<Integer> {
     try {
       cluster.file().warnings().forEach(out::warn);
       run(cluster, out);
+    } catch (TimeoutException | AdminException e) {
+      // A request that needs such a node fails with a timeout, which does not give the reason.
+      cluster.failedHandshakes().forEach(out::warn);
+      throw e;
     } finally {
       out.flush();
     }

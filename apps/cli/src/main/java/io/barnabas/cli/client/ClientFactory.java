@@ -1,5 +1,7 @@
 package io.barnabas.cli.client;
 
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.client.AdminClients;
 import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -68,6 +71,8 @@ public final class ClientFactory {
         "Default: $BARNABAS_CLIENT_CONFIG."
       })
   private @Nullable Path clientConfig;
+
+  private final Map<String, String> failedHandshakes = new ConcurrentSkipListMap<>();
 
   private boolean isSecondCluster;
 
@@ -130,14 +135,34 @@ public final class ClientFactory {
   }
 
   public Admin admin() {
-    return Admin.create(adminConfig());
+    return admin(adminConfig());
   }
 
   /** An admin client under a name that nodes know, to be closed by the caller. */
   public Admin admin(String clientId) {
     Properties config = adminConfig();
     config.put("client.id", clientId);
-    return Admin.create(config);
+    return admin(config);
+  }
+
+  private Admin admin(Properties config) {
+    return AdminClients.create(
+        config,
+        (node, failure) -> {
+          // A bootstrap server has a negative ID, because its real one is not known yet.
+          String name =
+              node.id() < 0
+                  ? "The node at " + node.host() + ":" + node.port()
+                  : "Node " + node.id();
+          failedHandshakes.put(name, ErrorMessages.of(failure));
+        });
+  }
+
+  /** A sentence for each node with which the handshake of an admin client has failed. */
+  List<String> failedHandshakes() {
+    return failedHandshakes.entrySet().stream()
+        .map(each -> "%s cannot be asked. %s".formatted(each.getKey(), each.getValue()))
+        .toList();
   }
 
   /** Finds a node that takes connections, and returns a client that asks only this node. */
