@@ -168,7 +168,7 @@ class GroupAdviceTest {
   void aScheduledJobIsANoteUntilItStaysAway(String protocol) throws Exception {
     node.terminal().output("topics create t");
     produce("first");
-    for (int minutes : List.of(50, 90, 170, 300)) {
+    for (int minutes : List.of(170, 50, 90, 300)) {
       assertThat(run(Map.of("group.protocol", protocol))).hasSize(1);
       produce("next");
       skip(Duration.ofMinutes(minutes));

@@ -136,7 +136,7 @@ class GroupReportsTest {
     long produce(String topic) {
       var id = new TopicIdPartition(node.image().topicIds().get(topic), 0, topic);
       append(node, id, 2);
-      return node.replicas.get(id).orElseThrow().highWatermark();
+      return node.replicas.get(id).orElseThrow().view().logEndOffset();
     }
 
     List<String> suspects(Access access) {
@@ -340,6 +340,11 @@ class GroupReportsTest {
         at -> {
           at.node().topic("brief", 1, Map.of("retention.ms", "600000"));
           at.groups().coordinator().accept(at.node().image());
+          for (int round = 0; round < 4; round++) {
+            at.visit("job", "open", at.produce("open"));
+            at.pass(1_000);
+          }
+          at.visit("new-job", "open", at.produce("open"));
           at.visit("job", "open", at.produce("open"));
           at.visit("hurried", "brief", at.produce("brief"));
           for (int minute = 1; minute <= 61; minute++) {
@@ -352,7 +357,50 @@ class GroupReportsTest {
               assertThat(at.suspects(Access.UNLIMITED)).containsExactly("hurried [ABANDONED] {}");
             }
           }
-          assertThat(at.suspects(Access.UNLIMITED)).contains("job [ABANDONED] {}");
+          assertThat(at.suspects(Access.UNLIMITED))
+              .containsExactlyInAnyOrder("job [ABANDONED] {}", "hurried [ABANDONED] {}");
+        });
+  }
+
+  @Test
+  void retentionIsNearByTheWaitOfRecordsOrByTheirSize() {
+    run(
+        1 << 20,
+        at -> {
+          at.node().topic("brief", 1, Map.of("retention.ms", "7200000"));
+          at.node().topic("small", 1, Map.of("retention.bytes", "10000"));
+          at.groups().coordinator().accept(at.node().image());
+          at.visit("quiet", "brief", at.produce("brief"));
+          at.visit("flooded", "small", at.produce("small"));
+          at.pass(3_600);
+          at.produce("brief");
+          at.produce("small");
+          at.pass(4_000);
+          assertThat(at.suspects(Access.UNLIMITED)).isEmpty();
+
+          for (int batch = 0; batch < 110; batch++) {
+            at.produce("small");
+          }
+          at.pass(1_500);
+          assertThat(at.suspects(Access.UNLIMITED))
+              .containsExactlyInAnyOrder("quiet [ABANDONED] {}", "flooded [ABANDONED] {}");
+        });
+  }
+
+  @Test
+  void runsThatFindOnlyATransactionMarkerAreNoCrashLoop() {
+    run(
+        1 << 20,
+        at -> {
+          // Many clients commit the offset after the last record, which is that of its marker.
+          long marker = at.produce("open") - 1;
+          for (int round = 0; round < 5; round++) {
+            at.visit("job", "open", marker);
+            at.pass(120);
+          }
+          at.produce("open");
+          at.pass(100);
+          assertThat(at.lags().overduePartitions()).isEmpty();
         });
   }
 

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -159,7 +158,7 @@ public final class LagSampler {
     }
     Map<TopicIdPartition, Ends> ends = ends(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
-    Map<String, OptionalLong> retentionsMs = new HashMap<>();
+    Retentions retentions = new Retentions(replicas, image);
     long maxBytes = heap.limitBytes();
     long bytes = 0;
     long count = 0;
@@ -173,10 +172,7 @@ public final class LagSampler {
       series =
           series.with(
               Standstills.of(
-                  group.getValue().state(),
-                  group.getValue().group(),
-                  series,
-                  topic -> retentionsMs.computeIfAbsent(topic, _ -> retentionMs(image, topic))));
+                  group.getValue().state(), group.getValue().group(), series, retentions));
       count += sum.looks;
       if (bytes + series.heapBytes(group.getKey()) <= maxBytes) {
         bytes += series.heapBytes(group.getKey());
@@ -186,12 +182,6 @@ public final class LagSampler {
     heap.set(bytes);
     byGroup = next;
     return count;
-  }
-
-  private OptionalLong retentionMs(ClusterImage image, String topic) {
-    long limitMs = Long.parseLong(replicas.topicSetting(image, topic, "retention.ms"));
-    boolean deletes = replicas.topicSetting(image, topic, "cleanup.policy").contains("delete");
-    return deletes && limitMs >= 0 ? OptionalLong.of(limitMs) : OptionalLong.empty();
   }
 
   /**

@@ -16,22 +16,24 @@ import org.apache.kafka.common.TopicPartition;
  * The last hour of one group's lag: its newest samples, and one of each minute before them.
  *
  * @param samples oldest first
+ * @param beganMs the time of the first sample, also after that sample has been dropped
  * @param tracks the partitions that were behind at the last sample, or had a recent commit
  * @param owners at the last sample
  * @param standstills what {@link Standstills} found at the last sample
  */
 record LagSeries(
     List<LagSample> samples,
+    long beganMs,
     Map<TopicPartition, SampledPartition> tracks,
     Owners owners,
     Map<TopicPartition, Course> standstills) {
   static final LagSeries NONE =
-      new LagSeries(List.of(), Map.of(), new Owners(0, OptionalLong.empty()), Map.of());
+      new LagSeries(List.of(), 0, Map.of(), new Owners(0, OptionalLong.empty()), Map.of());
 
   private static final long KEPT_MS = 3_600_000;
   private static final long OLD_INTERVAL_MS = 60_000;
   private static final int NEWEST_SAMPLES = 6;
-  private static final int SERIES_BYTES = 208;
+  private static final int SERIES_BYTES = 216;
   private static final int SAMPLE_BYTES = 48;
   private static final int TRACK_BYTES = 208;
   private static final int STANDSTILL_BYTES = 48;
@@ -59,11 +61,12 @@ record LagSeries(
     if (first.timeMs() < startMs) {
       all.set(0, new LagSample(startMs, first.lag(), first.committed(), first.partitions()));
     }
-    return new LagSeries(List.copyOf(all), Map.copyOf(tracked), present, standstills);
+    long firstMs = samples.isEmpty() ? sample.timeMs() : beganMs;
+    return new LagSeries(List.copyOf(all), firstMs, Map.copyOf(tracked), present, standstills);
   }
 
   LagSeries with(Map<TopicPartition, Course> found) {
-    return new LagSeries(samples, tracks, owners, found);
+    return new LagSeries(samples, beganMs, tracks, owners, found);
   }
 
   /** The partitions that were behind at the last sample. */

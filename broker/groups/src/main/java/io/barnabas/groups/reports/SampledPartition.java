@@ -89,9 +89,12 @@ record SampledPartition(
     boolean hasMoved = now.offset() > seen.offset();
     long consumed = seen.offset() == NONE ? 0 : now.offset() - seen.offset();
     int late = !hasMoved ? lateCommits : isLate(now) ? lateCommits + 1 : 0;
+    // A single offset may have been a transaction marker, so the wait begins with those after it.
+    boolean followsSingle =
+        seen.offset() != NONE && seen.end() - seen.offset() == 1 && now.end() > seen.end();
     return new SampledPartition(
         now,
-        hasMoved || !seen.isBehind() ? now.timeMs() : sinceMs,
+        hasMoved || !seen.isBehind() || followsSingle ? now.timeMs() : sinceMs,
         now.end() > seen.end() ? now.timeMs() : grownMs,
         seen.end(),
         seen.lastStableOffset(),

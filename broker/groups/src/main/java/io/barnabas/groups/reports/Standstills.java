@@ -11,8 +11,6 @@ import io.barnabas.reports.groups.Restarts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -22,8 +20,6 @@ import org.apache.kafka.common.TopicPartition;
 final class Standstills {
   /** A single offset before the end may be a transaction marker, which no consumer processes. */
   private static final int MIN_UNREAD_OFFSETS = 2;
-
-  private static final double NEAR_RETENTION_SHARE = 0.75;
 
   private final GroupsState state;
   private final Group group;
@@ -41,13 +37,9 @@ final class Standstills {
    * The partitions that are {@link Course#RESTARTING} or {@link Course#EXPIRING}.
    *
    * @param series with the newest sample, and the standstills of the sample before
-   * @param retentionMs of a topic; empty if it deletes no records by their age
    */
   static Map<TopicPartition, Course> of(
-      GroupsState state,
-      Group group,
-      LagSeries series,
-      Function<String, OptionalLong> retentionMs) {
+      GroupsState state, Group group, LagSeries series, Retentions retentions) {
     if (series.tracks().values().stream().noneMatch(track -> track.seen().isBehind())) {
       return Map.of();
     }
@@ -58,8 +50,7 @@ final class Standstills {
         .forEach((id, track) -> {
           if (standstills.isRestarting(id, track)) {
             found.put(id, Course.RESTARTING);
-          } else if (standstills.isUnattended(track)
-              && standstills.isNear(retentionMs.apply(id.topic()), track)) {
+          } else if (standstills.isUnattended(track) && standstills.isNear(retentions, id, track)) {
             found.put(id, Course.EXPIRING);
           }
         });
@@ -81,7 +72,7 @@ final class Standstills {
   /** Where the samples do not reach back far enough, as after a failover, the commit tells. */
   private long standsSinceMs(SampledPartition track) {
     long committedMs = track.seen().committedMs();
-    boolean beganEarlier = track.sinceMs() <= series.samples().getFirst().timeMs();
+    boolean beganEarlier = track.sinceMs() <= series.beganMs();
     return beganEarlier && committedMs != NONE
         ? Math.min(committedMs, track.sinceMs())
         : track.sinceMs();
@@ -109,8 +100,8 @@ final class Standstills {
         && track.seen().committedMs() <= series.owners().sinceMs();
   }
 
-  private boolean isNear(OptionalLong retentionMs, SampledPartition track) {
-    long waitedMs = track.seen().timeMs() - standsSinceMs(track);
-    return retentionMs.isPresent() && waitedMs >= NEAR_RETENTION_SHARE * retentionMs.getAsLong();
+  private boolean isNear(Retentions retentions, TopicPartition id, SampledPartition track) {
+    Seen seen = track.seen();
+    return retentions.isNear(id, seen.timeMs() - standsSinceMs(track), seen.end() - seen.offset());
   }
 }

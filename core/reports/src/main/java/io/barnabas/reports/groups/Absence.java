@@ -1,5 +1,6 @@
 package io.barnabas.reports.groups;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -10,38 +11,60 @@ import java.util.OptionalLong;
  *
  * @param departure the event that left the group empty
  * @param longestEarlierMs the longest absence that has ended; empty if the history has none
+ * @param mayBeNewJob whether the history has only short runs, and too few to show their schedule
  */
-public record Absence(GroupEvent departure, OptionalLong longestEarlierMs) {
+public record Absence(GroupEvent departure, OptionalLong longestEarlierMs, boolean mayBeNewJob) {
+  /** Fewer pauses may be those between the trial runs of a new job. */
+  private static final int MIN_PAUSES = 3;
+
+  /** No protocol has a higher generation or group epoch after a group's first member has joined. */
+  private static final int FIRST_EPOCH = 2;
+
   /**
    * The absence of a group without members. Empty if its history has no member.
    *
    * @param events oldest first
    */
   public static Optional<Absence> of(List<GroupEvent> events) {
-    OptionalLong longestMs = OptionalLong.empty();
-    OptionalLong emptySinceMs = OptionalLong.empty();
+    List<Long> pausesMs = new ArrayList<>();
+    long longestRunMs = 0;
+    long changedMs = 0;
+    boolean isEmpty = false;
+    boolean hasWholeRun = false;
     for (GroupEvent event : events) {
+      if (event.kind() != GroupEvent.Kind.OFFSETS_CHANGED && changedMs == 0) {
+        // The history may begin in the middle of a run, whose length is then not known.
+        changedMs = event.timeMs();
+        hasWholeRun =
+            event.cause() == GroupCause.MEMBER_JOINED && event.generation() <= FIRST_EPOCH;
+      }
       if (event.leavesGroupEmpty()) {
-        emptySinceMs = OptionalLong.of(event.timeMs());
-      } else if (event.cause() == GroupCause.MEMBER_JOINED && emptySinceMs.isPresent()) {
-        long absentMs = event.timeMs() - emptySinceMs.getAsLong();
-        longestMs = OptionalLong.of(Math.max(longestMs.orElse(0), absentMs));
-        emptySinceMs = OptionalLong.empty();
+        longestRunMs = Math.max(longestRunMs, isEmpty ? 0 : event.timeMs() - changedMs);
+        changedMs = event.timeMs();
+        isEmpty = true;
+      } else if (event.cause() == GroupCause.MEMBER_JOINED && isEmpty) {
+        pausesMs.add(event.timeMs() - changedMs);
+        changedMs = event.timeMs();
+        isEmpty = false;
+        hasWholeRun = true;
       }
     }
-    OptionalLong longestEarlierMs = longestMs;
+    OptionalLong longestMs = pausesMs.stream().mapToLong(Long::longValue).max();
+    boolean mayBeNewJob =
+        hasWholeRun && longestRunMs < Patience.JOB_RUN_MS && pausesMs.size() < MIN_PAUSES;
     return GroupEvent.lastTrigger(events.reversed().stream())
-        .map(last -> new Absence(last, longestEarlierMs));
+        .map(last -> new Absence(last, longestMs, mayBeNewJob));
   }
 
   /** Whether the last member hung or crashed, rather than closed its consumer. */
-  public boolean followsFailure() {
+  private boolean followsFailure() {
     return departure.isSlowPoll() || departure.cause().isTimeout();
   }
 
   /** Whether the members should be back by now. */
   public boolean isOverdue(long nowMs) {
-    long leastMs = followsFailure() ? 0 : Patience.ABSENCE_MS;
+    long usualMs = mayBeNewJob ? Patience.NEW_JOB_ABSENCE_MS : Patience.ABSENCE_MS;
+    long leastMs = followsFailure() ? 0 : usualMs;
     return departure.isSlowPoll()
         || nowMs - departure.timeMs() >= Math.max(leastMs, 2 * longestEarlierMs.orElse(0));
   }

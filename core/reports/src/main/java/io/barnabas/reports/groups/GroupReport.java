@@ -59,7 +59,7 @@ public record GroupReport(
     OVERDUE,
     /** Several members have come and gone without passing the offset. See {@link Restarts}. */
     RESTARTING,
-    /** The group has no members, and records have waited for most of the topic's retention. */
+    /** The group has no members, and retention will soon delete unread records. */
     EXPIRING,
     UNKNOWN
   }

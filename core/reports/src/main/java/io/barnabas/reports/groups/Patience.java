@@ -17,6 +17,12 @@ public final class Patience {
   /** A group whose last member closed its consumer may be without members for at least so long. */
   public static final long ABSENCE_MS = 3_600_000;
 
+  /** A job whose schedule is not known yet may be a daily one that starts two hours late. */
+  public static final long NEW_JOB_ABSENCE_MS = 26 * 3_600_000L;
+
+  /** A group that has had members for so long without a pause is a service, and not a job. */
+  public static final long JOB_RUN_MS = 4 * 3_600_000L;
+
   public static final long REBALANCE_MS = 10_000;
 
   /** The default of transaction.timeout.ms. */

@@ -60,7 +60,7 @@ final class AbsenceFindings {
     if (!expiring.isEmpty()) {
       return finding
           .because(
-              "Unread records of %s have waited for most of the topic's retention.ms."
+              "Unread records of %s are near the topic's retention.ms or retention.bytes."
                   .formatted(StuckFindings.names(expiring)))
           .step(
               "Start its consumers before the records are deleted, or raise the retention.",

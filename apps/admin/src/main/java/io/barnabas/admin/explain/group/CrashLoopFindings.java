@@ -63,7 +63,15 @@ final class CrashLoopFindings {
   }
 
   private static boolean hasStood(GroupEvidence evidence, PartitionProgress it, Restarts restarts) {
-    return it.sinceMs() <= restarts.firstMs()
+    // The last sample may have seen only a transaction marker, and the records came after it.
+    boolean mayBeNew =
+        evidence
+            .backlog(it.partition())
+            .filter(seen -> seen.end() - seen.offset() == 1)
+            .filter(seen -> it.partition().end().orElse(0) > seen.end())
+            .isPresent();
+    return !mayBeNew
+        && it.sinceMs() <= restarts.firstMs()
         && evidence.nowMs() - it.sinceMs() >= Patience.STUCK_MS;
   }
 

@@ -26,13 +26,23 @@ class GroupFindingsTest {
   private final List<GroupEvent> events = new ArrayList<>();
 
   private void add(GroupEvent.Kind kind, GroupCause cause, String client, int count) {
+    add(NOW_MS, 1, kind, cause, client, count);
+  }
+
+  private void add(
+      long timeMs,
+      int generation,
+      GroupEvent.Kind kind,
+      GroupCause cause,
+      String client,
+      int count) {
     events.add(
         new GroupEvent(
             events.size(),
-            NOW_MS,
+            timeMs,
             kind,
             cause,
-            1,
+            generation,
             Optional.of(new MemberName("m", client, "10.0.0.1")),
             Optional.empty(),
             NONE,
@@ -100,6 +110,48 @@ class GroupFindingsTest {
     assertThat(Absence.of(events).orElseThrow().isOverdue(NOW_MS)).isFalse();
     add(SESSION_TIMEOUT, "b");
     assertThat(Absence.of(events).orElseThrow().isOverdue(NOW_MS)).isTrue();
+  }
+
+  /** A member joins the empty group in that generation, and closes its consumer later. */
+  private void addRun(int generation, int fromHour, int toHour) {
+    add(hours(fromHour), generation, GroupEvent.Kind.EPOCH_BUMPED, MEMBER_JOINED, "a", 0);
+    add(hours(toHour), generation, GroupEvent.Kind.EPOCH_BUMPED, MEMBER_LEFT, "a", 0);
+    add(
+        hours(toHour),
+        generation,
+        GroupEvent.Kind.STABILIZED,
+        GroupCause.REBALANCE_COMPLETED,
+        "a",
+        0);
+  }
+
+  private static long hours(int count) {
+    return NOW_MS + count * 3_600_000L;
+  }
+
+  private boolean isOverdueAt(int hour) {
+    return Absence.of(events).orElseThrow().isOverdue(hours(hour));
+  }
+
+  @Test
+  void aNewJobMayPauseForADay() {
+    addRun(1, 0, 3);
+    assertThat(isOverdueAt(28)).isFalse();
+    assertThat(isOverdueAt(29)).isTrue();
+  }
+
+  @Test
+  void aServiceIsOverdueAfterAnHourAlsoIfItsLastRunWasShort() {
+    addRun(1, 0, 100);
+    assertThat(isOverdueAt(101)).isTrue();
+    addRun(3, 100, 101);
+    assertThat(isOverdueAt(102)).isTrue();
+  }
+
+  @Test
+  void aRunWhoseBeginningHasLeftTheHistoryDoesNotPassForShort() {
+    addRun(40, 0, 1);
+    assertThat(isOverdueAt(2)).isTrue();
   }
 
   @Test
