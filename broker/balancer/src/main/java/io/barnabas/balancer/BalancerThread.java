@@ -74,7 +74,7 @@ final class BalancerThread implements AutoCloseable {
       } catch (RuntimeException e) {
         LOG.error("A defect in the balancer; it begins again in a minute", e);
         status().failed(e.toString());
-        boolean _ = signal.goesOnAfter(PAUSE_AFTER_DEFECT_NANOS);
+        boolean _ = signal.sleepUnlessClosed(PAUSE_AFTER_DEFECT_NANOS);
       }
     }
   }
@@ -87,7 +87,7 @@ final class BalancerThread implements AutoCloseable {
     int epoch = node.controller().leadership().epoch();
     try (ControllerTerm term = new ControllerTerm(node, signal)) {
       Balancer balancer = new Balancer(term);
-      while (signal.goesOnAfter(LEAST_PAUSE_NANOS)
+      while (signal.sleepUnlessClosed(LEAST_PAUSE_NANOS)
           && hasWork()
           && node.controller().leadership().epoch() == epoch) {
         long pauseNanos = balancer.step();

@@ -119,7 +119,7 @@ public final class DiagnosticsFeature implements Feature {
 
   private void takeSamples(CompletableFuture<?> opened) {
     lastHour.sample();
-    while (stop.goesOnAfter(untilNextSampleNanos())) {
+    while (stop.sleepUnlessClosed(untilNextSampleNanos())) {
       lastHour.sample();
       traffic.sample();
       world.heap().recount();

@@ -65,7 +65,7 @@ final class MissingVoters implements AutoCloseable {
   private void run() {
     // A short election is not logged: the quorum must lack a leader at two checks in a row.
     boolean wasLeaderless = true;
-    while (signal.goesOnAfter(PAUSE_NANOS)) {
+    while (signal.sleepUnlessClosed(PAUSE_NANOS)) {
       boolean now = leaderless;
       if (now && wasLeaderless) {
         tell();

@@ -75,7 +75,7 @@ public final class PreferredLeaders implements AutoCloseable {
   }
 
   private void run() {
-    while (signal.goesOnAfter(SCAN_NANOS)) {
+    while (signal.sleepUnlessClosed(SCAN_NANOS)) {
       if (controller.isActive()) {
         scan(controller.image());
         restore(due());
@@ -157,7 +157,7 @@ public final class PreferredLeaders implements AutoCloseable {
       }
       elected += count.get();
       status().succeeded();
-      signal.goesOnAfter(BATCH_PAUSE_NANOS);
+      signal.sleepUnlessClosed(BATCH_PAUSE_NANOS);
     }
     if (elected > 0) {
       LOG.info("{} partitions are led by their preferred leaders again", elected);

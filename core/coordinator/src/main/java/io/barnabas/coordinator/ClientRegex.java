@@ -17,7 +17,7 @@ public final class ClientRegex {
    * @throws InvalidRegularExpression if the expression is invalid or too large
    */
   public static Pattern compile(String field, String regex) {
-    if (!RegexSize.isSmall(regex)) {
+    if (!RegexSize.isWithinSizeLimit(regex)) {
       throw new InvalidRegularExpression(
           "%s is too large: with its repetitions written out it may have %s steps"
               .formatted(field, RegexSize.MAX_STEPS));

@@ -33,7 +33,7 @@ class RegexSizeTest {
         "(((((a)))))"
       })
   void whatPeopleWriteIsSmall(String regex) {
-    assertThat(RegexSize.isSmall(regex)).isTrue();
+    assertThat(RegexSize.isWithinSizeLimit(regex)).isTrue();
   }
 
   @ParameterizedTest
@@ -47,7 +47,7 @@ class RegexSizeTest {
         "(a{99,}){99,}"
       })
   void whatBecomesLargeIsNot(String regex) {
-    assertThat(RegexSize.isSmall(regex)).isFalse();
+    assertThat(RegexSize.isWithinSizeLimit(regex)).isFalse();
   }
 
   /** RE2's own word for it, of whatever it takes for a regular expression. */
@@ -62,7 +62,7 @@ class RegexSizeTest {
         text.append(PIECES[random.nextInt(PIECES.length)]);
       }
       String regex = text.toString();
-      if (RegexSize.isSmall(regex)) {
+      if (RegexSize.isWithinSizeLimit(regex)) {
         made += isMade(regex) ? 1 : 0;
       }
     }

@@ -99,7 +99,7 @@ public final class Worker {
    * @throws KafkaStorageException if the worker is stopping
    */
   public void pause(long nanos) {
-    stopSignal.goesOnAfter(nanos);
+    stopSignal.sleepUnlessClosed(nanos);
     checkNotStopping();
   }
 

@@ -115,7 +115,7 @@ public interface Disk {
    * Whether native libraries can be loaded from a directory: it exists, is writable, and is not
    * mounted noexec.
    */
-  boolean takesLibraries(Path directory);
+  boolean canLoadLibrariesFrom(Path directory);
 
   /**
    * Locks a file against other processes and other callers in this process. Creates it if it does

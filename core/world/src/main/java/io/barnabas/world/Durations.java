@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class Durations {
   /** The number of histogram buckets into which each power of two is divided. */
-  private static final int PARTS = 4;
+  private static final int BUCKETS_PER_POWER_OF_TWO = 4;
 
   private static final int PART_BITS = 2;
 
@@ -20,41 +20,42 @@ public final class Durations {
   private static final int SHORTEST_BITS = 10;
 
   /** The number of histogram buckets. They reach from a microsecond to more than an hour. */
-  private static final int CLASSES = 33 * PARTS;
+  private static final int BUCKET_COUNT = 33 * BUCKETS_PER_POWER_OF_TWO;
 
-  private final AtomicLongArray classes = new AtomicLongArray(CLASSES);
+  private final AtomicLongArray bucketCounts = new AtomicLongArray(BUCKET_COUNT);
   private final LongAdder totalNanos = new LongAdder();
 
   /** Adds one duration. A negative one counts as 0. */
   public void add(long nanos) {
     long counted = Math.max(0, nanos);
-    classes.getAndIncrement(classOf(counted));
+    bucketCounts.getAndIncrement(bucketOf(counted));
     totalNanos.add(counted);
   }
 
-  private static int classOf(long nanos) {
+  private static int bucketOf(long nanos) {
     int bits = Long.SIZE - Long.numberOfLeadingZeros(nanos);
     if (bits <= SHORTEST_BITS) {
       return 0;
     }
-    int part = (int) (nanos >>> (bits - 1 - PART_BITS)) & (PARTS - 1);
-    return Math.min(CLASSES - 1, (bits - SHORTEST_BITS - 1) * PARTS + part + 1);
+    int part = (int) (nanos >>> (bits - 1 - PART_BITS)) & (BUCKETS_PER_POWER_OF_TWO - 1);
+    return Math.min(
+        BUCKET_COUNT - 1, (bits - SHORTEST_BITS - 1) * BUCKETS_PER_POWER_OF_TWO + part + 1);
   }
 
   /** The exclusive upper bound of a bucket. */
-  private static long endNanos(int number) {
+  private static long bucketUpperBoundNanos(int number) {
     if (number == 0) {
       return 1L << SHORTEST_BITS;
     }
-    int bits = (number - 1) / PARTS + SHORTEST_BITS;
-    long parts = 1L + (number - 1) % PARTS;
+    int bits = (number - 1) / BUCKETS_PER_POWER_OF_TWO + SHORTEST_BITS;
+    long parts = 1L + (number - 1) % BUCKETS_PER_POWER_OF_TWO;
     return (1L << bits) + (parts << (bits - PART_BITS));
   }
 
   public long count() {
     long count = 0;
-    for (int i = 0; i < CLASSES; i++) {
-      count += classes.get(i);
+    for (int i = 0; i < BUCKET_COUNT; i++) {
+      count += bucketCounts.get(i);
     }
     return count;
   }
@@ -73,9 +74,9 @@ public final class Durations {
 
   /** Returns a snapshot of the number of recorded durations in each bucket. */
   public long[] buckets() {
-    long[] now = new long[CLASSES];
-    for (int i = 0; i < CLASSES; i++) {
-      now[i] = classes.get(i);
+    long[] now = new long[BUCKET_COUNT];
+    for (int i = 0; i < BUCKET_COUNT; i++) {
+      now[i] = bucketCounts.get(i);
     }
     return now;
   }
@@ -88,11 +89,11 @@ public final class Durations {
     }
     double mean = 0;
     for (int i = 0; i < buckets.length; i++) {
-      mean += (double) buckets[i] * (double) endNanos(i) / (double) count;
+      mean += (double) buckets[i] * (double) bucketUpperBoundNanos(i) / (double) count;
     }
     double squares = 0;
     for (int i = 0; i < buckets.length; i++) {
-      squares += (double) buckets[i] * Math.pow((double) endNanos(i) - mean, 2);
+      squares += (double) buckets[i] * Math.pow((double) bucketUpperBoundNanos(i) - mean, 2);
     }
     return Math.sqrt(squares / (double) (count - 1));
   }
@@ -101,16 +102,16 @@ public final class Durations {
    * Returns a quantile of a histogram, rounded up to the upper bound of its bucket, or 0 if the
    * histogram is empty.
    *
-   * @param share the quantile from 0 to 1, such as 0.99
+   * @param quantile the quantile from 0 to 1, such as 0.99
    * @param buckets a result of {@link #buckets}, or the difference of two such results
    */
-  public static long quantileNanos(double share, long[] buckets) {
-    long wanted = (long) Math.ceil(share * count(buckets));
+  public static long quantileNanos(double quantile, long[] buckets) {
+    long wanted = (long) Math.ceil(quantile * count(buckets));
     long seen = 0;
     for (int i = 0; i < buckets.length && wanted > 0; i++) {
       seen += buckets[i];
       if (seen >= wanted) {
-        return endNanos(i);
+        return bucketUpperBoundNanos(i);
       }
     }
     return 0;

@@ -41,7 +41,8 @@ public final class FolderStore implements ObjectStore {
     disk.createDirectories(incoming);
     long nowMs = world.clock().wallTimeMillis();
     deleteIncomingBefore(nowMs - ABANDONED_MS);
-    Path partial = incoming.resolve(stamp(nowMs) + stamp(world.randomness().nextLong()));
+    Path partial =
+        incoming.resolve(toSortableHex(nowMs) + toSortableHex(world.randomness().nextLong()));
     try (DiskFile file = disk.openForAppend(partial);
         InputStream source = new RegionStream(content)) {
       byte[] part = new byte[COPY_BYTES];
@@ -62,13 +63,13 @@ public final class FolderStore implements ObjectStore {
    */
   private void deleteIncomingBefore(long timeMs) throws IOException {
     for (Path name : disk.list(incoming)) {
-      if (name.toString().compareTo(stamp(timeMs)) < 0) {
+      if (name.toString().compareTo(toSortableHex(timeMs)) < 0) {
         disk.delete(incoming.resolve(name));
       }
     }
   }
 
-  private static String stamp(long number) {
+  private static String toSortableHex(long number) {
     return HexFormat.of().toHexDigits(number);
   }
 
@@ -106,12 +107,12 @@ public final class FolderStore implements ObjectStore {
   public List<String> list(String prefix, String after) throws IOException {
     List<String> page = new ArrayList<>();
     if (disk.exists(root)) {
-      collect("", prefix, after, page);
+      collectKeys("", prefix, after, page);
     }
     return page;
   }
 
-  private void collect(String folder, String prefix, String after, List<String> page)
+  private void collectKeys(String folder, String prefix, String after, List<String> page)
       throws IOException {
     List<String> keys = new ArrayList<>();
     for (Path name : disk.list(root.resolve(folder))) {
@@ -127,7 +128,7 @@ public final class FolderStore implements ObjectStore {
       boolean follows = key.compareTo(after) > 0;
       if (key.endsWith("/")) {
         if ((matches || prefix.startsWith(key)) && (follows || after.startsWith(key))) {
-          collect(key, prefix, after, page);
+          collectKeys(key, prefix, after, page);
         }
       } else if (matches && follows) {
         page.add(key);

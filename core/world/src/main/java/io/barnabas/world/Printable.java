@@ -8,7 +8,7 @@ import java.util.HexFormat;
  * twice changes nothing, and JSON text keeps its meaning.
  */
 public final class Printable {
-  private static final String CUT = "...";
+  private static final String ELLIPSIS = "...";
 
   private Printable() {}
 
@@ -36,7 +36,7 @@ public final class Printable {
    * escaped.
    */
   public static String shortened(String text, int maxLength) {
-    return text.length() <= maxLength ? text : text.substring(0, maxLength) + CUT;
+    return text.length() <= maxLength ? text : text.substring(0, maxLength) + ELLIPSIS;
   }
 
   /** Whether a character is a control character, a line separator or a bidirectional control. */
@@ -49,12 +49,12 @@ public final class Printable {
         || (letter >= 0x2066 && letter <= 0x2069);
   }
 
-  private static String escaped(String text, boolean keepsLayout) {
+  private static String escaped(String text, boolean keepsLineFeedsAndTabs) {
     StringBuilder out = new StringBuilder(0);
     int copied = 0;
     for (int i = 0; i < text.length(); i++) {
       char letter = text.charAt(i);
-      if (needsEscape(letter) && !(keepsLayout && (letter == '\n' || letter == '\t'))) {
+      if (needsEscape(letter) && !(keepsLineFeedsAndTabs && (letter == '\n' || letter == '\t'))) {
         out.append(text, copied, i).append(escape(letter));
         copied = i + 1;
       }

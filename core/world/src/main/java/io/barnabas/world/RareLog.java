@@ -27,12 +27,12 @@ public final class RareLog {
    */
   private static final int RESERVE_FACTOR = 3;
 
-  private static final class Written {
+  private static final class LastLine {
     final String source;
     long atNanos;
-    long passedOver;
+    long suppressedLines;
 
-    Written(String source, long atNanos) {
+    LastLine(String source, long atNanos) {
       this.source = source;
       this.atNanos = atNanos;
     }
@@ -42,7 +42,7 @@ public final class RareLog {
   private final long pauseNanos;
   private final int maxSubjects;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Map<String, Written> bySubject = new LinkedHashMap<>();
+  private final Map<String, LastLine> bySubject = new LinkedHashMap<>();
 
   /**
    * Creates a limiter that has seen no subjects yet.
@@ -62,7 +62,7 @@ public final class RareLog {
    * suppressed for one period.
    */
   public boolean isDue(String subject) {
-    return take(subject).isPresent();
+    return tryLog(subject).isPresent();
   }
 
   /**
@@ -72,8 +72,8 @@ public final class RareLog {
    * @return the number of lines suppressed since the last logged one, or empty if this line must be
    *     suppressed too
    */
-  public OptionalLong take(String subject) {
-    return take(OTHERS, subject);
+  public OptionalLong tryLog(String subject) {
+    return tryLog(OTHERS, subject);
   }
 
   /**
@@ -84,31 +84,31 @@ public final class RareLog {
    * @return the number of lines suppressed since the last logged one, or empty if this line must be
    *     suppressed too
    */
-  public OptionalLong take(String source, String subject) {
+  public OptionalLong tryLog(String source, String subject) {
     lock.lock();
     try {
       long now = clock.nanoTime();
-      Written written = find(key(source), key(subject), now);
-      if (now - written.atNanos < pauseNanos && written.passedOver >= 0) {
-        written.passedOver++;
+      LastLine written = findOrAddSubject(boundedKey(source), boundedKey(subject), now);
+      if (now - written.atNanos < pauseNanos && written.suppressedLines >= 0) {
+        written.suppressedLines++;
         return OptionalLong.empty();
       }
-      long passedOver = Math.max(0, written.passedOver);
+      long suppressedLines = Math.max(0, written.suppressedLines);
       written.atNanos = now;
-      written.passedOver = 0;
-      return OptionalLong.of(passedOver);
+      written.suppressedLines = 0;
+      return OptionalLong.of(suppressedLines);
     } finally {
       lock.unlock();
     }
   }
 
-  private static String key(String text) {
+  private static String boundedKey(String text) {
     return text.length() <= MAX_KEY_CHARACTERS
         ? text
         : text.substring(0, MAX_KEY_CHARACTERS) + text.hashCode();
   }
 
-  private Written find(String source, String subject, long now) {
+  private LastLine findOrAddSubject(String source, String subject, long now) {
     if (!bySubject.containsKey(subject) && bySubject.size() >= maxSubjects) {
       bySubject.values().removeIf(written -> now - written.atNanos >= pauseNanos);
     }
@@ -117,8 +117,8 @@ public final class RareLog {
     return bySubject.computeIfAbsent(
         hasRoom ? subject : OTHERS,
         _ -> {
-          Written first = new Written(source, now);
-          first.passedOver = -1;
+          LastLine first = new LastLine(source, now);
+          first.suppressedLines = -1;
           return first;
         });
   }

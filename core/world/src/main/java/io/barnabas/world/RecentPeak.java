@@ -11,7 +11,7 @@ public final class RecentPeak {
   private static final double HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private record Peak(long nanos, long atNanos) {
-    long at(long nowNanos) {
+    long decayedNanosAt(long nowNanos) {
       return (long) (nanos * Math.pow(0.5, Math.max(0, nowNanos - atNanos) / HALF_LIFE_NANOS));
     }
   }
@@ -23,10 +23,11 @@ public final class RecentPeak {
    * longer.
    */
   public void add(long nanos, long nowNanos) {
-    peak.updateAndGet(known -> known.at(nowNanos) > nanos ? known : new Peak(nanos, nowNanos));
+    peak.updateAndGet(
+        known -> known.decayedNanosAt(nowNanos) > nanos ? known : new Peak(nanos, nowNanos));
   }
 
   public long nanos(long nowNanos) {
-    return peak.get().at(nowNanos);
+    return peak.get().decayedNanosAt(nowNanos);
   }
 }

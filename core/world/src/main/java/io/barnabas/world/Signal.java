@@ -27,9 +27,9 @@ public final class Signal implements AutoCloseable {
 
   /**
    * Wakes the thread, and makes it stop waiting for a future in {@link #await}. Later waits for
-   * futures end at once too, until {@link #begin} is called.
+   * futures end at once too, until {@link #clearAbandoned} is called.
    */
-  public void abandon() {
+  public void abandonAwait() {
     monitor.update(() -> {
       woken = true;
       abandoned = true;
@@ -37,10 +37,10 @@ public final class Signal implements AutoCloseable {
   }
 
   /**
-   * Clears the effect of an earlier {@link #abandon} on waits for futures. The thread calls this
-   * before it starts a request whose result it will {@link #await}.
+   * Clears the effect of an earlier {@link #abandonAwait} on waits for futures. The thread calls
+   * this before it starts a request whose result it will {@link #await}.
    */
-  public void begin() {
+  public void clearAbandoned() {
     monitor.update(() -> abandoned = false);
   }
 
@@ -94,7 +94,7 @@ public final class Signal implements AutoCloseable {
    *
    * @return false if the signal is closed, so that the thread must stop
    */
-  public boolean goesOnAfter(long nanos) {
+  public boolean sleepUnlessClosed(long nanos) {
     long deadline = world.clock().nanoTime() + nanos;
     monitor.lock();
     try {

@@ -24,16 +24,16 @@ public final class TokenBucket {
   /**
    * The limits of a token bucket, as times at the bucket's rate.
    *
-   * @param aheadNanos the burst size: after an idle period, the amount for this much time may be
+   * @param burstNanos the burst size: after an idle period, the amount for this much time may be
    *     consumed without a delay
    * @param maxDebtNanos the longest delay that the bucket imposes, however much was consumed
    */
-  public record Terms(long aheadNanos, long maxDebtNanos) {}
+  public record Terms(long burstNanos, long maxDebtNanos) {}
 
   /** Creates a full bucket, which allows a whole burst at once. */
   public TokenBucket(Terms terms, long nowNanos) {
     this.terms = terms;
-    paidUntilNanos = nowNanos - terms.aheadNanos();
+    paidUntilNanos = nowNanos - terms.burstNanos();
     taken = new RecentValues(nowNanos);
     pausesMs = new RecentValues(nowNanos);
   }
@@ -49,10 +49,10 @@ public final class TokenBucket {
     lock.lock();
     try {
       taken.add(nowNanos, amount);
-      long balance = balanceAt(nowNanos, perSecond) + (long) Math.clamp(cost, -most, most);
+      long balance = debtNanosAtRate(nowNanos, perSecond) + (long) Math.clamp(cost, -most, most);
       lastPerSecond = perSecond;
       paidUntilNanos = nowNanos + Math.min(balance, terms.maxDebtNanos());
-      return Math.max(0, balance(nowNanos));
+      return Math.max(0, debtNanos(nowNanos));
     } finally {
       lock.unlock();
     }
@@ -62,8 +62,8 @@ public final class TokenBucket {
    * Returns the debt in nanoseconds, converted to the given rate. Without the conversion, clients
    * would still serve the long delay of the old rate after a quota was raised.
    */
-  private long balanceAt(long nowNanos, double perSecond) {
-    long balance = balance(nowNanos);
+  private long debtNanosAtRate(long nowNanos, double perSecond) {
+    long balance = debtNanos(nowNanos);
     return balance <= 0 || perSecond == lastPerSecond
         ? balance
         : (long) Math.min(balance * (lastPerSecond / perSecond), (double) terms.maxDebtNanos());
@@ -72,12 +72,12 @@ public final class TokenBucket {
   /**
    * Returns the debt in nanoseconds. It is negative if some amount may be consumed without a delay.
    */
-  private long balance(long nowNanos) {
-    return Math.max(paidUntilNanos - nowNanos, -terms.aheadNanos());
+  private long debtNanos(long nowNanos) {
+    return Math.max(paidUntilNanos - nowNanos, -terms.burstNanos());
   }
 
   /** Records for the metrics that a client was throttled for this long. */
-  public void paused(long nowNanos, long pauseNanos) {
+  public void recordThrottle(long nowNanos, long pauseNanos) {
     lock.lock();
     try {
       pausesMs.add(nowNanos, pauseNanos / MILLISECOND_NANOS);
@@ -93,7 +93,7 @@ public final class TokenBucket {
   boolean isFull(long nowNanos) {
     lock.lock();
     try {
-      return balance(nowNanos) == -terms.aheadNanos();
+      return debtNanos(nowNanos) == -terms.burstNanos();
     } finally {
       lock.unlock();
     }

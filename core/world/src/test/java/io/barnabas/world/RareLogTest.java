@@ -32,16 +32,16 @@ class RareLogTest {
   @Test
   void eachSubjectIsWrittenOnceInAWhile() {
     RareLog log = new RareLog(clock, PAUSE_NANOS, 10);
-    assertThat(log.take("a")).hasValue(0);
-    assertThat(log.take("a")).isEmpty();
-    assertThat(log.take("b")).hasValue(0);
+    assertThat(log.tryLog("a")).hasValue(0);
+    assertThat(log.tryLog("a")).isEmpty();
+    assertThat(log.tryLog("b")).hasValue(0);
     clock.nanos += PAUSE_NANOS - 1;
     assertThat(log.isDue("a")).isFalse();
     clock.nanos++;
-    assertThat(log.take("a")).hasValue(2);
+    assertThat(log.tryLog("a")).hasValue(2);
     assertThat(log.isDue("a")).isFalse();
     clock.nanos += PAUSE_NANOS;
-    assertThat(log.take("b")).hasValue(0);
+    assertThat(log.tryLog("b")).hasValue(0);
   }
 
   @Test

@@ -61,7 +61,7 @@ public final class AccessControl implements AutoCloseable {
   }
 
   private void sweep() {
-    while (closed.goesOnAfter(SWEEP_NANOS)) {
+    while (closed.sleepUnlessClosed(SWEEP_NANOS)) {
       sessions.sweep();
       pool.sweep();
     }

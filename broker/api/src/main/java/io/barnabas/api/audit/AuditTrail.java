@@ -107,7 +107,7 @@ public final class AuditTrail {
     if (isOn) {
       String fields = record.fields();
       Budget budget = budget(record);
-      if (budget.refusals().take(record.source(), fields).isPresent()) {
+      if (budget.refusals().tryLog(record.source(), fields).isPresent()) {
         add(budget, record, fields, MAX_REFUSAL_CHARACTERS);
       } else {
         omit(1);

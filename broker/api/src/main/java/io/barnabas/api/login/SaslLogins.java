@@ -148,7 +148,7 @@ public record SaslLogins(
   private void failed(InetAddress peer, String reason) {
     String host = peer.getHostAddress();
     String line = "A sign-in to %s from %s failed: %s".formatted(service, host, reason);
-    if (failures.take(host, line).isPresent()) {
+    if (failures.tryLog(host, line).isPresent()) {
       LOG.info(line);
     }
     InetSocketAddress remote = new InetSocketAddress(peer, 0);

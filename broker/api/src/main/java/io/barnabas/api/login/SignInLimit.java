@@ -64,7 +64,7 @@ public final class SignInLimit {
     }
 
     boolean tryTake(String key) {
-      boolean isWithin = buckets.of(key).take(clock.nanoTime(), 1, perSecond) == 0;
+      boolean isWithin = buckets.bucketOf(key).take(clock.nanoTime(), 1, perSecond) == 0;
       if (!isWithin) {
         giveBack(key);
       }
@@ -72,7 +72,7 @@ public final class SignInLimit {
     }
 
     void giveBack(String key) {
-      var _ = buckets.of(key).take(clock.nanoTime(), -1, perSecond);
+      var _ = buckets.bucketOf(key).take(clock.nanoTime(), -1, perSecond);
     }
   }
 }

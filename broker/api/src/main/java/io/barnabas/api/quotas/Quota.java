@@ -73,7 +73,7 @@ public final class Quota {
   public long pause(long owedNanos) {
     long pauseNanos = Math.min(owedNanos, kind.maxPauseNanos());
     if (pauseNanos > 0) {
-      bucket.paused(clock.nanoTime(), pauseNanos);
+      bucket.recordThrottle(clock.nanoTime(), pauseNanos);
       client.throttled(kind.key(), perSecond, pauseNanos);
     }
     return pauseNanos;

@@ -98,7 +98,7 @@ public final class Quotas {
             new Quota(
                 clock,
                 kind,
-                buckets.of(limit.holder()),
+                buckets.bucketOf(limit.holder()),
                 limit.perSecond(),
                 turns,
                 call.activity()));
@@ -132,7 +132,7 @@ public final class Quotas {
     long now = clock.nanoTime();
     List<Usage> usages = new ArrayList<>();
     buckets
-        .inUse()
+        .recentlyUsedBuckets()
         .forEach((holder, bucket) ->
             usages.add(
                 new Usage(

@@ -128,7 +128,7 @@ public final class LagSampler {
 
   private void run(Signal signal) {
     long pauseMs = MIN_PAUSE_MS;
-    while (signal.goesOnAfter(TimeUnit.MILLISECONDS.toNanos(pauseMs))) {
+    while (signal.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(pauseMs))) {
       try {
         // A millisecond of pause for each offset keeps the cost near a thousandth of a core.
         pauseMs = Math.clamp(sample(signal), MIN_PAUSE_MS, MAX_PAUSE_MS);

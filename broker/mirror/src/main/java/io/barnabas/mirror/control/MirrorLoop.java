@@ -76,7 +76,7 @@ final class MirrorLoop {
   void run() {
     String name = target.mirror().name();
     TaskStatus status = target.node().world().tasks().of(MirrorDeclarations.MIRRORS);
-    while (target.signal().goesOnAfter(LEAST_PAUSE_NANOS)) {
+    while (target.signal().sleepUnlessClosed(LEAST_PAUSE_NANOS)) {
       try {
         round();
         notes.store();
@@ -89,7 +89,7 @@ final class MirrorLoop {
       } catch (RuntimeException e) {
         LOG.error("A defect in the loop of mirror {}; it goes on in 30 s", name, e);
         status.failed(name, e.toString());
-        boolean _ = target.signal().goesOnAfter(FULL_ROUND_NANOS);
+        boolean _ = target.signal().sleepUnlessClosed(FULL_ROUND_NANOS);
       }
       target.signal().pause(promoter.hasWork() ? PROMOTING_ROUND_NANOS : ROUND_NANOS);
     }

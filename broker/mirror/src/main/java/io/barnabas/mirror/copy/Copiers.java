@@ -92,7 +92,7 @@ public final class Copiers implements AutoCloseable {
   }
 
   private void run() {
-    while (signal.goesOnAfter(RETRY_NANOS)) {
+    while (signal.sleepUnlessClosed(RETRY_NANOS)) {
       mustRetry = false;
       follow(newest);
       if (!mustRetry) {

@@ -118,7 +118,7 @@ final class SourceFetcher {
     long debtNanos = limits.take(bytes);
     if (response.throttleMs() > 0) {
       // Such a response omits partitions that have changed.
-      signal.goesOnAfter(
+      signal.sleepUnlessClosed(
           TimeUnit.MILLISECONDS.toNanos(Math.min(response.throttleMs(), MAX_THROTTLE_MS)));
     }
     findBounds(outOfRange);
@@ -157,7 +157,7 @@ final class SourceFetcher {
   private void pause(long nanos) {
     long endNanos = clock.nanoTime() + nanos;
     long leftNanos = nanos;
-    while (leftNanos > 0 && signal.goesOnAfter(Math.min(leftNanos, IDLE_NANOS))) {
+    while (leftNanos > 0 && signal.sleepUnlessClosed(Math.min(leftNanos, IDLE_NANOS))) {
       leftNanos = Math.min(endNanos - clock.nanoTime(), limits.take(0));
     }
   }

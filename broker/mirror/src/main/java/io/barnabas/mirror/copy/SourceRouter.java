@@ -69,7 +69,7 @@ final class SourceRouter {
       List<CopiedPartition> led = partitions;
       refresh(led);
       long refreshedNanos = world.clock().nanoTime();
-      signal.goesOnAfter(backoffNanos);
+      signal.sleepUnlessClosed(backoffNanos);
       if (led.stream().allMatch(each -> each.route().isPresent() || !each.isActive())) {
         signal.pause(REFRESH_NANOS);
       }

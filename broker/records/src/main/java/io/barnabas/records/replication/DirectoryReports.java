@@ -160,7 +160,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
         outcome.problem().ifPresentOrElse(status::failed, status::succeeded);
         setAside(outcome.refused());
         failures = outcome.problem().isPresent() ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
-        boolean _ = signal.goesOnAfter(FIRST_PAUSE_NANOS << failures);
+        boolean _ = signal.sleepUnlessClosed(FIRST_PAUSE_NANOS << failures);
       }
     }
   }

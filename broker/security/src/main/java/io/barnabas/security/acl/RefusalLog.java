@@ -79,7 +79,7 @@ final class RefusalLog {
                 advice(subject, operation));
     String shown = Printable.line(line, MAX_LINE_LENGTH);
     String source = Printable.shortened(subject.principal(), MAX_NAME_LENGTH);
-    return lines.take(source, shown).isPresent() ? Optional.of(shown) : Optional.empty();
+    return lines.tryLog(source, shown).isPresent() ? Optional.of(shown) : Optional.empty();
   }
 
   private boolean isKnown(Refusal refusal) {

@@ -66,7 +66,7 @@ final class ReverseOffers implements AutoCloseable {
           .forEach(Line::close);
       lines.keySet().retainAll(wanted);
       wanted.forEach(address -> lines.computeIfAbsent(address, this::begin));
-    } while (signal.goesOnAfter(LOOK_NANOS));
+    } while (signal.sleepUnlessClosed(LOOK_NANOS));
     lines.values().forEach(Line::close);
   }
 
@@ -93,7 +93,7 @@ final class ReverseOffers implements AutoCloseable {
 
     void run() {
       long pauseNanos = 0;
-      while (end.goesOnAfter(pauseNanos)) {
+      while (end.sleepUnlessClosed(pauseNanos)) {
         try {
           pauseNanos = offer(dial.open(controller)) ? 0 : MIN_PAUSE_NANOS;
         } catch (IOException e) {

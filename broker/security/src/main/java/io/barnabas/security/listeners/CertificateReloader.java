@@ -42,7 +42,7 @@ public final class CertificateReloader implements AutoCloseable {
   }
 
   private void run() {
-    while (signal.goesOnAfter(PAUSE_NANOS)) {
+    while (signal.sleepUnlessClosed(PAUSE_NANOS)) {
       networks.forEach(TlsNetwork::renew);
       port.ifPresent(ControllerPort::renewCertificates);
     }

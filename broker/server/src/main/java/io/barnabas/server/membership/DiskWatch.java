@@ -50,7 +50,7 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
   }
 
   private void run() {
-    while (signal.goesOnAfter(LOOK_NANOS)) {
+    while (signal.sleepUnlessClosed(LOOK_NANOS)) {
       Health before = newest;
       newest = health.get();
       if (!newest.equals(before) || newest.isHung()) {

@@ -169,7 +169,8 @@ final class SegmentCache {
 
   private Pages download(SegmentId id, Chunk chunk) throws IOException {
     long perSecond = settings.get().get(StoreSettings.FETCH_BYTES_PER_SECOND);
-    if (!closed.goesOnAfter(rate.take(clock.nanoTime(), chunk.sizeBytes(), (double) perSecond))) {
+    if (!closed.sleepUnlessClosed(
+        rate.take(clock.nanoTime(), chunk.sizeBytes(), (double) perSecond))) {
       throw new IOException("the node is stopping");
     }
     Pages pages = pool.take(chunk.sizeBytes(), chunks::isScarce);

@@ -186,7 +186,7 @@ final class SegmentUploader {
   /** Waits until earlier uploads are paid for, at a rate that may change. False at the stop. */
   private boolean awaitRate(long bytes) {
     for (long owedNanos = reserve(bytes); owedNanos > 0; owedNanos = reserve(bytes)) {
-      if (!stopped.goesOnAfter(Math.min(owedNanos, SECOND_NANOS))) {
+      if (!stopped.sleepUnlessClosed(Math.min(owedNanos, SECOND_NANOS))) {
         return false;
       }
     }

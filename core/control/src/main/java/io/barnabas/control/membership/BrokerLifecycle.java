@@ -133,7 +133,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     repeated = new RareLog(world.clock(), REPEAT_LOG_NANOS, 1);
     beganNanos = lastResponseNanos;
     controller.onImage(this::see);
-    controller.onLeadership(leadership -> signal.abandon());
+    controller.onLeadership(leadership -> signal.abandonAwait());
     thread = world.threads().startPlatform("barnabas-broker-lifecycle", this::run);
   }
 

@@ -49,7 +49,7 @@ public final class ControllerRegistrar implements AutoCloseable {
     signal = new Signal(world);
     status = world.tasks().of(ControlDeclarations.CONTROLLER_REGISTRATION);
     controller.onImage(image -> signal.wake());
-    controller.onLeadership(leadership -> signal.abandon());
+    controller.onLeadership(leadership -> signal.abandonAwait());
     thread = world.threads().startVirtual("controller-registrar", this::run);
   }
 
@@ -65,7 +65,7 @@ public final class ControllerRegistrar implements AutoCloseable {
   }
 
   private void register() {
-    signal.begin();
+    signal.clearAbandoned();
     Optional<? extends ApiMessage> response =
         signal.await(activeController.ask(request(), TIMEOUT_MS), TIMEOUT_MS * MILLISECOND_NANOS);
     if (response.isPresent() && response.get() instanceof ControllerRegistrationResponseData told) {

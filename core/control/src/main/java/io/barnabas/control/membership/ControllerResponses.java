@@ -31,7 +31,7 @@ final class ControllerResponses {
    */
   <A> Optional<A> await(
       Supplier<CompletableFuture<? extends ApiMessage>> request, Class<A> response) {
-    signal.begin();
+    signal.clearAbandoned();
     CompletableFuture<? extends ApiMessage> asked = request.get();
     Optional<A> told =
         signal.await(asked, timeoutNanos).filter(response::isInstance).map(response::cast);

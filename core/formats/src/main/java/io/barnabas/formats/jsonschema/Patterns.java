@@ -63,7 +63,7 @@ final class Patterns {
     String translated = regex.replaceAll("(?<!\\\\)\\\\u(\\p{XDigit}{4})", "\\\\x{$1}");
     try {
       Optional<Pattern> pattern =
-          Optional.of(translated).filter(RegexSize::isSmall).map(Pattern::compile);
+          Optional.of(translated).filter(RegexSize::isWithinSizeLimit).map(Pattern::compile);
       int instructions = pattern.map(Pattern::programSize).orElse(regex.length());
       keptInstructions += instructions;
       steps.take(instructions / COMPILE_STEPS);

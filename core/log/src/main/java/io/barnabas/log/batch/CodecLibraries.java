@@ -67,14 +67,14 @@ public final class CodecLibraries {
    * directory. Also removes libraries that a killed process has left in the data directories.
    */
   static Optional<Path> find(Disk disk, Path usual, Collection<Path> dataDirectories) {
-    Optional<Path> found = disk.takesLibraries(usual) ? Optional.of(usual) : Optional.empty();
+    Optional<Path> found = disk.canLoadLibrariesFrom(usual) ? Optional.of(usual) : Optional.empty();
     for (Path directory : dataDirectories) {
       Path folder = directory.resolve(FOLDER);
       try {
         Disk.deleteWithFiles(disk, folder);
         if (found.isEmpty()) {
           disk.createDirectories(folder);
-          found = Optional.of(folder).filter(disk::takesLibraries);
+          found = Optional.of(folder).filter(disk::canLoadLibrariesFrom);
         }
         if (found.isEmpty()) {
           disk.delete(folder);

@@ -226,8 +226,8 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
-  public boolean takesLibraries(Path directory) {
-    return disk.takesLibraries(directory);
+  public boolean canLoadLibrariesFrom(Path directory) {
+    return disk.canLoadLibrariesFrom(directory);
   }
 
   @Override

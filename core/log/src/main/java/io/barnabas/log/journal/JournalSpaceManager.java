@@ -107,10 +107,10 @@ final class JournalSpaceManager {
   }
 
   private void run() {
-    work.goesOnAfter(TimeUnit.MILLISECONDS.toNanos(delayMs));
+    work.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(delayMs));
     while (!ready && !work.isClosed()) {
       if (!makeFile()) {
-        work.goesOnAfter(RETRY_NANOS);
+        work.sleepUnlessClosed(RETRY_NANOS);
       }
     }
     long idleNanos = world.clock().nanoTime() + IDLE_NANOS;

@@ -99,8 +99,8 @@ public final class TokenKeys implements AutoCloseable {
     while (!signal.isClosed()) {
       failures = read() ? 0 : failures + 1;
       if (failures > 0) {
-        signal.goesOnAfter(TimeUnit.MILLISECONDS.toNanos(retryMs(failures)));
-      } else if (signal.goesOnAfter(MIN_PAUSE_NANOS)) {
+        signal.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(retryMs(failures)));
+      } else if (signal.sleepUnlessClosed(MIN_PAUSE_NANOS)) {
         signal.pause(TimeUnit.MILLISECONDS.toNanos(refreshMs()) - MIN_PAUSE_NANOS);
       }
     }

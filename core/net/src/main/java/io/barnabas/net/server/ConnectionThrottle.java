@@ -85,7 +85,7 @@ final class ConnectionThrottle {
       long until = world.clock().nanoTime() + pauseNanos;
       boolean pausing = pauseNanos > 0;
       if (pausing) {
-        listeners.of(listener).paused(world.clock().nanoTime(), pauseNanos);
+        listeners.bucketOf(listener).recordThrottle(world.clock().nanoTime(), pauseNanos);
       }
       while (!closed && (pausing || isFull(listener))) {
         long beganNanos = world.clock().nanoTime();
@@ -104,10 +104,10 @@ final class ConnectionThrottle {
 
   private long takeTurn(String listener) {
     long now = world.clock().nanoTime();
-    long owed = listeners.of(listener).take(now, 1, limits.of(listener).perSecond());
+    long owed = listeners.bucketOf(listener).take(now, 1, limits.of(listener).perSecond());
     return ofNodes.filter(listener::equals).isPresent() || ofControllers.contains(listener)
         ? owed
-        : Math.max(owed, listeners.of(ALL).take(now, 1, limits.perSecond()));
+        : Math.max(owed, listeners.bucketOf(ALL).take(now, 1, limits.perSecond()));
   }
 
   private boolean isFull(String listener) {
@@ -141,15 +141,15 @@ final class ConnectionThrottle {
       return Entry.AT_ONCE;
     }
     long now = world.clock().nanoTime();
-    TokenBucket bucket = hosts.of(host);
+    TokenBucket bucket = hosts.bucketOf(host);
     long waitNanos = bucket.take(now, 1, perSecond);
     if (waitNanos > MAX_WAIT_NANOS) {
       bucket.take(now, -1, perSecond);
-      bucket.paused(now, MAX_PAUSE_NANOS);
+      bucket.recordThrottle(now, MAX_PAUSE_NANOS);
       return Entry.TOO_FAST;
     }
     if (waitNanos > 0) {
-      bucket.paused(now, waitNanos);
+      bucket.recordThrottle(now, waitNanos);
     }
     return new Entry(waitNanos, Optional.empty());
   }
@@ -169,12 +169,12 @@ final class ConnectionThrottle {
 
   /** The new connections of each listener, by name; those of all together have the name "". */
   Map<String, TokenBucket> ofListeners() {
-    return listeners.inUse();
+    return listeners.recentlyUsedBuckets();
   }
 
   /** The new connections of the hosts that have a limit, by address. */
   Map<String, TokenBucket> ofHosts() {
-    return hosts.inUse();
+    return hosts.recentlyUsedBuckets();
   }
 
   /**

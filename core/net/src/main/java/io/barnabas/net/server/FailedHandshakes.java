@@ -28,7 +28,7 @@ final class FailedHandshakes {
 
   /** The log line for a failed handshake; empty if the host had a line less than a minute ago. */
   Optional<String> line(Client client, String why) {
-    return line(client, why, log.take(client.remoteAddress().getHostString()));
+    return line(client, why, log.tryLog(client.remoteAddress().getHostString()));
   }
 
   /**
@@ -39,7 +39,7 @@ final class FailedHandshakes {
   Optional<String> lineForReason(Client client, String why) {
     String host = client.remoteAddress().getHostString();
     String reason = Printable.line(why, MAX_REASON_LENGTH);
-    return line(client, reason, log.take(host, host + " " + reason));
+    return line(client, reason, log.tryLog(host, host + " " + reason));
   }
 
   private static Optional<String> line(Client client, String why, OptionalLong unsaid) {

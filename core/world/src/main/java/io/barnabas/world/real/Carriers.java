@@ -18,14 +18,14 @@ import java.util.concurrent.Semaphore;
 final class Carriers {
   private static final String PARALLELISM = "jdk.virtualThreadScheduler.parallelism";
 
-  private static final int MAX_STAND_INS = 64;
+  private static final int MAX_PLATFORM_THREADS = 64;
 
   interface FileCall<T> {
     T run() throws IOException;
   }
 
   private final Semaphore carriers;
-  private final Semaphore standIns = new Semaphore(MAX_STAND_INS);
+  private final Semaphore platformThreadPermits = new Semaphore(MAX_PLATFORM_THREADS);
   private final Executor threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("barnabas-files").factory());
 
@@ -44,7 +44,7 @@ final class Carriers {
    * Configures the JVM with one more carrier thread than there are processors, unless the operator
    * has set the number. This must be called before the first virtual thread starts.
    */
-  static void add() {
+  static void configureExtraCarrier() {
     if (System.getProperty(PARALLELISM) == null) {
       System.setProperty(
           PARALLELISM, Integer.toString(Runtime.getRuntime().availableProcessors() + 1));
@@ -56,7 +56,7 @@ final class Carriers {
       return call.run();
     }
     if (!carriers.tryAcquire()) {
-      return runOnStandIn(call);
+      return runOnPlatformThread(call);
     }
     try {
       return call.run();
@@ -65,8 +65,8 @@ final class Carriers {
     }
   }
 
-  private <T> T runOnStandIn(FileCall<T> call) throws IOException {
-    standIns.acquireUninterruptibly();
+  private <T> T runOnPlatformThread(FileCall<T> call) throws IOException {
+    platformThreadPermits.acquireUninterruptibly();
     try {
       return CompletableFuture.supplyAsync(() -> runUnchecked(call), threads).join();
     } catch (CompletionException e) {
@@ -77,7 +77,7 @@ final class Carriers {
         case null, default -> throw e;
       }
     } finally {
-      standIns.release();
+      platformThreadPermits.release();
     }
   }
 

@@ -19,11 +19,11 @@ final class RealClock implements Clock {
    * timer wakes the timer thread only if it is due before all others. Each request sets a long
    * timer and nearly always cancels it, so without the dummy each request would wake the thread.
    */
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long DUMMY_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final UncaughtExceptionHandler uncaught;
   private final ScheduledThreadPoolExecutor timers;
-  private final AtomicBoolean looksSoon = new AtomicBoolean();
+  private final AtomicBoolean isDummyTimerPending = new AtomicBoolean();
 
   RealClock(UncaughtExceptionHandler uncaught) {
     this.uncaught = uncaught;
@@ -47,8 +47,12 @@ final class RealClock implements Clock {
 
   @Override
   public Timer schedule(long delayNanos, Runnable action) {
-    if (delayNanos > LOOK_NANOS && !looksSoon.get() && looksSoon.compareAndSet(false, true)) {
-      Future<?> _ = timers.schedule(() -> looksSoon.set(false), LOOK_NANOS, TimeUnit.NANOSECONDS);
+    if (delayNanos > DUMMY_TIMER_NANOS
+        && !isDummyTimerPending.get()
+        && isDummyTimerPending.compareAndSet(false, true)) {
+      Future<?> _ =
+          timers.schedule(
+              () -> isDummyTimerPending.set(false), DUMMY_TIMER_NANOS, TimeUnit.NANOSECONDS);
     }
     ScheduledFuture<?> timer = timers.schedule(() -> run(action), delayNanos, TimeUnit.NANOSECONDS);
     return () -> timer.cancel(false);

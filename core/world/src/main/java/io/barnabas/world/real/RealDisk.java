@@ -38,10 +38,16 @@ final class RealDisk implements Disk {
 
   @Override
   public DiskFile openForAppend(Path path) throws IOException {
-    return open(path, opened(path, () -> RealLinkedFile.at(path)), READ, WRITE, CREATE);
+    return open(
+        path,
+        callDetectingFileLimits(path, () -> RealLinkedFile.findIfHardLinked(path)),
+        READ,
+        WRITE,
+        CREATE);
   }
 
-  private <T> T opened(Path path, Carriers.FileCall<T> opening) throws IOException {
+  private <T> T callDetectingFileLimits(Path path, Carriers.FileCall<T> opening)
+      throws IOException {
     try {
       return carriers.run(opening);
     } catch (FileSystemException e) {
@@ -61,7 +67,7 @@ final class RealDisk implements Disk {
 
   private DiskFile open(Path path, Optional<RealLinkedFile> linked, OpenOption... options)
       throws IOException {
-    FileChannel channel = opened(path, () -> FileChannel.open(path, options));
+    FileChannel channel = callDetectingFileLimits(path, () -> FileChannel.open(path, options));
     try {
       return new RealDiskFile(path, channel, linked, carriers, slices);
     } catch (IOException e) {
@@ -73,7 +79,7 @@ final class RealDisk implements Disk {
   @Override
   public WriteThroughFile openWriteThrough(Path path, int bytes) throws IOException {
     if (!exists(path)) {
-      opened(
+      callDetectingFileLimits(
           path,
           () -> {
             RealWriteThroughFile.create(path, bytes);
@@ -81,7 +87,7 @@ final class RealDisk implements Disk {
           });
       fsyncDirectory(path.toAbsolutePath().resolveSibling(""));
     }
-    return opened(path, () -> RealWriteThroughFile.open(path, slices));
+    return callDetectingFileLimits(path, () -> RealWriteThroughFile.open(path, slices));
   }
 
   @Override
@@ -95,7 +101,7 @@ final class RealDisk implements Disk {
       createDirectories(parent);
     }
     try {
-      opened(directory, () -> Files.createDirectory(directory));
+      callDetectingFileLimits(directory, () -> Files.createDirectory(directory));
     } catch (FileAlreadyExistsException e) {
       if (!isDirectory(directory)) {
         throw e;
@@ -108,7 +114,7 @@ final class RealDisk implements Disk {
 
   @Override
   public List<Path> list(Path directory) throws IOException {
-    return opened(
+    return callDetectingFileLimits(
         directory,
         () -> {
           try (Stream<Path> entries = Files.list(directory)) {
@@ -210,7 +216,7 @@ final class RealDisk implements Disk {
 
   @Override
   public boolean canHardLink(Path existing) throws IOException {
-    return carriers.run(() -> RealLinkedFile.isPossible(existing));
+    return carriers.run(() -> RealLinkedFile.canHardLink(existing));
   }
 
   @Override
@@ -224,7 +230,8 @@ final class RealDisk implements Disk {
   }
 
   private void fsyncNow(Path directory) throws IOException {
-    try (FileChannel channel = opened(directory, () -> FileChannel.open(directory, READ))) {
+    try (FileChannel channel =
+        callDetectingFileLimits(directory, () -> FileChannel.open(directory, READ))) {
       channel.force(true);
     }
   }
@@ -244,7 +251,7 @@ final class RealDisk implements Disk {
   }
 
   @Override
-  public boolean takesLibraries(Path directory) {
+  public boolean canLoadLibrariesFrom(Path directory) {
     Path probe = directory.resolve("barnabas-" + ProcessHandle.current().pid() + ".probe");
     try {
       Files.deleteIfExists(probe);

@@ -24,7 +24,7 @@ final class RealDiskFile implements DiskFile {
    * How long the operating system's answer that a range is in the page cache is reused without a
    * new check.
    */
-  private static final long TRUSTED_NANOS = 100_000_000L;
+  private static final long PAGE_CACHE_CHECK_VALID_NANOS = 100_000_000L;
 
   /**
    * How many bytes ahead of a sequential reader are checked for being in the page cache at once, to
@@ -35,7 +35,7 @@ final class RealDiskFile implements DiskFile {
   private static final int REWRITE_BYTES = 1 << 20;
 
   /** A range of the file that was found in the page cache, and the time of that check. */
-  private record Found(long from, long to, long atNanos) {}
+  private record CachedRange(long from, long to, long atNanos) {}
 
   private final Path path;
   private final FileChannel opened;
@@ -66,13 +66,13 @@ final class RealDiskFile implements DiskFile {
    */
   private volatile long end;
 
-  private volatile @Nullable Found lastFound;
+  private volatile @Nullable CachedRange lastCachedRange;
 
   /**
    * The time before which the page cache is not checked ahead of a reader, because the last such
    * check found bytes missing.
    */
-  private volatile long looksAheadNanos = System.nanoTime();
+  private volatile long nextLookAheadNanos = System.nanoTime();
 
   private final ReentrantLock mapping = new ReentrantLock();
 
@@ -133,29 +133,29 @@ final class RealDiskFile implements DiskFile {
     if (length <= 0 || position >= Math.max(endWhenOpened, last - RECENT_BYTES)) {
       return true;
     }
-    Found found = lastFound;
-    if (found == null || System.nanoTime() - found.atNanos > TRUSTED_NANOS) {
-      return askSystem(position, length);
+    CachedRange found = lastCachedRange;
+    if (found == null || System.nanoTime() - found.atNanos > PAGE_CACHE_CHECK_VALID_NANOS) {
+      return checkPageCache(position, length);
     }
     if (position >= found.from && position + length <= found.to) {
       return true;
     }
-    boolean goesOn = position >= found.from && position <= found.to;
+    boolean isSequential = position >= found.from && position <= found.to;
     long ahead = Math.min(LOOK_AHEAD_BYTES, last - position);
-    if (goesOn && ahead > length && System.nanoTime() - looksAheadNanos >= 0) {
-      if (askSystem(position, ahead)) {
+    if (isSequential && ahead > length && System.nanoTime() - nextLookAheadNanos >= 0) {
+      if (checkPageCache(position, ahead)) {
         return true;
       }
-      looksAheadNanos = System.nanoTime() + TRUSTED_NANOS;
+      nextLookAheadNanos = System.nanoTime() + PAGE_CACHE_CHECK_VALID_NANOS;
     }
-    return askSystem(position, length);
+    return checkPageCache(position, length);
   }
 
-  private boolean askSystem(long position, long length) {
+  private boolean checkPageCache(long position, long length) {
     try {
       boolean isLoaded = carriers.run(() -> isLoaded(position, length));
       if (isLoaded) {
-        lastFound = new Found(position, position + length, System.nanoTime());
+        lastCachedRange = new CachedRange(position, position + length, System.nanoTime());
       }
       return isLoaded;
     } catch (IOException e) {
@@ -190,7 +190,7 @@ final class RealDiskFile implements DiskFile {
    * other names stays unchanged. Every change of the file calls this first. It does nothing if the
    * file has only one name.
    */
-  private void unlink(long keptBytes) throws IOException {
+  private void copyIfHardLinked(long keptBytes) throws IOException {
     Optional<RealLinkedFile> shared = linked;
     if (shared.isPresent()) {
       channel = carriers.run(() -> shared.get().replaceByCopy(opened, keptBytes));
@@ -201,11 +201,11 @@ final class RealDiskFile implements DiskFile {
   @Override
   public void append(ByteBuffer... sources) throws IOException {
     try {
-      unlink(end);
+      copyIfHardLinked(end);
       long start = end;
       end = start + carriers.run(() -> appendAll(start, sources));
     } catch (IOException e) {
-      throw RealErrors.ofWrite(e);
+      throw RealErrors.translateWriteError(e);
     }
   }
 
@@ -235,13 +235,13 @@ final class RealDiskFile implements DiskFile {
   public void overwrite(ByteBuffer source, long position) throws IOException {
     long at = position;
     try {
-      unlink(end);
+      copyIfHardLinked(end);
       while (source.hasRemaining()) {
         long from = at;
         at += carriers.run(() -> channel.write(source, from));
       }
     } catch (IOException e) {
-      throw RealErrors.ofWrite(e);
+      throw RealErrors.translateWriteError(e);
     }
     end = Math.max(end, at);
   }
@@ -249,17 +249,17 @@ final class RealDiskFile implements DiskFile {
   @Override
   public void truncate(long size) throws IOException {
     try {
-      unlink(Math.min(end, size));
+      copyIfHardLinked(Math.min(end, size));
       carriers.run(() -> channel.truncate(size));
     } catch (IOException e) {
-      throw RealErrors.ofWrite(e);
+      throw RealErrors.translateWriteError(e);
     }
     end = Math.min(end, size);
   }
 
   @Override
   public void rewrite(long from) throws IOException {
-    unlink(end);
+    copyIfHardLinked(end);
     ByteBuffer part = ByteBuffer.allocateDirect(Math.clamp(end - from, 0, REWRITE_BYTES));
     long at = from;
     while (at < end) {
@@ -277,7 +277,7 @@ final class RealDiskFile implements DiskFile {
     try {
       channel.force(false);
     } catch (IOException e) {
-      throw RealErrors.ofWrite(e);
+      throw RealErrors.translateWriteError(e);
     }
   }
 

@@ -30,28 +30,29 @@ final class RealErrors {
 
   private RealErrors() {}
 
-  static boolean isTooManyOpen(String words) {
-    return TOO_MANY_OPEN.contains(words) || words(NULL, READ).endsWith(words);
+  static boolean isTooManyOpen(String message) {
+    return TOO_MANY_OPEN.contains(message) || provokeErrorMessage(NULL, READ).endsWith(message);
   }
 
-  static boolean isDiskFull(String words) {
-    return DiskFullException.MESSAGES.contains(words) || words(FULL, WRITE).endsWith(words);
+  static boolean isDiskFull(String message) {
+    return DiskFullException.MESSAGES.contains(message)
+        || provokeErrorMessage(FULL, WRITE).endsWith(message);
   }
 
   /**
    * Converts the error of a write to a {@link DiskFullException} if its message says that the disk
    * is full, and otherwise returns it unchanged.
    */
-  static IOException ofWrite(IOException error) {
-    String words = error.getMessage();
-    return words != null && isDiskFull(words) ? new DiskFullException(words) : error;
+  static IOException translateWriteError(IOException error) {
+    String message = error.getMessage();
+    return message != null && isDiskFull(message) ? new DiskFullException(message) : error;
   }
 
   /**
    * The system's error message for reading a byte from the file, or writing one to it; empty if
    * that succeeds.
    */
-  private static String words(Path path, OpenOption use) {
+  private static String provokeErrorMessage(Path path, OpenOption use) {
     try (FileChannel file = FileChannel.open(path, use)) {
       ByteBuffer one = ByteBuffer.allocate(1);
       int _ = use == READ ? file.read(one) : file.write(one);

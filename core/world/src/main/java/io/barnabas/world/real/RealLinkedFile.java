@@ -30,7 +30,7 @@ record RealLinkedFile(Path path, Object key) {
    */
   static Path create(Path existing, Path link) throws IOException {
     if (tryLink(existing, link)) {
-      if (at(link).isPresent()) {
+      if (findIfHardLinked(link).isPresent()) {
         return link;
       }
       // The file system does not report link counts, so a later write would change both files
@@ -46,11 +46,11 @@ record RealLinkedFile(Path path, Object key) {
    * Returns whether {@link #create} would make a hard link to this file instead of a copy, by
    * trying a temporary link.
    */
-  static boolean isPossible(Path existing) throws IOException {
+  static boolean canHardLink(Path existing) throws IOException {
     Path trial = existing.resolveSibling(existing.getFileName() + ".link.tmp");
     Files.deleteIfExists(trial);
     try {
-      return tryLink(existing, trial) && at(trial).isPresent();
+      return tryLink(existing, trial) && findIfHardLinked(trial).isPresent();
     } finally {
       Files.deleteIfExists(trial);
     }
@@ -73,7 +73,7 @@ record RealLinkedFile(Path path, Object key) {
    * Returns the file at a path if it has several hard links. The result is empty if it has one
    * name, does not exist, or is on a file system without link counts.
    */
-  static Optional<RealLinkedFile> at(Path path) throws IOException {
+  static Optional<RealLinkedFile> findIfHardLinked(Path path) throws IOException {
     try {
       return path.getFileSystem().supportedFileAttributeViews().contains("unix")
               && (int) Files.getAttribute(path, "unix:nlink") > 1

@@ -47,7 +47,7 @@ public final class RealWorld implements World {
    * virtual thread or world.
    */
   public static void addCarrier() {
-    Carriers.add();
+    Carriers.configureExtraCarrier();
   }
 
   /** Creates a world that halts the process when an exception escapes from a thread or a timer. */

@@ -29,7 +29,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
    * The JDK's option for direct I/O, or empty if this JDK lacks it. It is looked up by name,
    * because the compiler warns about a direct reference to that class.
    */
-  private static final Optional<OpenOption> DIRECT = direct();
+  private static final Optional<OpenOption> DIRECT = findDirectIoOption();
 
   private final FileChannel channel;
   private final ShortSlices slices;
@@ -47,7 +47,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
     this.channel = channel;
   }
 
-  private static Optional<OpenOption> direct() {
+  private static Optional<OpenOption> findDirectIoOption() {
     try {
       Object[] options = Class.forName("com.sun.nio.file.ExtendedOpenOption").getEnumConstants();
       return Arrays.stream(options)
@@ -95,7 +95,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
   }
 
   private static FileChannel channel(Path path) throws IOException {
-    return canBeDirect(path, Files::getFileStore)
+    return supportsDirectIo(path, Files::getFileStore)
         ? openDirect(path)
         : FileChannel.open(path, WRITE, DSYNC);
   }
@@ -104,7 +104,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
    * Returns whether direct I/O can be tried on a path: the JDK supports it, and the file system's
    * block size divides the alignment of the writes.
    */
-  static boolean canBeDirect(Path path, RealDiskSpace.Lookup lookup) {
+  static boolean supportsDirectIo(Path path, RealDiskSpace.Lookup lookup) {
     try {
       return DIRECT.isPresent() && BLOCK_BYTES % lookup.find(path).getBlockSize() == 0;
     } catch (UnsupportedOperationException | IOException _) {

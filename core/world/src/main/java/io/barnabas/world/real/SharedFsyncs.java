@@ -58,7 +58,8 @@ final class SharedFsyncs {
 
   /** Returns after a successful fsync that began after this call. */
   void fsync(Path directory) throws IOException {
-    Fsyncs fsyncs = all.compute(directory, (path, its) -> joined(its == null ? new Fsyncs() : its));
+    Fsyncs fsyncs =
+        all.compute(directory, (path, its) -> addUser(its == null ? new Fsyncs() : its));
     try {
       fsync(directory, fsyncs);
     } finally {
@@ -66,7 +67,7 @@ final class SharedFsyncs {
     }
   }
 
-  private static Fsyncs joined(Fsyncs fsyncs) {
+  private static Fsyncs addUser(Fsyncs fsyncs) {
     fsyncs.users++;
     return fsyncs;
   }
@@ -102,7 +103,7 @@ final class SharedFsyncs {
   }
 
   /** Returns the number of threads that are waiting for the running fsync of a directory to end. */
-  int waiting(Path directory) {
+  int waitingThreadCount(Path directory) {
     Fsyncs fsyncs = all.get(directory);
     return fsyncs == null ? 0 : fsyncs.lock.getQueueLength();
   }

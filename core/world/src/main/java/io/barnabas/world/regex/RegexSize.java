@@ -33,7 +33,7 @@ public final class RegexSize {
       last = size;
     }
 
-    long all() {
+    long totalSteps() {
       return Math.min(TOO_LARGE, steps + last);
     }
   }
@@ -48,7 +48,7 @@ public final class RegexSize {
   }
 
   /** Whether the expression is small enough to be compiled. */
-  public static boolean isSmall(String regex) {
+  public static boolean isWithinSizeLimit(String regex) {
     return regex.length() <= MAX_STEPS && new RegexSize(regex).steps() <= MAX_STEPS;
   }
 
@@ -58,7 +58,9 @@ public final class RegexSize {
     }
     return open.size() > MAX_DEPTH
         ? TOO_LARGE
-        : open.stream().mapToLong(Group::all).reduce(0, (a, b) -> Math.min(TOO_LARGE, a + b));
+        : open.stream()
+            .mapToLong(Group::totalSteps)
+            .reduce(0, (a, b) -> Math.min(TOO_LARGE, a + b));
   }
 
   private void readOne() {
@@ -97,7 +99,7 @@ public final class RegexSize {
   private void closeGroup() {
     next++;
     if (open.size() > 1) {
-      long all = open.pop().all() + 2;
+      long all = open.pop().totalSteps() + 2;
       innermost().add(all);
     }
   }
@@ -159,12 +161,12 @@ public final class RegexSize {
       return;
     }
     String[] both = counts.split(",", 2);
-    long most = count(both[0]);
+    long maxCount = count(both[0]);
     if (both.length == 2) {
-      most = both[1].isEmpty() ? most + 1 : Math.max(most, count(both[1]));
+      maxCount = both[1].isEmpty() ? maxCount + 1 : Math.max(maxCount, count(both[1]));
     }
     // Each repetition gets one more step, because it may be optional.
-    innermost().last = Math.min(TOO_LARGE, (innermost().last + 1) * Math.max(1, most));
+    innermost().last = Math.min(TOO_LARGE, (innermost().last + 1) * Math.max(1, maxCount));
     next = end + 1;
   }
 

@@ -33,6 +33,6 @@ class RealDiskSpaceTest {
 
   @Test
   void directWritesAreForKnownBlocksOnly() {
-    assertThat(RealWriteThroughFile.canBeDirect(directory, WITHOUT_MOUNT_POINT)).isFalse();
+    assertThat(RealWriteThroughFile.supportsDirectIo(directory, WITHOUT_MOUNT_POINT)).isFalse();
   }
 }

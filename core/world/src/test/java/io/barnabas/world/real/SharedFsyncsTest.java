@@ -38,7 +38,7 @@ class SharedFsyncsTest {
       for (int i = 0; i < 3; i++) {
         done.add(CompletableFuture.runAsync(() -> fsync(fsyncs), threads));
       }
-      while (fsyncs.waiting(DIRECTORY) < 3) {
+      while (fsyncs.waitingThreadCount(DIRECTORY) < 3) {
         Thread.onSpinWait();
       }
       goOn.countDown();

@@ -370,7 +370,7 @@ public final class SimulatedDisk implements Disk {
 
   /** The real ones of a simulation's process are loaded from where they always are. */
   @Override
-  public boolean takesLibraries(Path directory) {
+  public boolean canLoadLibrariesFrom(Path directory) {
     return true;
   }
 
