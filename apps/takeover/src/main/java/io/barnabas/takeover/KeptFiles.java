@@ -17,37 +17,35 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The two ends of Kafka's files on a node that was taken over: they go back, or they are deleted.
- * An {@link IOException} has a sentence for the operator. For a platform thread.
+ * Undoes or finishes the takeover of one node: an undo restores Kafka's retained files, and a
+ * finish deletes them. The message of an {@link IOException} is meant for the operator. Must run on
+ * a platform thread.
  */
 public record KeptFiles(Disk disk, NodeFile file) {
   /**
-   * Records that only Barnabas has.
-   *
-   * @param toOffset the last one
+   * A range of records that were written after the takeover, and that Kafka's files therefore lack.
+   * @param toOffset the offset of the last such record (inclusive)
    */
   public record NewRecords(@Json.Inline TopicPartition partition, long fromOffset, long toOffset) {}
 
   /**
-   * What an undo loses.
-   *
+   * Describes what would be lost by undoing the takeover of a node.
    * @param hasRun whether the node has joined its cluster, whose metadata may have changed since
    * @param mayBeMore whether the node has crashed, so that its journal may have further records
    */
   public record Loss(boolean hasRun, List<NewRecords> records, boolean mayBeMore) {}
 
   /**
-   * What an undo has found, and whether it was carried out.
-   *
+   * The result of an attempt to undo a takeover: what it loses, and whether it was carried out.
    * @param hasKafkaFiles false on a node that was added after the takeover, and after a finish;
-   *     such a node cannot be undone, and all its records count as new
+   * such a node cannot be undone, and all its records count as new
    */
   public record Undo(@Json.Inline Loss loss, boolean isDone, boolean hasKafkaFiles) {}
 
   /**
-   * Gives the directories back to Kafka, as they were.
-   *
-   * @param acceptsLoss without it, only a node that has never run is undone
+   * Undoes the takeover by restoring the node's data directories as Kafka left them.
+   * @param acceptsLoss if false, a node that has already run is left unchanged, and the result only
+   * says what would be lost
    */
   public Undo undo(boolean acceptsLoss) throws IOException {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
@@ -74,7 +72,10 @@ public record KeptFiles(Disk disk, NodeFile file) {
     }
   }
 
-  /** The directories that Barnabas uses, if none has files of Kafka; otherwise none. */
+  /**
+   * Returns the data directories that Barnabas uses, or an empty list if any directory still has
+   * files of Kafka.
+   */
   private List<Path> ownDirectories() throws IOException {
     List<Path> own = new ArrayList<>();
     for (Path path : file.directories()) {
@@ -111,7 +112,10 @@ public record KeptFiles(Disk disk, NodeFile file) {
     return directories;
   }
 
-  /** An undo without one disk would neither list its new records nor give it back. */
+  /**
+   * Throws if one of a broker's disks seems not to be mounted. An undo would neither list that
+   * disk's new records nor restore its files.
+   */
   private void checkMounted(List<DirectorySwap> directories) throws IOException {
     boolean isAnyTakenOver = false;
     Optional<Path> missing = Optional.empty();
@@ -159,17 +163,15 @@ public record KeptFiles(Disk disk, NodeFile file) {
   }
 
   /**
-   * What {@link #finish} deletes, or has deleted.
-   *
-   * @param directories those with files of Kafka
+   * The files of Kafka that finishing the takeover would delete, or has deleted.
+   * @param directories the data directories with files of Kafka
    * @param leftOut the folders with records that exist nowhere else on this node
    */
   public record Finish(List<Path> directories, List<Path> leftOut, boolean isDone) {}
 
   /**
-   * Deletes Kafka's files, also while the node runs.
-   *
-   * @param executes false only finds them
+   * Finishes the takeover by deleting Kafka's retained files. The node may be running.
+   * @param executes false for a dry run, which only lists the files
    */
   public Finish finish(boolean executes) throws IOException {
     List<DirectorySwap> directories = new ArrayList<>();

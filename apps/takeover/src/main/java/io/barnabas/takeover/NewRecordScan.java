@@ -53,12 +53,18 @@ record NewRecordScan(
     return new NewRecordScan(disk, takenOver.getFirst().plan().image(), folders);
   }
 
-  /** For a node that has neither the plan nor files of Kafka. */
+  /**
+   * Creates a scan for a node that has neither the takeover's plan nor files of Kafka, so that all
+   * its records count as new.
+   */
   static NewRecordScan withoutKafka(Disk disk) {
     return new NewRecordScan(disk, ClusterImage.empty(""), Map.of());
   }
 
-  /** The new records of the partitions in a data directory, including those in the bucket. */
+  /**
+   * Returns the ranges of records written since the takeover to the partitions in a data directory,
+   * including records that are now in tiered storage.
+   */
   List<NewRecords> in(Path directory) throws IOException {
     Map<TopicPartition, Long> points =
         AtomicFiles.readOffsets(disk, directory.resolve(KafkaDirectory.RECOVERY_POINTS));
@@ -75,9 +81,10 @@ record NewRecordScan(
   }
 
   /**
-   * Barnabas has written all records from the plan's leader epoch on, and all of a new topic. If no
-   * record of Kafka is left on the disk, new ones may have been tiered too, so Kafka's log end
-   * offset is the bound.
+   * Returns the first offset of a partition that Barnabas may have written. Barnabas has written
+   * all records from the plan's leader epoch on, and all records of a new topic. If no record of
+   * Kafka is left on the disk, new records may have been tiered too, so the result is at most
+   * Kafka's log end offset.
    */
   private long firstNewOffset(TopicIdPartition id, ScannedLog log) throws IOException {
     Optional<Integer> firstEpoch =
@@ -97,7 +104,10 @@ record NewRecordScan(
     return hasKafkasRecords ? firstLocal : Math.min(firstLocal, kafkasEndOffset(id));
   }
 
-  /** Returns 0 if Kafka had no such replica on this node. */
+  /**
+   * Returns the log end offset in Kafka's retained files of a replica, or 0 if Kafka had no such
+   * replica on this node.
+   */
   private long kafkasEndOffset(TopicIdPartition id) throws IOException {
     KafkasFolder folder = kafkasFolders.get(id.topicPartition());
     return folder == null ? 0 : scan(folder.path(), folder.recoveryPoint()).endOffset();

@@ -9,17 +9,16 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * What a step of a takeover has found, or done. With an obstacle it has changed nothing.
- *
+ * The result of a takeover step (check, plan or apply). If there are obstacles, the step has
+ * changed nothing.
  * @param cluster empty if Kafka's metadata could not be read
  * @param node empty if the node's directories were not read
  */
 public record Outcome(
     List<String> obstacles, List<String> notes, Optional<Cluster> cluster, Optional<Work> node) {
   /**
-   * What a plan carries over.
-   *
-   * @param plan its name
+   * A summary of the metadata that a takeover plan carries over from Kafka.
+   * @param plan the plan's name
    * @param position the last change of Kafka's metadata, in words
    */
   public record Cluster(
@@ -50,15 +49,15 @@ public record Outcome(
   }
 
   /**
-   * The work on one node.
-   *
-   * @param rewrittenBytes the new size of the segments with the formats v0 and v1
+   * An estimate of the work and the downtime that the takeover of one node needs.
+   * @param rewrittenBytes the size after conversion of the segments with the message formats v0 and
+   * v1
    * @param pauseMs a rough forecast for an SSD, from the end of Kafka's process until the node
-   *     serves
+   * serves
    */
   public record Work(
       int nodeId, int replicas, long linkedBytes, long rewrittenBytes, long pauseMs) {
-    // These two are fitted to the chaos scenario takeover-pause.
+    // START_MS and REPLICA_MS are fitted to measurements of the chaos scenario takeover-pause.
     private static final long START_MS = 1_500;
     private static final long REPLICA_MS = 4;
     private static final long READ_BYTES_PER_MS = 200_000;

@@ -34,26 +34,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The way from Kafka to Barnabas, on one node. Every step finds all obstacles before it changes
- * anything. An {@link IOException} has a sentence for the operator. For one step, on a platform
- * thread.
+ * Checks, plans or applies the takeover of one node from Kafka. Every step finds all obstacles
+ * before it changes anything. The message of an {@link IOException} is meant for the operator. An
+ * instance runs one step, on a platform thread.
  */
 public final class Takeover {
-  /** A node's small files for one replica, in blocks. */
+  /** The disk space to allow for the small files of one replica, rounded up to whole blocks. */
   private static final long FOLDER_BYTES = 16 << 10;
 
-  /** For the journal and the metadata. */
+  /** The disk space to allow in each data directory for the journal and the metadata. */
   private static final long SPARE_BYTES = 128 << 20;
 
   /**
-   * Copies of Kafka's metadata. A KRaft node's own copy counts without being named.
-   *
+   * The directories from which Kafka's metadata is read. A KRaft node's own copy is used without
+   * being listed.
    * @param controllers the metadata directories of other KRaft nodes
    * @param zooKeepers the directories of ZooKeeper's servers
    */
   public record Sources(List<Path> controllers, List<Path> zooKeepers) {}
 
-  /** A plan, unless there is an obstacle. */
+  /** The result of planning a takeover. The plan is empty if the outcome has an obstacle. */
   public record Planned(Outcome outcome, Optional<Plan> plan) {}
 
   private final World world;
@@ -65,7 +65,10 @@ public final class Takeover {
     this(world, file, new Findings());
   }
 
-  /** Begins with the caller's own findings. An obstacle among them stops the step too. */
+  /**
+   * Creates a takeover step that includes findings of the caller. An obstacle among these also
+   * stops the step.
+   */
   public Takeover(World world, NodeFile file, Findings findings) {
     this.world = world;
     this.file = file;
@@ -74,7 +77,10 @@ public final class Takeover {
     file.refusals().forEach(findings::obstacle);
   }
 
-  /** Changes nothing, also while Kafka runs. One copy of the metadata is enough. */
+  /**
+   * Reports whether this node can be taken over, without changing anything. Kafka may be running,
+   * and one copy of its metadata is enough.
+   */
   public Outcome check(Sources sources) throws IOException {
     boolean isRunning = DirectoryLocks.isAnyHeld(disk, file.directories());
     Optional<Plan> plan = read(sources, false);
@@ -87,7 +93,9 @@ public final class Takeover {
     return outcome(plan, Optional.of(node));
   }
 
-  /** Reads the metadata of a cluster that has stopped. Changes nothing. */
+  /**
+   * Makes a takeover plan from the metadata of a stopped Kafka cluster, without changing anything.
+   */
   public Planned plan(Sources sources) throws IOException {
     if (DirectoryLocks.isAnyHeld(disk, file.directories())) {
       findings.obstacle(
@@ -102,19 +110,27 @@ public final class Takeover {
     return new Planned(outcome(plan, Optional.empty()), plan.filter(_ -> !findings.hasObstacles()));
   }
 
-  /** Takes over this node's directories, or goes on with that after an interruption. */
+  /**
+   * Takes over this node's data directories according to a plan, or resumes an interrupted
+   * takeover.
+   */
   public Outcome apply(Plan plan) throws IOException {
     return apply(plan, false);
   }
 
-  /** The same, perhaps although replicas of an ISR are missing or corrupt on this node. */
+  /**
+   * Takes over this node's data directories according to a plan, or resumes an interrupted
+   * takeover.
+   * @param acceptsMissing whether to proceed although in-sync replicas are missing or corrupt on
+   * this node
+   */
   public Outcome apply(Plan plan, boolean acceptsMissing) throws IOException {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
       return apply(plan, locks, acceptsMissing);
     }
   }
 
-  /** Plans and applies for a node that is its whole cluster. */
+  /** Plans and applies the takeover of a single-node cluster in one step. */
   public Outcome applyAlone(Sources sources) throws IOException {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
       for (DirectorySwap directory : directories()) {
@@ -151,7 +167,11 @@ public final class Takeover {
     return outcome(Optional.of(plan), Optional.of(node));
   }
 
-  /** Whether the directories are Kafka's, or on their way from there with this plan. */
+  /**
+   * Returns whether the plan still has to be applied: the directories are Kafka's, or their
+   * takeover with this plan was interrupted. Records an obstacle if they are in a conflicting
+   * state.
+   */
   private boolean isDue(Plan plan) throws IOException {
     Set<TakeoverStage> stages = EnumSet.noneOf(TakeoverStage.class);
     for (DirectorySwap directory : directories()) {
@@ -187,7 +207,10 @@ public final class Takeover {
     return file.directories().stream().map(path -> new DirectorySwap(disk, path)).toList();
   }
 
-  /** Empty after an obstacle that leaves the metadata unknown. */
+  /**
+   * Reads Kafka's metadata and makes a plan from it. If the metadata cannot be read, records an
+   * obstacle and returns empty.
+   */
   private Optional<Plan> read(Sources sources, boolean needsMajority) {
     try {
       return Optional.of(Planner.plan(world, metadata(sources, needsMajority), file, findings));
@@ -283,7 +306,10 @@ public final class Takeover {
     }
   }
 
-  /** The controller treats a broker that did not stop cleanly as one restored from a backup. */
+  /**
+   * Warns that partitions whose only replica is on this node will log an unclean election. The
+   * controller treats a broker that did not stop cleanly like one restored from a backup.
+   */
   private void noteSingleReplicas(Plan plan, Surveyed node) {
     List<Integer> onlyHere = List.of(file.settings().nodeId());
     boolean hasAny =
@@ -324,7 +350,10 @@ public final class Takeover {
     return node;
   }
 
-  /** Finds directories that are read-only or lack space. Tries a hard link, and removes it. */
+  /**
+   * Records an obstacle for each data directory that is read-only or lacks space. Creates and
+   * removes a hard link, to find out whether segments must be copied.
+   */
   private void checkSpace(Surveyed node) throws IOException {
     for (Content content : node.contents()) {
       Path path = content.directory().path();
@@ -335,7 +364,7 @@ public final class Takeover {
                 .formatted(path));
         continue;
       }
-      // The files of an interrupted attempt make way, so its directory may have more space.
+      // The files of an interrupted attempt will be deleted, so the free space says too little.
       if (content.directory().stage() != TakeoverStage.KAFKAS) {
         continue;
       }

@@ -19,10 +19,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Heals and balances the cluster. It serves Kafka's APIs for reassignments, which also carry
+ * Adds the balancer to a node: its thread, and Kafka's APIs for reassignments, which also carry
  * operators' requests to the balancer.
- *
- * @param internalTopics finds a feature's topic by its name
+ * @param internalTopics finds an internal topic's definition by its name
  */
 public record BalancerFeature(
     World world,

@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 final class BalancerThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BalancerThread.class);
 
-  /** Gathers the metadata changes that wake the thread. */
+  /**
+   * The minimum pause between two steps of the balancer, so that one step handles a burst of
+   * metadata changes.
+   */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long PAUSE_AFTER_DEFECT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -30,7 +33,7 @@ final class BalancerThread implements AutoCloseable {
   private final Signal signal;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // Guarded by lock.
   private @Nullable WorldThread thread;
 
   BalancerThread(BalancerFeature node) {
@@ -38,14 +41,17 @@ final class BalancerThread implements AutoCloseable {
     signal = new Signal(node.world());
   }
 
-  /** Notes that the metadata or the leadership has changed. Never waits. */
+  /**
+   * Wakes the balancer's thread after a change of the metadata or of the active controller, or
+   * starts the thread if there is work for the first time. Never blocks.
+   */
   void look() {
     lock.lock();
     try {
       if (thread != null) {
         signal.wake();
       } else if (!signal.isClosed() && hasWork()) {
-        // Plans for large clusters compute for a while, which would keep a carrier thread.
+        // Planning a large cluster takes a while, and would occupy a virtual thread's carrier.
         thread = node.world().threads().startPlatform("barnabas-balancer", this::run);
       }
     } finally {

@@ -16,7 +16,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster as this node reaches it while it is the active controller. For one thread. */
+/**
+ * Gives the balancer access to the real cluster during one term of this node as the active
+ * controller. Not thread-safe.
+ */
 final class ControllerTerm implements ManagedCluster, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerTerm.class);
 
@@ -27,8 +30,7 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   private final VoterSpread spread;
 
   /**
-   * Sends nothing yet.
-   *
+   * Creates the balancer's access to the cluster, without sending any request.
    * @param signal ends all waits when it is closed
    */
   ControllerTerm(BalancerFeature node, Signal signal) {

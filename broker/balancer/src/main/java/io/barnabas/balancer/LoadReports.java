@@ -33,7 +33,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the active brokers for their disks, with DescribeLogDirs. For the balancer's thread. */
+/**
+ * Fetches the disk usage of the active brokers with DescribeLogDirs. Used only by the balancer's
+ * thread.
+ */
 final class LoadReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LoadReports.class);
   private static final short VERSION = 5;
@@ -53,9 +56,9 @@ final class LoadReports implements AutoCloseable {
   }
 
   /**
-   * The loads of the brokers that respond in time.
-   *
-   * @param withSizes whether to ask for the size of each replica too
+   * Requests the disk usage of all active brokers, and returns that of the brokers that respond in
+   * time.
+   * @param withSizes whether to request the size of each replica too
    */
   BrokerLoads ask(ClusterImage image, boolean withSizes) {
     Map<Integer, CompletableFuture<ApiMessage>> asked = new TreeMap<>();

@@ -1,6 +1,7 @@
 /**
- * Heals and balances the cluster. {@link io.barnabas.balancer.BalancerFeature} joins the requests,
- * and the thread that runs the balancer while this node is the active controller.
+ * Replaces lost replicas and balances the cluster. Start at {@link
+ * io.barnabas.balancer.BalancerFeature}, which registers the request handlers and the thread that
+ * runs the balancer while this node is the active controller.
  */
 @NullMarked
 package io.barnabas.balancer;

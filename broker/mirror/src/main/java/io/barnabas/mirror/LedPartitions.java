@@ -24,7 +24,7 @@ final class LedPartitions implements AutoCloseable {
   private final SourceResources sources;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Written under the lock.
+  // Written only while holding lock.
   private volatile Optional<Copiers> copiers = Optional.empty();
   private boolean closed;
 
@@ -48,9 +48,10 @@ final class LedPartitions implements AutoCloseable {
   }
 
   /**
-   * Those of one topic, by number. Leaves out replicas that are not in the image's epoch.
-   *
-   * @param withSealedEnd false for metrics, which must not wait for a log's lock
+   * Describes the partitions of a mirror topic that this node leads, sorted by number. Leaves out
+   * replicas that are not in the image's leader epoch.
+   * @param withSealedEnd whether to include the final end offset of a sealed partition; false for
+   * metrics, which must not wait for a log's lock
    */
   List<MirrorPartition> of(TopicImage topic, boolean withSealedEnd) {
     List<MirrorPartition> led = new ArrayList<>();

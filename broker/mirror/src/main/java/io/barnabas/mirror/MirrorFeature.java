@@ -23,8 +23,8 @@ import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Copies topics from other clusters, with the same offsets. It serves no API of its own. Until the
- * cluster has a mirror, it only looks at each new image.
+ * Adds mirrors to a node, which copy topics from other clusters with the same offsets. It serves no
+ * Kafka API of its own. Until the cluster has a mirror, it only checks each new metadata image.
  */
 public final class MirrorFeature implements Feature {
   private final World world;
@@ -34,9 +34,8 @@ public final class MirrorFeature implements Feature {
   private final MirrorLoopContext node;
 
   /**
-   * Starts nothing.
-   *
-   * @param world with the plain network, which has none of this cluster's credentials
+   * Creates the feature without starting any thread.
+   * @param world must have the plain network, which has none of this cluster's credentials
    */
   public MirrorFeature(
       World world,

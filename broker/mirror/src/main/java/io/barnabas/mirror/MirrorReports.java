@@ -32,7 +32,7 @@ import org.apache.kafka.common.resource.ResourceType;
 record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
   private static final int PAGE_BYTES = Query.MAX_REPORT_BYTES / 2;
 
-  /** For the notes of all mirrors together. */
+  /** The maximum size of the notes of all mirrors together in one report. */
   private static final int NOTES_BYTES = Query.MAX_REPORT_BYTES / 4;
 
   MirrorsReport all() {
@@ -119,7 +119,10 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
     return states;
   }
 
-  /** A note for each topic with gaps. It stays until the topic or the mirror is deleted. */
+  /**
+   * Returns a note for each topic of which the source deleted records before they were copied. The
+   * note stays until the topic or the mirror is deleted.
+   */
   private static Stream<MirrorStatus.Note> gapNotes(ClusterImage image, String mirror) {
     return image.mirrors().topicsOf(mirror).entrySet().stream()
         .filter(each -> !each.getValue().gaps().isEmpty())

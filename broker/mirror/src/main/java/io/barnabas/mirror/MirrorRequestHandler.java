@@ -55,8 +55,8 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
     if (request instanceof MirrorRequest.Create(Mirror mirror)) {
       check(mirror.source().bootstrapServers(), mirror.source().settings(), mirror.topics());
     } else if (request instanceof MirrorRequest.Update update) {
-      // The parts are checked independently, so any valid value stands for one that stays.
-      // Only references depend on the address.
+      // The parts are validated independently, so any valid value can stand in for an unchanged
+      // one. Only references depend on the address.
       Optional<Mirror> present = controller.image().mirrors().mirror(update.name());
       check(
           update
@@ -68,7 +68,10 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
     }
   }
 
-  /** Opens no connection. */
+  /**
+   * Validates a source's address, its client settings and the pattern of topics, without opening a
+   * connection.
+   */
   private void check(String servers, Map<String, String> settings, String topics) {
     sources.check(new MirrorSource(servers, settings));
     var _ = ClientRegex.compile("The pattern of topics", topics);

@@ -1,6 +1,7 @@
 /**
- * Mirrors: exact copies of another cluster's topics. {@link MirrorFeature} joins the operators'
- * requests, the reports, the leaders' copiers and the active controller's loops.
+ * Implements mirrors, which are exact copies of another cluster's topics. Start at {@link
+ * MirrorFeature}, which registers the operators' requests, the reports, the copiers on the
+ * partition leaders and the loops on the active controller.
  */
 @NullMarked
 package io.barnabas.mirror;

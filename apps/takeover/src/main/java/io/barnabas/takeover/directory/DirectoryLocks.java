@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The locks of a node's data directories. Kafka's brokers and Barnabas's nodes take the same. */
+/**
+ * Holds the lock files of a node's data directories. Kafka's brokers and Barnabas's nodes lock the
+ * same files.
+ */
 public final class DirectoryLocks implements Closeable {
   static final String FILE = ".lock";
 
@@ -24,7 +27,7 @@ public final class DirectoryLocks implements Closeable {
     this.disk = disk;
   }
 
-  /** Whether a process uses one of the directories. Creates no file. */
+  /** Returns whether a process holds the lock of any of the data directories. Creates no file. */
   public static boolean isAnyHeld(Disk disk, List<Path> directories) throws IOException {
     for (Path directory : directories) {
       Path file = directory.resolve(FILE);
@@ -39,7 +42,7 @@ public final class DirectoryLocks implements Closeable {
     return false;
   }
 
-  /** Locks those of the directories that exist. */
+  /** Locks each of the data directories that exists, and throws if one is in use. */
   public static DirectoryLocks take(Disk disk, List<Path> directories) throws IOException {
     DirectoryLocks locks = new DirectoryLocks(disk);
     try {

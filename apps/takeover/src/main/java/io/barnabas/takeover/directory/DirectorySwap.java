@@ -28,13 +28,16 @@ import java.util.TreeSet;
  * </pre>
  */
 public record DirectorySwap(Disk disk, Path path) {
-  // The takeover's own files, beside Kafka's.
+  // The names of the takeover's own files, which are in the folder with Kafka's retained files.
   private static final String PLAN = "barnabas.plan";
   private static final String FOREIGN = "barnabas.foreign";
   private static final String LEFT_OUT = "barnabas.left-out";
   private static final String UNDO = "barnabas.undo";
 
-  /** The name of Kafka's files once there is no way back. */
+  /**
+   * The name that the folder of Kafka's retained files gets just before its deletion, after which
+   * no undo is possible.
+   */
   private static final String FINISHED = KafkaFiles.FOLDER + "-finished";
 
   private static final String TEMPORARY_IDENTITY = KafkaIdentity.FILE + ".tmp";
@@ -47,12 +50,12 @@ public record DirectorySwap(Disk disk, Path path) {
     return TakeoverStage.of(disk, path);
   }
 
-  /** The plan of a directory that is half done or taken over. */
+  /** Reads the takeover plan stored in this directory, which must be half done or taken over. */
   public Plan plan() throws IOException {
     return Plan.read(disk, kept().resolve(PLAN));
   }
 
-  /** Kafka's folders with records that the node has not got. */
+  /** Returns the names of Kafka's partition folders that have records but were not taken over. */
   public List<String> leftOut() throws IOException {
     return AtomicFiles.readLines(disk, kept().resolve(LEFT_OUT));
   }
@@ -61,7 +64,10 @@ public record DirectorySwap(Disk disk, Path path) {
     return stage().isHalfDone() && disk.exists(kept().resolve(UNDO));
   }
 
-  /** Makes the directory half done, so that neither Kafka nor a node starts on it. */
+  /**
+   * Starts the takeover of the directory: stores the plan and marks the directory as half done, so
+   * that neither Kafka nor Barnabas starts on it.
+   */
   public void begin(Plan plan, List<String> leftOut, DirectoryLocks locks) throws IOException {
     TakeoverStage stage = stage();
     if (stage == TakeoverStage.TAKEN_OVER) {
@@ -83,7 +89,10 @@ public record DirectorySwap(Disk disk, Path path) {
     }
   }
 
-  /** The entries that stay in place and are not a node's, such as lost+found. */
+  /**
+   * Returns the names of the directory's entries that are not moved aside and do not belong to
+   * Barnabas, such as lost+found.
+   */
   private Set<String> foreign(DirectoryLocks locks) throws IOException {
     Set<String> names = new TreeSet<>();
     disk.list(path).forEach(name -> names.add(name.toString()));
@@ -98,7 +107,10 @@ public record DirectorySwap(Disk disk, Path path) {
     return Set.of(AtomicFiles.readText(disk, kept().resolve(FOREIGN)).split("/", -1));
   }
 
-  /** Leaves a half-done directory with Kafka's files in their folder, and with none of a node. */
+  /**
+   * Moves Kafka's files into the folder where they are retained, and deletes any files of Barnabas
+   * that an earlier attempt has left.
+   */
   public void moveAside() throws IOException {
     if (stage() == TakeoverStage.MOVING) {
       move(path, kept());
@@ -120,7 +132,10 @@ public record DirectorySwap(Disk disk, Path path) {
     disk.fsyncDirectory(from);
   }
 
-  /** The node's files are all that has appeared since {@link #begin}. */
+  /**
+   * Deletes Barnabas's files, which are all entries that have appeared in the directory since
+   * {@link #begin}.
+   */
   private void removeNodesFiles() throws IOException {
     Set<String> staying = new HashSet<>(notedForeign());
     staying.addAll(List.of(KafkaFiles.FOLDER, KafkaIdentity.FILE, DirectoryLocks.FILE));
@@ -132,7 +147,10 @@ public record DirectorySwap(Disk disk, Path path) {
     disk.fsyncDirectory(path);
   }
 
-  /** Keeps a node from starting, and a takeover from going on. Deletes nothing yet. */
+  /**
+   * Marks the directory as being undone, which prevents both the start of a node and the resumption
+   * of the takeover. Deletes nothing yet.
+   */
   public void beginUndo() throws IOException {
     TakeoverStage stage = stage();
     if (stage == TakeoverStage.TAKEN_OVER || stage.isHalfDone()) {
@@ -143,7 +161,9 @@ public record DirectorySwap(Disk disk, Path path) {
     }
   }
 
-  /** Deletes the node's files, and puts Kafka's back but for its identity. */
+  /**
+   * Deletes Barnabas's files and moves Kafka's files back into place, except for meta.properties.
+   */
   public void moveBack(DirectoryLocks locks) throws IOException {
     if (stage() == TakeoverStage.BUILDING) {
       removeNodesFiles();
@@ -157,7 +177,10 @@ public record DirectorySwap(Disk disk, Path path) {
     }
   }
 
-  /** Gives the directory back to Kafka. Follows {@link #moveBack}. */
+  /**
+   * Completes an undo after {@link #moveBack}: restores Kafka's meta.properties and removes the
+   * takeover's own files.
+   */
   public void end() throws IOException {
     if (stage() == TakeoverStage.MOVING) {
       Path identity = kept().resolve(KafkaIdentity.FILE);
@@ -171,7 +194,10 @@ public record DirectorySwap(Disk disk, Path path) {
     removeOwnNotes();
   }
 
-  /** Fails if the folder has anything else. Kafka's identity must be in its place. */
+  /**
+   * Deletes the takeover's own files and their folder, and fails if the folder has anything else.
+   * Kafka's meta.properties must be in its original place.
+   */
   private void removeOwnNotes() throws IOException {
     if (disk.exists(kept())) {
       for (String name : List.of(PLAN, FOREIGN, LEFT_OUT, UNDO)) {
@@ -187,19 +213,25 @@ public record DirectorySwap(Disk disk, Path path) {
     }
   }
 
-  /** Whether {@link #finish} has anything to delete. */
+  /**
+   * Returns whether the directory still has retained files of Kafka, which {@link #finish} would
+   * delete.
+   */
   public boolean hasKafkaFiles() throws IOException {
     return disk.exists(kept()) || disk.exists(path.resolve(FINISHED));
   }
 
-  /** Deletes Kafka's files. The node may run, so no lock keeps an undo away. */
+  /**
+   * Deletes Kafka's retained files. The node may be running, so no lock excludes a concurrent undo.
+   */
   public void finish() throws IOException {
     Path finished = path.resolve(FINISHED);
     if (stage() == TakeoverStage.TAKEN_OVER) {
       disk.rename(kept(), finished);
       disk.fsyncDirectory(path);
     }
-    // An undo marks the directory before it looks for Kafka's files, so one of the two gives way.
+    // An undo marks the directory before it checks for Kafka's files, so in a race either it or
+    // this call fails.
     if (stage() != TakeoverStage.OWN) {
       if (disk.exists(finished)) {
         disk.rename(finished, kept());
@@ -210,7 +242,7 @@ public record DirectorySwap(Disk disk, Path path) {
     disk.fsyncDirectory(path);
   }
 
-  /** Deletes a symbolic link, and not what it points to. */
+  /** Deletes a file or a directory tree. Symbolic links are deleted, not followed. */
   private void deleteTree(Path tree) throws IOException {
     try {
       disk.delete(tree);

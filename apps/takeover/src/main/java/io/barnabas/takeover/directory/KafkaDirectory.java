@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Kafka's files in one data directory, wherever a takeover has put them so far. Only reads. */
+/**
+ * Read-only access to Kafka's files in one data directory, whether or not a takeover has already
+ * moved them aside.
+ */
 public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   public static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   public static final String CLEAN_STOP = ".kafka_cleanshutdown";
@@ -39,7 +42,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     return new KafkaDirectory(disk, path, TakeoverStage.of(disk, path));
   }
 
-  /** The partition whose folder has this name. */
+  /**
+   * Parses a folder name such as {@code orders-3}. Returns empty if it is not the name of a
+   * partition's folder.
+   */
   public static Optional<TopicPartition> partitionOf(String name) {
     Matcher matcher = PARTITION.matcher(name);
     return matcher.matches()
@@ -47,7 +53,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
         : Optional.empty();
   }
 
-  /** The name of the folder that a copy on its way from another disk was to replace. */
+  /**
+   * For a {@code -future} folder, which Kafka creates while it moves a replica between disks,
+   * returns the name of the original folder. Returns empty for other names.
+   */
   static Optional<String> originalOfFuture(String name) {
     Matcher matcher = LEFTOVER.matcher(name);
     return matcher.matches() && matcher.group(2).equals("future")
@@ -59,7 +68,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     return PARTITION.matcher(name).matches() || LEFTOVER.matcher(name).matches();
   }
 
-  /** The entries of a directory that a takeover moves: all of Kafka's but the identity and lock. */
+  /**
+   * Returns the names of the entries that a takeover moves aside: all of Kafka's except
+   * meta.properties and the lock file.
+   */
   static List<String> movable(Disk disk, Path directory) throws IOException {
     List<String> names = new ArrayList<>();
     for (Path entry : disk.list(directory)) {
@@ -72,12 +84,15 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     return names;
   }
 
-  /** Where Kafka's files are kept. */
+  /** Returns the folder in which a takeover retains Kafka's files. */
   Path kept() {
     return path.resolve(KafkaFiles.FOLDER);
   }
 
-  /** The names of Kafka's folders and small files. */
+  /**
+   * Returns the names of Kafka's partition folders and checkpoint files, whether or not they have
+   * been moved aside.
+   */
   List<String> names() throws IOException {
     return switch (stage) {
       case UNUSED, OWN -> List.of();
@@ -90,7 +105,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     };
   }
 
-  /** The topics that have a partition's folder here, each perhaps several times. */
+  /**
+   * Returns the topic of each partition folder in this directory, so a topic may occur several
+   * times.
+   */
   public List<String> topics() throws IOException {
     return names().stream()
         .flatMap(name -> partitionOf(name).stream())
@@ -98,7 +116,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
         .toList();
   }
 
-  /** Where one of Kafka's folders or files is now. */
+  /**
+   * Returns the current path of one of Kafka's folders or files, which depends on whether it has
+   * been moved aside.
+   */
   Path resolve(String name) throws IOException {
     boolean isInPlace =
         stage == TakeoverStage.KAFKAS
@@ -108,7 +129,7 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     return (isInPlace ? path : kept()).resolve(name);
   }
 
-  /** Empty if Kafka has not used the directory. */
+  /** Reads Kafka's meta.properties. Returns empty if Kafka has not used the directory. */
   public Optional<KafkaIdentity> identity() throws IOException {
     Path file = resolve(KafkaIdentity.FILE);
     return stage != TakeoverStage.UNUSED && disk.exists(file)
@@ -116,7 +137,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
         : Optional.empty();
   }
 
-  /** The entries of a checkpoint. A crash may have left it empty, which says nothing. */
+  /**
+   * Reads the offsets in one of Kafka's checkpoint files. Returns none if the file is missing, or
+   * empty as after a crash.
+   */
   public Map<TopicPartition, Long> offsets(String checkpoint) throws IOException {
     Path file = resolve(checkpoint);
     return disk.exists(file) && disk.size(file) > 0
@@ -128,7 +152,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     return disk.exists(resolve(CLEAN_STOP));
   }
 
-  /** The broker's epoch at its clean stop, which Kafka notes since 3.7. */
+  /**
+   * Returns the broker epoch in Kafka's clean shutdown file, or empty if there is none. Kafka
+   * writes it since 3.7.
+   */
   OptionalLong epochOfCleanStop() throws IOException {
     Matcher epoch = BROKER_EPOCH.matcher(AtomicFiles.readText(disk, resolve(CLEAN_STOP)));
     return epoch.find() ? OptionalLong.of(Long.parseLong(epoch.group(1))) : OptionalLong.empty();

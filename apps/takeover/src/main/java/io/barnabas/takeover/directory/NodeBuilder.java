@@ -30,7 +30,8 @@ import org.apache.kafka.common.Uuid;
 /** Takes over the directories of a node that a {@link NodeSurvey} has found without obstacles. */
 public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) {
   /**
-   * All directories are half done before any changes, and that of the metadata is the last done.
+   * Converts all of the node's directories. All are marked as half done before any is changed, and
+   * the metadata directory is completed last.
    */
   public void run(DirectoryLocks locks) throws IOException {
     Disk disk = world.disk();
@@ -90,7 +91,10 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
     }
   }
 
-  /** The controller judges by these notes whether the broker may lead without a comparison. */
+  /**
+   * Records in a data directory whether Kafka shut down cleanly. From this the controller decides
+   * whether the broker may lead without a comparison of the replicas' logs.
+   */
   private void noteHowItWasLeft(Path path) throws IOException {
     BrokerEpochs epochs = new BrokerEpochs(world.disk(), path);
     boolean isMember =

@@ -14,13 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks that a node's directories are those that Kafka used for it, as the plan knows them. */
+/**
+ * Checks that a node's data directories belong to the plan's cluster and to this node, and are not
+ * newer than the plan.
+ */
 public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
   static final String OUTDATED =
       "This node's files are newer than the plan. Stop all of Kafka, run 'barnabas takeover undo'"
           + " on each node that has applied the plan, and plan again from the newest metadata.";
 
-  /** The directories to take over, that of the metadata first; none if one is not as expected. */
+  /**
+   * Checks the identities of the data directories and returns those to take over, the metadata
+   * directory first. If any is not as expected, records an obstacle and returns an empty list.
+   */
   List<KafkaDirectory> check(boolean isRunning) throws IOException {
     List<KafkaDirectory> directories = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
@@ -94,9 +100,9 @@ public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findi
   }
 
   /**
-   * A broker with ZooKeeper has no copy of the metadata. It writes these files while it runs and
-   * when it stops, so their times show whether it has run since the plan was made. A time in the
-   * future comes from another clock, and shows nothing.
+   * Records an obstacle if a ZooKeeper-based broker has run since the plan was made. Such a broker
+   * has no copy of the metadata, so the check uses the modification times of files that it writes
+   * while it runs and when it stops. A time in the future comes from another clock and is ignored.
    */
   public void checkLastRun(long nowMs) throws IOException {
     if (!plan.position().isOfZooKeeper() || plan.madeAtMs().isEmpty()) {
@@ -123,7 +129,10 @@ public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findi
     }
   }
 
-  /** Every KRaft node has a copy of the metadata log, which shows whether Kafka has gone on. */
+  /**
+   * Records an obstacle if this KRaft node's copy of the metadata log has changes that the plan
+   * lacks.
+   */
   private void checkMetadataLog(KafkaDirectory directory) throws IOException {
     Path folder = directory.resolve(KraftLog.FOLDER);
     if (!disk.isDirectory(folder)) {

@@ -30,34 +30,33 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Compares a node's directories with a plan, and reads its replicas. Changes nothing, so the same
- * code makes the forecast and precedes the work. For one use.
+ * Compares a node's data directories with a takeover plan, and scans their replicas. It changes
+ * nothing, so it serves both the dry run and the real takeover. An instance is used once.
  */
 public final class NodeSurvey {
-  /** A replica that is carried over. */
+  /** A replica that the takeover carries over, with the result of scanning its log. */
   public record Replica(TopicIdPartition id, ScannedLog log) {}
 
   /**
-   * What a directory has.
-   *
-   * @param leftOut the folders with records that the cluster does not have on this node
+   * The replicas found in one of Kafka's data directories.
+   * @param leftOut the names of folders that have records, but that the metadata does not assign to
+   * this node
    */
   public record Content(KafkaDirectory directory, List<Replica> replicas, List<String> leftOut) {}
 
   /**
-   * A replica of an ISR that is missing or corrupt here.
-   *
+   * An in-sync replica that is missing or corrupt on this node.
    * @param problem a sentence without its full stop
-   * @param wayToKeep the step by which an operator has the log taken over as it is, if there is one
+   * @param wayToKeep what an operator can do to have the log taken over as it is, if anything
    */
   public record Missing(String problem, Optional<String> wayToKeep) {}
 
   /**
-   * The outcome.
-   *
-   * @param contents the metadata directory first
+   * The result of surveying a node's data directories.
+   * @param contents the replicas in each directory, the metadata directory first
    * @param mayLackRecords whether a replica may lack records that Kafka has acknowledged
-   * @param missing the replicas of an ISR that are missing or corrupt here, and have others
+   * @param missing the in-sync replicas that are missing or corrupt on this node, of partitions
+   * that have other replicas
    */
   public record Surveyed(List<Content> contents, boolean mayLackRecords, List<Missing> missing) {}
 
@@ -73,9 +72,8 @@ public final class NodeSurvey {
   private volatile boolean mayLackRecords;
 
   /**
-   * Reads nothing yet.
-   *
-   * @param isRunning whether Kafka runs; it is then expected to stop cleanly
+   * Creates a survey without reading anything yet.
+   * @param isRunning whether Kafka is still running; it is then expected to stop cleanly
    */
   public NodeSurvey(World world, NodeFile file, Plan plan, boolean isRunning, Findings findings) {
     this.world = world;
@@ -106,7 +104,7 @@ public final class NodeSurvey {
     List<String> leftOut = new ArrayList<>();
     for (String name : directory.names()) {
       if (disk.isSymbolicLink(directory.resolve(name))) {
-        // It may dangle once it has moved, and no hard link reaches another disk.
+        // A link may dangle after it is moved aside, and hard links cannot point to another disk.
         findings.obstacle(
             "%s is a symbolic link. Replace it by its target, or add that disk to log.dirs."
                 .formatted(directory.resolve(name)));
@@ -130,7 +128,10 @@ public final class NodeSurvey {
         directory, carried.isEmpty() ? List.of() : scan(directory, carried), leftOut);
   }
 
-  /** A running Kafka deletes files at any time. */
+  /**
+   * Rethrows a read failure unless Kafka is still running, in which case files may be deleted at
+   * any time.
+   */
   private void throwUnlessRunning(IOException failure) throws IOException {
     if (!isRunning) {
       throw failure;
@@ -146,7 +147,10 @@ public final class NodeSurvey {
     return false;
   }
 
-  /** The replica of this node that a folder has. */
+  /**
+   * Returns the partition stored in a folder, if the plan assigns that partition to this node.
+   * Records an obstacle if the folder is a duplicate or outside log.dirs.
+   */
   private Optional<TopicIdPartition> assigned(KafkaDirectory directory, String name)
       throws IOException {
     Optional<TopicIdPartition> id =
@@ -176,7 +180,10 @@ public final class NodeSurvey {
     return plan.image().partition(id.topicId(), id.partition());
   }
 
-  /** Kafka 2.8 may name no topic in a folder, and a crash may leave the file empty. */
+  /**
+   * Returns whether a folder's topic ID differs from the plan's, as for a deleted topic of the same
+   * name. A missing ID (Kafka 2.8) or an empty file (after a crash) counts as a match.
+   */
   private boolean isOfEarlierTopic(KafkaDirectory directory, Path folder, TopicIdPartition id)
       throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, directory.path());
@@ -233,7 +240,11 @@ public final class NodeSurvey {
     return List.copyOf(replicas);
   }
 
-  /** The broker may have crashed, and then stopped again before the cluster knew of that. */
+  /**
+   * Returns whether the broker epoch in Kafka's clean shutdown file differs from the last
+   * registered one. The broker may then have crashed, restarted, and stopped again before the
+   * cluster learned of the crash.
+   */
   private boolean isOfEarlierRegistration(OptionalLong stopped) {
     return !plan.position().isOfZooKeeper()
         && stopped.isPresent()
@@ -267,7 +278,10 @@ public final class NodeSurvey {
     }
   }
 
-  /** What makes the takeover accept a log that has lost records, as Kafka's recovery does. */
+  /**
+   * Returns what an operator can do to make the takeover accept a log that has lost records, as
+   * Kafka's recovery would. Returns empty if nothing helps.
+   */
   private static Optional<String> wayToKeep(ScannedLog log, Path folder) {
     if (log.indexOfLostRecords().isPresent()) {
       return log.indexOfLostRecords().map(index -> "delete " + index);
@@ -279,7 +293,10 @@ public final class NodeSurvey {
                 .formatted(folder.resolveSibling(KafkaDirectory.RECOVERY_POINTS), log.endOffset()));
   }
 
-  /** A node would not serve such a replica, so another one must. */
+  /**
+   * Reports a missing or corrupt replica. Barnabas would not serve it, so it is an obstacle if the
+   * partition has no other replica.
+   */
   private void lacks(PartitionImage planned, Missing replica) {
     if (planned.replicas().size() == 1) {
       findings.obstacle(

@@ -4,17 +4,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** Sentences for the operator, each once. Thread-safe. */
+/**
+ * Collects a takeover's obstacles and notes as sentences for the operator, without duplicates.
+ * Thread-safe.
+ */
 public final class Findings {
   private final Set<String> obstacles = new ConcurrentSkipListSet<>();
   private final Set<String> notes = new ConcurrentSkipListSet<>();
 
-  /** Something cannot be carried over, so nothing may change. The sentence says what to do. */
+  /**
+   * Records a problem that prevents the takeover from changing anything. The sentence must say what
+   * to do.
+   */
   public void obstacle(String sentence) {
     obstacles.add(sentence);
   }
 
-  /** Something will differ from Kafka. */
+  /**
+   * Records a note for the operator that does not prevent the takeover, such as a difference from
+   * Kafka.
+   */
   public void note(String sentence) {
     notes.add(sentence);
   }

@@ -1,5 +1,5 @@
 /**
- * What stands in the way of a takeover, and what its operator should know. See {@link
+ * Collects the obstacles that prevent a takeover, and the notes for its operator. See {@link
  * io.barnabas.takeover.findings.Findings}.
  */
 @NullMarked

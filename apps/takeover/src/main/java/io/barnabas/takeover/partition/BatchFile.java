@@ -24,7 +24,10 @@ public final class BatchFile implements Closeable {
   private static final int INDEX_ENTRY_BYTES = 8;
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /** A corrupt header can claim any size. Kafka's requests have at most 100 MiB by default. */
+  /**
+   * The largest batch that is read, since a corrupt header can claim any size. Kafka's requests
+   * have at most 100 MiB by default.
+   */
   private static final int MAX_BATCH_BYTES = 128 << 20;
 
   private final Disk disk;
@@ -57,7 +60,7 @@ public final class BatchFile implements Closeable {
     return size;
   }
 
-  /** Behind the last batch that {@link #next} has returned. */
+  /** Returns the file position from which {@link #next} reads the next batch. */
   public long position() {
     return position;
   }
@@ -76,9 +79,8 @@ public final class BatchFile implements Closeable {
   }
 
   /**
-   * Goes to a batch that ends at or before an offset, by the segment's index. Goes to the beginning
-   * if the index is missing or wrong.
-   *
+   * Uses the segment's offset index to move to a batch that ends at or before an offset. Moves to
+   * the beginning of the file if the index is missing or wrong.
    * @param relativeOffset counted from the segment's base offset
    */
   public void seek(long relativeOffset) throws IOException {
@@ -96,7 +98,10 @@ public final class BatchFile implements Closeable {
     return path.resolveSibling(path.getFileName().toString().replace(".log", ".index"));
   }
 
-  /** An index that was in use ends with zeros. */
+  /**
+   * Returns the file position of the last index entry at or before a relative offset, or 0 if there
+   * is none. Ignores the zeros with which an active segment's index ends.
+   */
   private long lookUp(Path index, long relativeOffset) throws IOException {
     try (DiskFile entries = disk.openForRead(index)) {
       ByteBuffer entry = ByteBuffer.allocate(INDEX_ENTRY_BYTES);
@@ -128,7 +133,10 @@ public final class BatchFile implements Closeable {
     return batch;
   }
 
-  /** Whether a good batch is anywhere behind the bad bytes, which then are no torn write. */
+  /**
+   * Returns whether a valid batch follows the unreadable bytes at the current position. If so,
+   * these are corruption and not a torn write.
+   */
   public boolean hasBatchBehind() throws IOException {
     for (long at = position + 1; at + BatchFormat.MAGIC < size; at++) {
       if (bytes(at, BatchFormat.MAGIC + 1).get(BatchFormat.MAGIC) == RecordBatch.MAGIC_VALUE_V2

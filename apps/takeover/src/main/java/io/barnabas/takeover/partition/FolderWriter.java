@@ -24,12 +24,16 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Makes a node's folder of a replica from Kafka's, which it only reads. Segments and their indexes
- * become links, also the active one: new records go into a new segment. Only segments with the
- * formats v0 and v1 are rewritten. The folder is durable at the end. For one use.
+ * Writes Barnabas's folder of a replica from Kafka's folder, which it only reads. Segments and
+ * their indexes are hard-linked, including the active segment, so new records go into a new
+ * segment. Only segments with the message formats v0 and v1 are rewritten. The folder is durable
+ * when the write returns. An instance is used once.
  */
 public final class FolderWriter {
-  /** Small messages grow when they become batches, and a segment must stay below 2 GiB. */
+  /**
+   * The size at which a converted segment is split. Small messages grow when they become batches,
+   * and a segment must stay below 2 GiB.
+   */
   private static final long MAX_CONVERTED_BYTES = 1L << 30;
 
   private static final int BUFFER_BYTES = 1 << 20;
@@ -42,7 +46,10 @@ public final class FolderWriter {
   private final KafkaFolder kafkas;
   private final Map<Long, TransactionIndex.Checksum> abortChecksums = new TreeMap<>();
 
-  /** Below this offset the node takes Kafka's transaction indexes, and reads no batch for them. */
+  /**
+   * The offset below which Barnabas trusts Kafka's transaction indexes instead of rebuilding them
+   * from the batches.
+   */
   private long abortsBelow;
 
   private FolderWriter(Disk disk, ScannedLog log, Path source, Path target) throws IOException {
@@ -87,7 +94,10 @@ public final class FolderWriter {
     }
   }
 
-  /** A node takes a gap between two segments for a lost file. */
+  /**
+   * Fills the offsets between two segments with placeholder segments, because Barnabas would treat
+   * a gap as a lost file.
+   */
   private void fillGap(Part before, long toOffset) throws IOException {
     int epoch = log.epochs().epochOf(toOffset - 1);
     var gap = new GapSegments(disk, target, epoch, before.lastTimestampMs());
@@ -96,7 +106,10 @@ public final class FolderWriter {
     }
   }
 
-  /** Retention goes by the time of a segment's file if its records have no timestamps, as in v0. */
+  /**
+   * Gives a new segment the modification time of the original. Retention uses that time if the
+   * records have no timestamps, as in format v0.
+   */
   private void keepAge(long base, Part original) throws IOException {
     disk.setLastModifiedMillis(
         target.resolve(Segment.name(base, ".log")), disk.lastModifiedMillis(segmentOf(original)));
@@ -117,7 +130,7 @@ public final class FolderWriter {
       link(base, ".log");
     }
     if (!isIndexed) {
-      // Kafka may have left it in the page cache.
+      // Kafka may not have fsynced this segment.
       try (DiskFile file = disk.openForRead(target.resolve(Segment.name(base, ".log")))) {
         file.fsync();
       }
@@ -157,7 +170,10 @@ public final class FolderWriter {
     }
   }
 
-  /** Writes one segment, with the unreadable bytes if it is the last. Returns its end offset. */
+  /**
+   * Converts batches to format v2 into one new segment, and returns its end offset. The last such
+   * segment also gets the original's unreadable trailing bytes.
+   */
   private long convertFrom(long base, BatchFile old, Part part) throws IOException {
     long end = base;
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
@@ -196,7 +212,10 @@ public final class FolderWriter {
     return converted.putInt(BatchFormat.LEADER_EPOCH, log.epochs().epochOf(batch.lastOffset()));
   }
 
-  /** Writes the producers' states, the confirmation of the transaction indexes, and the epochs. */
+  /**
+   * Writes the replica's producer snapshots, the checkpoint that vouches for its transaction
+   * indexes, and its leader epochs.
+   */
   private void writeState() throws IOException {
     for (long offset : kafkas.all(".snapshot").keySet()) {
       link(offset, ".snapshot");

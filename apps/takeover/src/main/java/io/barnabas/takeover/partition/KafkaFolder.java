@@ -47,7 +47,10 @@ final class KafkaFolder {
     return Optional.ofNullable(all(suffix).get(offset));
   }
 
-  /** An offset index in a range of offsets whose segment is gone, although Kafka has kept it. */
+  /**
+   * Returns an offset index in the given range whose segment file is missing, although Kafka was
+   * not deleting that segment.
+   */
   Optional<Path> orphanedIndex(long fromOffset, long toOffset) {
     return all(".index").subMap(fromOffset, toOffset).entrySet().stream()
         .filter(index -> find(index.getKey(), ".log").isEmpty())
@@ -60,7 +63,10 @@ final class KafkaFolder {
     return files.keySet().stream().filter(suffix -> suffix.endsWith(end)).toList();
   }
 
-  /** No old segment is deleted while a {@code .cleaned} file exists, so those segments stay. */
+  /**
+   * Ignores the {@code .swap} files of a compaction that Kafka had not finished. Kafka deletes no
+   * old segment while a {@code .cleaned} file exists, so the old segments are still valid.
+   */
   private void discardIncompleteSwaps() {
     for (String cleaned : suffixesEndingIn(".cleaned")) {
       for (String swap : suffixesEndingIn(SWAP)) {

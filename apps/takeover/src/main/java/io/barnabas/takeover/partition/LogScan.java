@@ -18,24 +18,22 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Reads as little of a replica's folder as it can. Of a segment that Kafka has flushed, that is the
- * first batch's format and the batches behind the last index entry. Kafka notes no leader epoch at
- * or before a batch of format v0 or v1, so only segments before the first epoch can have such
- * batches. These are read in full, and so are those above the recovery point after a crash. For one
- * use.
- *
- * <p>A gap between two segments does not end the log, as it does not in Kafka's recovery. Neither
- * the topic's settings nor the checkpoints tell where gaps can be: a follower copies them from its
+ * Scans a replica's folder of Kafka, reading as little as possible. Of a flushed segment it reads
+ * only the first batch's format and the batches after the last index entry. Kafka records no leader
+ * epoch at or before a batch of format v0 or v1, so only segments before the first epoch can have
+ * such batches. These are read in full, as are those above the recovery point after a crash. An
+ * instance is used once.
+ * <p>A gap between two segments does not end the log, just as in Kafka's recovery. Neither the
+ * topic's settings nor the checkpoints tell where gaps can be: a follower copies them from its
  * leader, and they outlast a change of the cleanup policy. Only an offset index that describes
  * records within a gap shows that these were lost.
  */
 public final class LogScan {
   /**
-   * What the data directory and the metadata say of a log.
-   *
+   * What Kafka's checkpoints and metadata say about a log before it is scanned.
    * @param hasCrashed whether anything from the recovery point's segment on may be torn
    * @param hasOtherReplicas whether lost records can be copied again. If so, the log ends before
-   *     them. Otherwise it keeps the gap
+   * them. Otherwise it keeps the gap
    */
   public record Known(
       long startOffset, long recoveryPoint, boolean hasCrashed, boolean hasOtherReplicas) {}
@@ -46,7 +44,10 @@ public final class LogScan {
   private final NavigableMap<Long, Path> files;
   private final long flushedBelow;
 
-  /** The file's epochs by their start offsets, until they are taken. */
+  /**
+   * The entries of Kafka's leader epoch checkpoint by start offset. Each is removed when it is
+   * added to the result.
+   */
   private final NavigableMap<Long, Integer> noted;
 
   private final long firstEpochOffset;
@@ -75,15 +76,17 @@ public final class LogScan {
   }
 
   /**
-   * Reads a folder, and changes nothing.
-   *
+   * Scans a replica's folder without changing it.
    * @throws InvalidRecordException if a batch of an old format cannot be converted
    */
   public static ScannedLog of(Disk disk, Path folder, Known known) throws IOException {
     return new LogScan(disk, folder, known).run();
   }
 
-  /** Without the file all batches are read, which have their epochs too. */
+  /**
+   * Reads Kafka's leader epoch checkpoint. If it is missing or malformed the result is empty, and
+   * the scan reads the epochs from all batches instead.
+   */
   private static EpochCache storedEpochs(Disk disk, Path folder) throws IOException {
     try {
       return EpochCache.load(disk, folder.resolve(EpochCache.FILE)).orElseGet(EpochCache::new);
@@ -123,7 +126,10 @@ public final class LogScan {
         Math.max(lastNotedEpoch, epochs.latest()));
   }
 
-  /** An index that describes records between the intact segments and the next segment. */
+  /**
+   * Returns an offset index that describes records between the intact segments and the segment with
+   * this base offset, which proves that those records are lost.
+   */
   private Optional<Path> indexOfGapBefore(long base) throws IOException {
     Optional<Path> orphan = folder.orphanedIndex(endOffset, base);
     if (orphan.isPresent()) {
@@ -157,9 +163,10 @@ public final class LogScan {
   }
 
   /**
-   * Whether a segment may have batches before the first noted epoch, which the node would compare
-   * with a wrong epoch. Deleted batches need none, unless an earlier segment has given one: it
-   * would seem to last up to the first noted epoch.
+   * Returns whether a segment's batches must be read for their leader epochs, because they may
+   * precede the checkpoint's first epoch and would otherwise be compared with a wrong one. Deleted
+   * batches need no epoch, unless an earlier segment has supplied one, which would seem to last up
+   * to the checkpoint's first epoch.
    */
   private boolean needsEpochsOfBatches(long base) {
     return base < firstEpochOffset
@@ -202,11 +209,12 @@ public final class LogScan {
   }
 
   /**
-   * Takes a batch's epoch, and the noted epochs that begin in the gap before it. A follower whose
-   * log ends in that gap needs those to find that it does not diverge.
+   * Records a batch's leader epoch, and the checkpointed epochs that begin in the gap before the
+   * batch. A follower whose log ends in that gap needs those to find that it does not diverge.
    */
   private void takeEpochOf(RecordBatch batch, long gapStart) {
-    // With an epoch, replicas can find where their logs of old batches part.
+    // Old batches have no epoch. They get epoch 0, so that replicas can find where their logs
+    // diverge.
     int epoch = Math.max(0, batch.partitionLeaderEpoch());
     if (gapStart < batch.baseOffset()) {
       noted

@@ -8,17 +8,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A replica's log as its folder has it.
- *
- * @param intact the segments that follow each other; the last may end in unreadable bytes
- * @param rest the segments behind unreadable bytes or lost records; the node's recovery judges them
- * @param indexOfLostRecords an offset index that describes records at the end of the intact
- *     segments, which no segment has
- * @param endOffset behind the last good batch
- * @param recoveryPoint above the end if records that were fsynced are missing
+ * The result of scanning a replica's folder of Kafka.
+ * @param intact the consecutive readable segments; the last may end in unreadable bytes
+ * @param rest the segments after unreadable bytes or lost records, which are left to Barnabas's
+ * recovery
+ * @param indexOfLostRecords an offset index that describes records after the intact segments, which
+ * no segment has
+ * @param endOffset the offset after the last valid batch
+ * @param recoveryPoint above the end offset if fsynced records are missing
  * @param indexedBelow the index files of the segments below this offset are complete
- * @param epochs with an epoch for all batches, also for those of the old formats
- * @param lastLeaderEpoch the newest that the broker has led or followed in; -1 if none is known
+ * @param epochs the leader epochs of all batches, including those of the old formats
+ * @param lastLeaderEpoch the newest epoch in which the broker has led or followed; -1 if none is
+ * known
  */
 public record ScannedLog(
     List<Part> intact,
@@ -31,10 +32,10 @@ public record ScannedLog(
     EpochCache epochs,
     int lastLeaderEpoch) {
   /**
-   * One segment.
-   *
-   * @param goodBytes where unreadable bytes begin, or its size
-   * @param lastTimestampMs of its last batch; -1 if that has none, or if there is no batch
+   * The result of scanning one segment.
+   * @param goodBytes the position at which unreadable bytes begin, or the segment's size
+   * @param lastTimestampMs the timestamp of its last batch; -1 if that has none, or if there is no
+   * batch
    * @param convertedBytes its size in format v2; 0 if it has no older batches
    * @param readBytes how much of it had to be read
    */
@@ -63,7 +64,7 @@ public record ScannedLog(
     return recoveryPoint > endOffset || indexOfLostRecords.isPresent();
   }
 
-  /** Whether every byte that was read belongs to the log. */
+  /** Returns whether the scan found neither lost records nor unreadable bytes. */
   public boolean isWhole() {
     return !hasLostRecords() && rest.isEmpty() && !endsBadly();
   }

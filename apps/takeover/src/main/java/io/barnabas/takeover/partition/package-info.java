@@ -1,6 +1,6 @@
 /**
- * One replica's folder: {@link io.barnabas.takeover.partition.LogScan} reads Kafka's, and {@link
- * io.barnabas.takeover.partition.FolderWriter} makes a node's from it.
+ * Converts one replica's folder: {@link io.barnabas.takeover.partition.LogScan} reads Kafka's
+ * folder, and {@link io.barnabas.takeover.partition.FolderWriter} writes Barnabas's from it.
  */
 @NullMarked
 package io.barnabas.takeover.partition;

@@ -17,16 +17,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One node's settings, as its server.properties and the command line give them.
- *
- * @param refusals why Barnabas does not start with them
- * @param settings with only the node's ID and directories if there are refusals
+ * One node's settings, from its server.properties and the command line.
+ * @param refusals the reasons why Barnabas would not start with these settings
+ * @param settings the parsed settings; only the node's ID and directories if there are refusals
  */
 public record NodeFile(Map<String, String> given, List<String> refusals, NodeSettings settings) {
   private static final Set<String> PLACES =
       Set.of("node.id", "broker.id", "log.dirs", "log.dir", "metadata.log.dir");
 
-  /** Settings that Kafka 3 heeds and a node ignores, with what replaces them. */
+  /** Maps settings that Kafka 3 uses but Barnabas ignores to the settings that replace them. */
   private static final Map<String, String> REPLACED =
       Map.of(
           "advertised.host.name", "advertised.listeners",
@@ -50,7 +49,10 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
     }
   }
 
-  /** A value with its placeholders resolved, if Barnabas has the setting. */
+  /**
+   * Returns the configured value of a setting, or empty if it is unset or blank. Placeholders are
+   * resolved if Barnabas knows the setting.
+   */
   public Optional<String> text(String name) {
     return settings
         .values()
@@ -64,14 +66,20 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
     return text("process.roles").orElse("broker").contains("broker");
   }
 
-  /** The directory of the metadata, and then the others. */
+  /**
+   * Returns all of the node's directories without duplicates: first the metadata directory, then
+   * log.dirs.
+   */
   public List<Path> directories() {
     return Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream())
         .distinct()
         .toList();
   }
 
-  /** Finds what would keep this node from serving a cluster as Kafka did. */
+  /**
+   * Records an obstacle for each setting with which this node would not serve the cluster as Kafka
+   * did.
+   */
   public void check(Plan plan, Findings findings) {
     ClusterImage image = plan.image();
     if (text("listeners").isEmpty()) {
@@ -109,7 +117,10 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
     }
   }
 
-  /** Notes what only a comparison with the other brokers' files can show before the pause. */
+  /**
+   * Reminds the operator that all brokers' files must have the same min.insync.replicas, which a
+   * check of one node cannot verify before the downtime.
+   */
   public void noteSharedSettings(Plan plan, Findings findings) {
     if (isBroker() && plan.hasMinimumOfFile() && plan.image().brokers().size() > 1) {
       text(Elections.MIN_INSYNC_REPLICAS)

@@ -22,11 +22,10 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * What all nodes of a cluster need to begin with the same metadata. It has the keys of the SCRAM
- * users.
- *
- * @param position in Kafka's metadata, up to which the image has it
- * @param brokerEpochs of the brokers' last registrations with KRaft
+ * A takeover plan: the initial metadata that all nodes of the cluster must share. It contains the
+ * keys of the SCRAM users.
+ * @param position the position in Kafka's metadata up to which the image includes it
+ * @param brokerEpochs the epochs of the brokers' last registrations with KRaft
  * @param hasMinimumOfFile whether min.insync.replicas comes from one broker's file
  * @param kafkaVoters the voters of Kafka's quorum if it is dynamic, by ID; otherwise none
  * @param madeAtMs when the plan was made, by that machine's clock; empty in a plan of format 1
@@ -44,21 +43,30 @@ public record Plan(
   private static final byte[] HEADER =
       "Barnabas takeover plan 2\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** Directories that an earlier release has taken over keep such a plan for an undo. */
+  /**
+   * The header of the old plan format. Directories that an earlier release has taken over keep such
+   * a plan for an undo.
+   */
   private static final byte[] FORMAT_1_HEADER =
       "Barnabas takeover plan 1\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** Tells this plan from all others. It is the digest of the image. */
+  /** Returns the plan's unique name, which is the digest of its metadata image in hexadecimal. */
   public String name() {
     return HexFormat.of().toHexDigits(image.digest());
   }
 
-  /** Whether Kafka has led a partition in this epoch only after the plan was made. */
+  /**
+   * Returns whether a leader epoch found in Kafka's log is newer than the planned state of the
+   * partition, which means that Kafka has run since the plan was made.
+   */
   public boolean isOlderThan(PartitionImage planned, int kafkasEpoch) {
     return SkippedEpochsAndIds.leaderEpochAfter(kafkasEpoch) > planned.leaderEpoch();
   }
 
-  /** A plan of format 1 keeps that format, so the release that made it can still undo it. */
+  /**
+   * Serializes the plan with a header and a checksum. A plan of format 1 keeps that format, so the
+   * release that made it can still undo it.
+   */
   public byte[] encode() {
     RecordOutput out = new RecordOutput();
     out.blob(ImageCodec.encode(image));

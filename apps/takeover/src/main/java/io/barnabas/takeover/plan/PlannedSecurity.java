@@ -23,7 +23,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 
 /**
- * The ACLs, quotas, credentials and tokens, checked as a client's would be. None is left out: an
+ * Converts Kafka's ACLs, quotas, SCRAM credentials and delegation tokens to metadata records,
+ * validated like a client's request. An invalid one is an obstacle and is never skipped, because an
  * ACL may be a DENY.
  */
 final class PlannedSecurity {

@@ -28,8 +28,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The dynamic settings of topics, brokers and groups, and those of Kafka's defaults that are not
- * Barnabas's. A setting is left out only if that changes nothing for clients.
+ * Converts Kafka's dynamic settings of topics, brokers and groups to metadata records, and adds
+ * Kafka's defaults where Barnabas's differ. A setting is left out only if that changes nothing for
+ * clients.
  */
 final class PlannedSettings {
   private static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -43,7 +44,10 @@ final class PlannedSettings {
   /** The metadata.version of Kafka 4.0, which has first limited timestamps in the future. */
   private static final short KAFKA_4 = 22;
 
-  /** Of topics, and with "log." before them of brokers. Kafka 4 has dropped them too. */
+  /**
+   * Topic settings (and, with the prefix "log.", broker settings) that are dropped, as Kafka 4 has
+   * dropped them.
+   */
   private static final Set<String> OBSOLETE =
       Set.of("message.format.version", "message.downconversion.enable");
 
@@ -115,7 +119,7 @@ final class PlannedSettings {
       own.put(SEGMENT_BYTES, Integer.toString(MIN_SEGMENT_BYTES));
     }
     if (TopicImage.isInternal(topic)) {
-      // Each of their records is fsynced.
+      // Barnabas fsyncs every record of an internal topic anyway.
       own.remove("flush.messages");
     }
     TopicSettings.validate(topic, own, file.settings().topicDefaults());
@@ -140,7 +144,7 @@ final class PlannedSettings {
           .filter(own::containsKey)
           .forEach(others::add);
     }
-    // ZooKeeper has passwords encrypted.
+    // ZooKeeper stores passwords encrypted, so they cannot be carried over.
     known.changeable().configKeys().values().stream()
         .filter(key -> key.type == ConfigDef.Type.PASSWORD && own.containsKey(key.name))
         .forEach(key -> others.add(key.name));
@@ -175,7 +179,10 @@ final class PlannedSettings {
     }
   }
 
-  /** Kafka's default is not carried over, because it lets one small batch expand to 2 GiB. */
+  /**
+   * Warns that Barnabas limits the decompressed size of a batch, unless the limit is configured.
+   * Kafka's default is not carried over, because it lets one small batch expand to 2 GiB.
+   */
   private void noteDecompressionLimit(Map<String, String> cluster) {
     if (!cluster.containsKey(DECOMPRESSED_BYTES) && file.text(DECOMPRESSED_BYTES).isEmpty()) {
       findings.note(
@@ -191,7 +198,10 @@ final class PlannedSettings {
     }
   }
 
-  /** Their bounds depend on the brokers' files, with which Kafka has checked them. */
+  /**
+   * Drops the settings of a group that Barnabas lacks, and parses the rest. Their bounds are not
+   * checked, because these depend on the brokers' files, against which Kafka has checked them.
+   */
   private void carryGroup(String group, Map<String, String> own) {
     ConfigDef known = GroupSettings.definitions();
     for (String name : List.copyOf(own.keySet())) {

@@ -26,12 +26,16 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Makes the plan. Its image has no leader and only fenced brokers, so the usual elections decide: a
- * member of the ISR that has stopped cleanly leads as soon as it is back. A broker that has crashed
- * starts as a restored one does. If no other is left in the ISR, all replicas are compared.
+ * Makes the takeover plan from Kafka's metadata. The plan's image has no leaders and only fenced
+ * brokers, so the usual elections decide: a member of the ISR that has stopped cleanly leads as
+ * soon as it is back. A broker that has crashed starts like one restored from a backup. If no other
+ * is left in the ISR, the logs of all replicas are compared.
  */
 public final class Planner {
-  /** Barnabas has only one level of each of these, which needs no help from the data. */
+  /**
+   * The features that are always set to their highest level, because Barnabas has only one level of
+   * each and the data does not depend on it.
+   */
   private static final Set<String> FIXED_FEATURES =
       Set.of(
           Features.RELEASE,
@@ -42,9 +46,9 @@ public final class Planner {
   private Planner() {}
 
   /**
-   * The plan for a cluster. It is of no use if there are obstacles.
-   *
-   * @param file of one of its brokers, for the defaults that only the brokers' files have
+   * Makes the takeover plan for a cluster. The plan must not be used if the findings have obstacles
+   * afterwards.
+   * @param file the settings of one broker, for the defaults that only the brokers' files have
    */
   public static Plan plan(World world, KafkaMetadata kafka, NodeFile file, Findings findings) {
     List<MetadataRecord> records = new ArrayList<>(features(kafka, findings));
@@ -70,7 +74,8 @@ public final class Planner {
     records.addAll(PlannedSecurity.records(world, kafka.security(), findings));
     records.add(new MetadataRecord.ProducerIdsAllocated(kafka.nextProducerId()));
     ClusterImage empty = ClusterImage.empty(kafka.clusterId());
-    // The placement is the operator's, so the balancer only proposes.
+    // The operator has chosen the placement, so the balancer starts in the mode that only proposes
+    // moves.
     empty.balancer().marking(BalancerImage.Mark.UPGRADED, true).forEach(records::add);
     ClusterImage image = empty.apply(records);
     long nowMs = world.clock().wallTimeMillis();
@@ -96,7 +101,10 @@ public final class Planner {
     return voters;
   }
 
-  /** Kafka's levels, because running clients choose their protocols by them. */
+  /**
+   * Returns the records that carry over Kafka's feature levels, by which running clients choose
+   * their protocols. An unsupported level is an obstacle.
+   */
   private static List<MetadataRecord> features(KafkaMetadata kafka, Findings findings) {
     kafka
         .features()
@@ -145,9 +153,10 @@ public final class Planner {
   }
 
   /**
-   * A partition that waits for its ISR, or else for the comparison of all its replicas.
-   *
-   * @param isUnclean whether the first broker to start would otherwise lead, however stale it is
+   * Returns a partition's initial state without a leader. It waits for a member of its ISR, or else
+   * for a comparison of all its replicas' logs.
+   * @param isUnclean whether unclean elections are enabled, so that the first broker to start would
+   * otherwise lead, however stale it is
    */
   private static PartitionImage leaderless(PartitionImage kafkas, boolean isUnclean) {
     List<Integer> complete =
@@ -172,8 +181,9 @@ public final class Planner {
   }
 
   /**
-   * The replicas that have all records. Other eligible replicas have those of acks=all, but lack
-   * what the last leader has taken with acks=1 since they left.
+   * Returns the replicas that have all of a partition's records: the ISR, or else the last leader
+   * if it is eligible. Other eligible replicas have the records of acks=all, but lack those
+   * accepted with acks=1 since they left the ISR.
    */
   private static List<Integer> complete(PartitionImage kafkas) {
     if (!kafkas.isr().isEmpty()) {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Finds settings with which the nodes would not form one cluster, or would form one with fewer
- * voters or less security than Kafka had. For a file without refusals.
+ * voters or less security than Kafka had. It requires settings that Barnabas could parse.
  */
 public final class QuorumCheck {
   private static final String PLAINTEXT = "PLAINTEXT";
@@ -85,7 +85,10 @@ public final class QuorumCheck {
     }
   }
 
-  /** Kafka ignores this setting once its quorum is dynamic, so it may be outdated. */
+  /**
+   * Compares controller.quorum.voters with Kafka's actual voters. Kafka ignores that setting once
+   * its quorum is dynamic, so it may be outdated.
+   */
   private void compareVoters() {
     Set<Integer> kafkas = ids(plan.kafkaVoters());
     Set<Integer> unknown = ids(cluster.voters());
@@ -103,8 +106,9 @@ public final class QuorumCheck {
   }
 
   /**
-   * Kafka needs only one bootstrap server that responds. Barnabas waits for all of a controller's,
-   * and makes them and that controller the voters.
+   * Checks that controller.quorum.bootstrap.servers lists all of Kafka's voters. Kafka needs only
+   * one bootstrap server that responds, but a Barnabas controller waits for all of them and makes
+   * them and itself the voters.
    */
   private void compareBootstrapServers() {
     List<Voter> unlisted = new ArrayList<>(plan.kafkaVoters());
@@ -173,7 +177,11 @@ public final class QuorumCheck {
     }
   }
 
-  /** The first listener may be one for outside clients, or differ between the brokers. */
+  /**
+   * Records an obstacle if Barnabas would choose another inter-broker listener than Kafka's
+   * default, PLAINTEXT. The first listener may be meant for outside clients, or differ between the
+   * brokers.
+   */
   private void checkInterBrokerListener() {
     if (plan.image().brokers().size() > 1
         && settings.values().text(ClusterSettings.INTER_BROKER_LISTENER).isEmpty()
@@ -186,7 +194,11 @@ public final class QuorumCheck {
     }
   }
 
-  /** A broker with ZooKeeper may have a listener of that name for its control plane. */
+  /**
+   * Records an obstacle if the quorum's listener has another port than controller.quorum.voters
+   * gives this node. A ZooKeeper-based broker may already use a listener of that name for its
+   * control plane.
+   */
   private void checkControllerPort() {
     Optional<ListenerAddress> named = cluster.quorumAddress();
     if (named.isPresent()
@@ -202,7 +214,10 @@ public final class QuorumCheck {
     }
   }
 
-  /** The port is new in such a cluster, so no firewall rule or setting was made for it. */
+  /**
+   * Reports an unauthenticated quorum listener on a node whose other listeners all authenticate. In
+   * a cluster that used ZooKeeper the port is new, so no firewall rule or setting protects it yet.
+   */
   private void checkControllerSecurity() {
     boolean isClosed =
         !settings.listeners().isEmpty()

@@ -33,10 +33,9 @@ public record KafkaMetadata(
     Security security,
     Map<Integer, List<ListenerAddress>> voters) {
   /**
-   * The end of a metadata log.
-   *
-   * @param epoch of KRaft's last batch; -1 for ZooKeeper
-   * @param offset behind that batch, or ZooKeeper's last transaction ID
+   * A position in Kafka's metadata log, such as its end.
+   * @param epoch the epoch of KRaft's last batch; -1 for ZooKeeper
+   * @param offset the offset after that batch, or ZooKeeper's last transaction ID
    */
   public record Position(int epoch, long offset) implements Comparable<Position> {
     static Position ofZooKeeper(long zxid) {
@@ -63,9 +62,8 @@ public record KafkaMetadata(
   }
 
   /**
-   * A broker.
-   *
-   * @param epoch of its last registration with KRaft; -1 with ZooKeeper
+   * A broker in Kafka's metadata.
+   * @param epoch the epoch of its last registration with KRaft; -1 with ZooKeeper
    */
   public record Broker(long epoch, Optional<String> rack, List<Endpoint> endpoints) {}
 

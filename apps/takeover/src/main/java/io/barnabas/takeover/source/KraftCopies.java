@@ -24,8 +24,7 @@ public final class KraftCopies {
   private final Findings findings;
 
   /**
-   * Reads where the logs end. One that is corrupt does not count.
-   *
+   * Reads the end position of each copy of the metadata log. A corrupt copy is skipped with a note.
    * @param directories each with a node's meta.properties and its metadata log
    */
   public KraftCopies(Disk disk, List<Path> directories, Findings findings) throws IOException {
@@ -57,7 +56,7 @@ public final class KraftCopies {
     failures.forEach(failure -> findings.note(failure + "."));
   }
 
-  /** The metadata in the newest log. */
+  /** Replays the newest copy of the metadata log, and returns the resulting metadata. */
   public KafkaMetadata read() throws IOException {
     Set<String> clusters =
         copies.stream()
@@ -80,7 +79,10 @@ public final class KraftCopies {
     return state.metadata(newest.identity().clusterId(), newest.end());
   }
 
-  /** Finds voters whose logs may be newer than all copies. A forecast does not depend on that. */
+  /**
+   * Records an obstacle unless the copies come from a majority of the voters, since the logs of the
+   * others may be newer. A dry run does not need this check.
+   */
   public void checkMajority(Set<Integer> voters) {
     Set<Integer> absent = new TreeSet<>(voters);
     copies.forEach(copy -> absent.remove(copy.identity().nodeId()));

@@ -23,7 +23,7 @@ public final class KraftLog {
   private final Disk disk;
   private final NavigableMap<Long, Path> segments;
 
-  /** By their ends. */
+  /** The snapshot files, by the log position at which each ends. */
   private final NavigableMap<Position, Path> snapshots = new TreeMap<>();
 
   private long tornBytes;
@@ -51,19 +51,23 @@ public final class KraftLog {
   }
 
   /**
-   * Whether the log may have metadata that a log which ends at this position lacks. The controller
-   * that stops last goes on writing for a while, but usually only no-op records and its election.
+   * Returns whether this log may have metadata changes after the given position. The controller
+   * that stops last keeps writing for a while, but usually only no-op records and its election,
+   * which do not count.
    */
   public boolean hasChangesAfter(Position position) throws IOException {
     Tail tail = new Tail(position, !snapshots.isEmpty() && snapshots.lastKey().equals(position));
     return readSegments(tail).compareTo(position) > 0 && !tail.changesNothing;
   }
 
-  /** Judges the batches after a position. A log that lacks that position has diverged before it. */
+  /**
+   * Determines whether the batches after a position change the metadata. A log that lacks the
+   * position has diverged before it, and counts as changed.
+   */
   private static final class Tail implements Reader {
     private final Position start;
 
-    /** False until the start is found, and from the first change after it on. */
+    /** True if the start position was found and no later batch has changed the metadata. */
     private boolean changesNothing;
 
     Tail(Position start, boolean isAtStart) {
@@ -79,7 +83,7 @@ public final class KraftLog {
     }
   }
 
-  /** How many bytes the last read has found behind that end. */
+  /** Returns the number of unreadable bytes that the last read found after the end of the log. */
   long tornBytes() {
     return tornBytes;
   }

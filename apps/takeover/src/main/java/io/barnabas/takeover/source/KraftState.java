@@ -52,7 +52,10 @@ import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Replays KRaft's records into Kafka's own image. A transaction that never ends is left out. */
+/**
+ * Replays KRaft's metadata records into Kafka's own MetadataImage. A metadata transaction that
+ * never ends is left out.
+ */
 final class KraftState {
   /** The values of ZkMigrationState in which KRaft alone has the metadata: none, and done. */
   private static final Set<Byte> WITHOUT_ZOOKEEPER = Set.of((byte) 0, (byte) 3);
@@ -60,10 +63,14 @@ final class KraftState {
   private final MetadataDelta delta =
       new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
 
-  /** Apart from the image, which refuses the levels that a cluster had before Kafka 3.3. */
+  /**
+   * The feature levels. They are kept outside Kafka's image, which refuses the levels that a
+   * cluster had before Kafka 3.3.
+   */
   private final Map<String, Short> features = new TreeMap<>();
 
-  // Apart too: a delta deletes settings and users correctly only if its base image has them.
+  // Settings and credentials are kept outside Kafka's image, because a delta deletes them correctly
+  // only if its base image has them.
   private final Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
   private final Map<ScramUser, StoredScramCredential> credentials = new HashMap<>();
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Kafka's znodes below its chroot. The records name the keys of their JSON, as far as a takeover
- * needs them. Kafka's own readers of it are in its Scala broker, which left them out in 4.0.
+ * Reads Kafka's znodes below its chroot. The nested records mirror the keys of their JSON, as far
+ * as a takeover needs them. Kafka's own parsers were in its Scala broker, and were removed in 4.0.
  */
 record Znodes(ZooKeeperTree tree, String chroot) {
   private record Versioned(int version) {}
@@ -43,9 +43,8 @@ record Znodes(ZooKeeperTree tree, String chroot) {
       long expiryTimestamp) {}
 
   /**
-   * Reads a znode; empty if it is missing or has no data.
-   *
-   * @param newestVersion the last that Kafka has written
+   * Parses a znode's JSON. Returns empty if the znode is missing or has no data.
+   * @param newestVersion the newest version of this JSON that Kafka writes; a higher one is refused
    */
   <T> Optional<T> read(String path, Class<T> type, int newestVersion) throws IOException {
     Optional<byte[]> json = tree.data(chroot + path);

@@ -50,16 +50,19 @@ public final class ZooKeeperMetadata {
             connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", ""));
   }
 
-  /** Finds signs that the files are not the newest, which does no harm to a mere forecast. */
+  /**
+   * Records an obstacle if ZooKeeper's files may be outdated: they are not from a majority of its
+   * servers, or brokers are still registered. A dry run does not need this check.
+   */
   public void checkCurrent() {
     checkMajority();
     checkStopped();
   }
 
   /**
-   * Finds folders that a takeover would leave out, perhaps only because the files are outdated.
-   *
-   * @param storedTopics those that have folders on this broker
+   * Records an obstacle if this broker has folders of topics that ZooKeeper's files lack. The
+   * takeover would leave these out, perhaps only because the files are outdated.
+   * @param storedTopics the topics that have folders on this broker
    */
   public void checkKnows(Set<String> storedTopics) {
     List<String> unknown =
@@ -72,7 +75,10 @@ public final class ZooKeeperMetadata {
     }
   }
 
-  /** An ensemble's files may lack its members, which ZooKeeper notes without a transaction. */
+  /**
+   * Records an obstacle unless the files come from a majority of ZooKeeper's servers. The files may
+   * not list the ensemble's members, which ZooKeeper records without a transaction.
+   */
   private void checkMajority() {
     long present = trees.stream().map(ZooKeeperTree::server).distinct().count();
     long voters = znodes.tree().voters();
@@ -88,7 +94,10 @@ public final class ZooKeeperMetadata {
     }
   }
 
-  /** Files from while a broker ran may lack later changes, such as an ACL that denies. */
+  /**
+   * Records an obstacle if brokers are still registered in ZooKeeper's files. Files copied while a
+   * broker ran may lack later changes, such as a DENY ACL.
+   */
   private void checkStopped() {
     List<String> registered = znodes.children("/brokers/ids");
     if (!registered.isEmpty()) {
@@ -184,7 +193,10 @@ public final class ZooKeeperMetadata {
     return new Topic(name, assigned.topic_id(), partitions);
   }
 
-  /** ZooKeeper forgets a broker when it stops, so only its replicas show that it exists. */
+  /**
+   * Derives the brokers from the topics' replica assignments, because ZooKeeper deletes a broker's
+   * registration when the broker stops.
+   */
   private static Map<Integer, Broker> brokers(List<Topic> topics) {
     Map<Integer, Broker> brokers = new TreeMap<>();
     topics.stream()

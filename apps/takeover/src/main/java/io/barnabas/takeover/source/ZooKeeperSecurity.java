@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the ACLs, quotas, SCRAM credentials and delegation tokens from ZooKeeper. For one use. */
 final class ZooKeeperSecurity {
-  /** In place of the name of a broker, a user, a client or an address. */
+  /**
+   * The znode name that stands for the default entity, in place of the name of a broker, user,
+   * client or address.
+   */
   static final String DEFAULT = "<default>";
 
   private final Znodes znodes;
@@ -75,7 +78,10 @@ final class ZooKeeperSecurity {
     }
   }
 
-  /** A resource whose name has a slash is a znode further down. */
+  /**
+   * Reads the ACLs of one resource, and recursively those of child znodes, which are resources with
+   * a slash in their name.
+   */
   private void readAcls(String root, ResourceType type, String name, PatternType pattern)
       throws IOException {
     String path = root + "/" + name;
@@ -117,7 +123,7 @@ final class ZooKeeperSecurity {
               .put(each.getKey(), Double.valueOf(each.getValue()));
         }
       } catch (IllegalArgumentException _) {
-        // The exception's message may have a key.
+        // The exception's message is left out, because it may contain a secret key.
         findings.obstacle(
             "The value of %s in the znode /config/%s is invalid. Delete or correct it in Kafka."
                 .formatted(each.getKey(), path));

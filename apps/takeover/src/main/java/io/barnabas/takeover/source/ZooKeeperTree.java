@@ -29,9 +29,8 @@ final class ZooKeeperTree {
   private long zxid;
 
   /**
-   * Reads the files.
-   *
-   * @param directory has the server's dataDir and dataLogDir, or is both
+   * Loads a ZooKeeper server's newest snapshot and replays its transaction logs.
+   * @param directory contains the server's dataDir and dataLogDir, or is both
    */
   ZooKeeperTree(Disk disk, Path directory) throws IOException {
     List<Path> folders = new ArrayList<>();
@@ -78,7 +77,10 @@ final class ZooKeeperTree {
     return having;
   }
 
-  /** The library would delete such a file. */
+  /**
+   * Throws if the folder has an empty transaction log, because ZooKeeper's library would delete
+   * such a file.
+   */
   private static void refuseEmptyLogs(Disk disk, Path folder) throws IOException {
     for (Path name : disk.list(folder)) {
       if (name.toString().startsWith("log.") && disk.size(folder.resolve(name)) == 0) {
@@ -93,13 +95,14 @@ final class ZooKeeperTree {
     try (FileTxnIterator log = new FileTxnIterator(folder.toFile(), zxid + 1)) {
       for (boolean more = log.getHeader() != null; more; more = log.next()) {
         long next = log.getHeader().getZxid();
-        // A new leader counts from 1 again.
+        // The counter in a transaction ID restarts at 1 with each new ZooKeeper leader.
         boolean beginsEpoch = next > zxid && ZxidUtils.getCounterFromZxid(next) == 1;
         if (next != zxid + 1 && !beginsEpoch) {
           throw new IOException(
               "%s lacks the transactions after 0x%s".formatted(folder, Long.toHexString(zxid)));
         }
-        // A snapshot may have later changes already, so a transaction may fail, as at a start.
+        // The snapshot may already contain later changes, so a transaction may fail, as it may when
+        // ZooKeeper starts.
         var _ = tree.processTxn(log.getHeader(), log.getTxn());
         zxid = next;
       }
@@ -110,17 +113,20 @@ final class ZooKeeperTree {
     return zxid;
   }
 
-  /** Tells servers apart: the ID, or the directory if it has none. */
+  /** Returns a string that identifies the ZooKeeper server: its myid, or a path if it has none. */
   String server() {
     return server;
   }
 
-  /** Whether the server was not a standalone one. */
+  /**
+   * Returns whether the files are from a member of a ZooKeeper ensemble rather than a standalone
+   * server.
+   */
   boolean isOfEnsemble() {
     return isOfEnsemble;
   }
 
-  /** How many servers vote; 0 if the files do not say. */
+  /** Returns the number of voting ZooKeeper servers, or 0 if the files do not say. */
   long voters() {
     String members =
         new String(data("/zookeeper/config").orElse(new byte[0]), StandardCharsets.UTF_8);
@@ -131,14 +137,14 @@ final class ZooKeeperTree {
     return tree.getNode(path) != null;
   }
 
-  /** Empty if the znode is missing or has no data. */
+  /** Returns a znode's data, or empty if the znode is missing or has no data. */
   Optional<byte[]> data(String path) {
     return Optional.ofNullable(tree.getNode(path))
         .map(DataNode::getData)
         .filter(bytes -> bytes.length > 0);
   }
 
-  /** Sorted; none if the znode is missing. */
+  /** Returns the sorted names of a znode's children, or an empty list if the znode is missing. */
   List<String> children(String path) {
     DataNode node = tree.getNode(path);
     return node == null ? List.of() : node.getChildren().stream().sorted().toList();

@@ -20,17 +20,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The brokers and log directories with replicas that are away, and which of them count as lost. For
- * use by one thread.
+ * Tracks absent brokers and missing data directories that have replicas, and decides when they
+ * count as lost. Not thread-safe.
  */
 public final class AbsenceTracker {
   record Directory(int broker, Uuid id) {}
 
   /**
-   * One absence.
-   *
-   * @param watchedSinceNanos since when this controller has seen it
-   * @param isBeingReplaced whether moves replaced the replicas already then
+   * The absence of one broker or data directory.
+   * @param watchedSinceNanos when this controller first observed the absence
+   * @param isBeingReplaced whether moves were already replacing its replicas at that time
    */
   private record Watch(long awaySinceMs, long watchedSinceNanos, boolean isBeingReplaced) {}
 
@@ -42,7 +41,10 @@ public final class AbsenceTracker {
     this.cluster = cluster;
   }
 
-  /** Whether a queued or running move replaces a replica of this broker, as a lost one. */
+  /**
+   * Returns whether a queued or running move replaces a replica of this broker because the broker
+   * is lost.
+   */
   public static boolean isBeingReplaced(ClusterImage image, int broker) {
     return hasMove(image, Cause.of(Cause.Type.BROKER_LOST, broker));
   }
@@ -53,14 +55,18 @@ public final class AbsenceTracker {
         .anyMatch(move -> move.cause().equals(cause));
   }
 
-  /** Forgets the brokers that are back. Cheap, so that even a short return is seen. */
+  /**
+   * Stops tracking the brokers that are active again. It is cheap enough to run at every step, so
+   * that even a short return resets the absence.
+   */
   void noteReturns(ClusterImage image) {
     brokers.keySet().removeIf(id -> image.broker(id).filter(BrokerImage::isActive).isPresent());
   }
 
   /**
-   * Looks at all replicas, also those that are yet to be made. A broker in maintenance or with
-   * conflicting metadata does not count.
+   * Recomputes the absent brokers and missing directories from all replicas, including those that
+   * queued moves will add. A broker in maintenance or with conflicting metadata is not counted as
+   * absent.
    */
   void update(BalancerDeadlines deadlines) {
     ClusterImage image = deadlines.image();
@@ -92,7 +98,10 @@ public final class AbsenceTracker {
     }
   }
 
-  /** A corrupt replica is not among them: its own broker copies it again. */
+  /**
+   * Returns the data directories that have replicas but that their brokers no longer report. A
+   * corrupt replica does not count, because its own broker copies it again.
+   */
   private static Set<Directory> missingDirectories(ClusterImage image) {
     Set<Directory> missing = new HashSet<>();
     for (TopicImage topic : image.topics().values()) {

@@ -18,10 +18,16 @@ import java.util.function.Predicate;
  * queued in the metadata, so its successor needs nothing from it. For the balancer's thread.
  */
 public final class Balancer {
-  /** Without a change of the brokers, only a new topic can need a plan, and that is not urgent. */
+  /**
+   * The number of checks after which the balancer plans even if no broker has changed. Only a new
+   * topic can then need a plan, which is not urgent.
+   */
   private static final int CHECKS_PER_PLAN = 20;
 
-  /** After a drain, so many checks pass before the disks count again. */
+  /**
+   * The number of checks to wait after draining a disk before its usage is trusted again, since
+   * files are deleted with a delay.
+   */
   private static final int CHECKS_AFTER_DRAIN = 8;
 
   private final ManagedCluster cluster;
@@ -43,13 +49,13 @@ public final class Balancer {
     obstacle = image.balancer().stall();
     absences = new AbsenceTracker(cluster);
     absences.update(deadlines(image, cluster.settings(image)));
-    // So that the first plan takes a fill up where the predecessor has left it.
+    // Lets the first plan continue a fill that the previous active controller has begun.
     responding = image.balancer().hasMoves() ? image.brokers().keySet() : Set.of();
   }
 
   /**
-   * Does what is due.
-   *
+   * Runs one iteration of the balancer: checks the brokers and plans if that is due, and advances
+   * the moves.
    * @return the time until the next check, in nanoseconds
    */
   public long step() {
@@ -110,7 +116,7 @@ public final class Balancer {
             || hasRelief
             || checksSinceDrain == CHECKS_AFTER_DRAIN
             || (hasMovedSincePlan && !image.balancer().hasMoves());
-    // A queue that waits, perhaps for ever, must not keep the rest from being planned.
+    // A stalled queue may wait forever, so it must not prevent planning.
     boolean isBusy =
         image.balancer().stall().isEmpty()
             && has(image.balancer().queued().values(), move -> !move.isRequested());

@@ -20,19 +20,25 @@ import java.util.function.IntPredicate;
 import java.util.stream.Gatherers;
 
 /**
- * When the balancer's waits end. They count from events in the history, so a failover does not
- * begin them again, and each broker can tell what the active controller will do. Pure. All times
- * are in milliseconds since 1970-01-01 UTC.
+ * Computes when the balancer's waiting periods end. They count from events in the cluster's
+ * history, so a failover does not restart them, and each broker can predict what the active
+ * controller will do. It has no side effects. All times are in milliseconds since 1970-01-01 UTC.
  */
 public record BalancerDeadlines(
     ClusterImage image, ClusterHistory history, BalancerSettings settings) {
-  /** Keeps sums of times from overflowing. */
+  /** The upper bound on configured durations, which keeps sums of times from overflowing. */
   private static final long LONGEST_MS = Long.MAX_VALUE / 4;
 
-  /** A controller watches an absence itself for at least this part of the time to heal. */
+  /**
+   * The active controller must itself observe an absence for at least balancer.heal.after.ms
+   * divided by this number.
+   */
   private static final int WATCHED_PART = 6;
 
-  /** The last of these has begun an absence, or ended the maintenance that excused it. */
+  /**
+   * The kinds of events whose latest occurrence marks the start of a broker's absence, or the end
+   * of the maintenance that excused it.
+   */
   private static final Set<EventKind> LEAVING =
       Set.of(
           EventKind.BROKER_FENCED,
@@ -40,7 +46,7 @@ public record BalancerDeadlines(
           EventKind.BROKER_UNFENCED,
           EventKind.MAINTENANCE_ENDED);
 
-  /** The same for a log directory. */
+  /** The kinds of events whose latest occurrence marks the start of a data directory's absence. */
   private static final Set<EventKind> OF_DISKS =
       Set.of(
           EventKind.BROKER_REGISTERED,
@@ -67,12 +73,12 @@ public record BalancerDeadlines(
           Cause.Type.REPLICAS_REQUESTED);
 
   /**
-   * When a broker, directory or voter counts as lost. After a stop of the whole cluster the others
-   * need time to start, and the wall clock may have jumped. So the controller's own watch sets both
-   * the earliest and the latest time.
-   *
-   * @param watchedSinceMs since when the active controller has seen the absence
-   * @param isBeingReplaced whether its predecessor has watched for long enough
+   * Returns the time at which an absent broker, directory or voter counts as lost. After a stop of
+   * the whole cluster the nodes need time to start, and the wall clock may have jumped. So the
+   * result is bounded on both sides by how long the active controller has itself observed the
+   * absence.
+   * @param watchedSinceMs when the active controller first observed the absence
+   * @param isBeingReplaced whether an earlier controller has already observed it for long enough
    */
   public static long lostAtMs(
       BalancerSettings settings, long awaySinceMs, long watchedSinceMs, boolean isBeingReplaced) {
@@ -81,7 +87,10 @@ public record BalancerDeadlines(
     return Math.clamp(awaySinceMs + afterMs, earliestMs, watchedSinceMs + afterMs);
   }
 
-  /** The same for an absent broker, if the active controller stays. */
+  /**
+   * Returns the time at which an absent broker will count as lost, provided that the active
+   * controller does not change.
+   */
   public long lostAtMs(int broker) {
     long awayMs = awaySinceMs(broker);
     long watchedMs = Math.max(awayMs, last(Set.of(EventKind.CONTROLLER_CHANGED), _ -> true));
@@ -101,7 +110,10 @@ public record BalancerDeadlines(
     return last(OF_DISKS, node -> node == broker);
   }
 
-  /** Without such an event, the time at which the history began. */
+  /**
+   * Returns the time of the latest event of these kinds and nodes, or the time at which the history
+   * began if there is none.
+   */
   private long last(Set<EventKind> kinds, IntPredicate nodes) {
     return history
         .ofNodes()
@@ -117,7 +129,10 @@ public record BalancerDeadlines(
     return stillAtMs().stream().anyMatch(atMs -> atMs <= nowMs);
   }
 
-  /** When the cluster will have been still for long enough; empty while an operator reassigns. */
+  /**
+   * Returns the time at which balancer.settle.ms will have passed since the last change of a broker
+   * or reassignment by an operator. Returns empty while an operator's reassignment is running.
+   */
   public OptionalLong stillAtMs() {
     if (isOperatorReassigning()) {
       return OptionalLong.empty();
@@ -126,7 +141,10 @@ public record BalancerDeadlines(
     return OptionalLong.of(changedMs + Math.min(settings.settleMs(), LONGEST_MS));
   }
 
-  /** A reassignment that waits for a broker or a leader does not count: it may wait forever. */
+  /**
+   * Returns whether an operator's reassignment is in progress. One that waits for a broker or a
+   * leader does not count, because it may wait forever.
+   */
   private boolean isOperatorReassigning() {
     for (TopicImage topic : image.topics().values()) {
       for (var each : topic.partitions().entrySet()) {
@@ -147,7 +165,10 @@ public record BalancerDeadlines(
     return image.broker(broker).filter(BrokerImage::isActive).isPresent();
   }
 
-  /** The last start or end of an operator's reassignment. An end does not say whose it was. */
+  /**
+   * Returns the time at which an operator's reassignment last started or ended, or 0. A completion
+   * event does not say who started the reassignment, so it is paired with the event before it.
+   */
   private long lastReassignmentMs() {
     return history
         .ofPartitions(_ -> true, OptionalInt.empty())
@@ -159,7 +180,10 @@ public record BalancerDeadlines(
         .orElse(0);
   }
 
-  /** The later time of those of two consecutive events that are an operator's; 0 if neither is. */
+  /**
+   * Returns the time of the later of two consecutive events that belongs to an operator's
+   * reassignment, or 0 if neither does.
+   */
   private static long operatorsTimeMs(
       ClusterEvent.OfPartition first, ClusterEvent.OfPartition next) {
     boolean isFirst = OF_OPERATORS.contains(first.cause().type());

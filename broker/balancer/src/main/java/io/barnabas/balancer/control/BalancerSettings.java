@@ -90,7 +90,7 @@ public record BalancerSettings(
               "Topics that the balancer never moves by itself, not even to replace a lost replica."
                   + " A name that ends with * is a prefix.");
 
-  /** For the node's catalog. */
+  /** The declarations of all the balancer's settings, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build();
 
   /** What the balancer does by itself. Operators' moves are carried out in every mode. */
@@ -105,8 +105,8 @@ public record BalancerSettings(
   }
 
   /**
-   * The values in a node's settings, with the default mode of the image's cluster. A standalone
-   * node has nothing to balance, so there it is off.
+   * Reads the balancer's settings from a node's settings. The default mode depends on whether the
+   * cluster was upgraded. On a standalone node the mode is always off.
    */
   public static BalancerSettings of(NodeSettings settings, ClusterImage image) {
     Mode byDefault = image.balancer().marks().contains(Mark.UPGRADED) ? Mode.PROPOSE : Mode.ON;

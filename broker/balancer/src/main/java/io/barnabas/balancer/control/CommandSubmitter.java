@@ -14,7 +14,10 @@ import org.apache.kafka.common.errors.NotControllerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the balancer's changes made, and waits for each. For the balancer's thread. */
+/**
+ * Submits the balancer's commands to the controller, waits for each, and reports failures. Used
+ * only by the balancer's thread.
+ */
 public final class CommandSubmitter {
   private static final Logger LOG = LoggerFactory.getLogger(CommandSubmitter.class);
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(35);
@@ -36,10 +39,9 @@ public final class CommandSubmitter {
   }
 
   /**
-   * Submits a command, unless it would change nothing.
-   *
-   * @param what completes "The balancer could not"
-   * @return false if it may not have been carried out
+   * Submits a command to the controller and waits for it, unless it would change nothing.
+   * @param what completes the log message "The balancer could not"
+   * @return false if the command may not have been carried out
    */
   public boolean make(String what, Command<?> command) {
     if (command.decide(controller.image(), clock.wallTimeMillis()).records().isEmpty()) {
@@ -49,7 +51,10 @@ public final class CommandSubmitter {
     return await(what, controller.submit(command));
   }
 
-  /** Waits for a change, as {@link #make} does. */
+  /**
+   * Waits for a submitted change and reports its failure, if any. Returns false if the change
+   * failed or timed out.
+   */
   public boolean await(String what, CompletableFuture<?> change) {
     CompletableFuture<Boolean> done =
         change.handle((_, failure) -> {

@@ -6,43 +6,56 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.history.ClusterHistory;
 import java.util.List;
 
-/** The cluster as a {@link Balancer} sees and changes it. Its methods may wait. */
+/**
+ * The interface through which a {@link Balancer} reads and changes the cluster. Its methods may
+ * block.
+ */
 public interface ManagedCluster {
   long nowNanos();
 
-  /** The wall clock, by which the history has its times. */
+  /**
+   * Returns the wall-clock time in milliseconds, which is comparable with the times of the
+   * history's events.
+   */
   long nowMs();
 
   /** The newest committed image. */
   ClusterImage image();
 
-  /** Has all events up to the image that was read before. */
+  /**
+   * Returns the cluster's event history, which includes all events up to the last image that was
+   * read.
+   */
   ClusterHistory history();
 
   /**
-   * The nodes that stay away because they have committed metadata that the quorum lacks. They may
-   * have the newest records, so they never count as lost.
+   * Returns the IDs of the nodes that stay out of the cluster because they have committed metadata
+   * that the quorum lacks. They may have the newest records, so they never count as lost.
    */
   List<Integer> conflicting();
 
-  /** The mode is off where there is nothing to plan, as on a standalone node. */
+  /**
+   * Returns the balancer's settings as of an image. The mode is off where there is nothing to plan,
+   * as on a standalone node.
+   */
   BalancerSettings settings(ClusterImage image);
 
-  /** How many replicas a topic should have at least; 0 unless it is an internal one. */
+  /**
+   * Returns the minimum number of replicas that an internal topic should have, or 0 for any other
+   * topic.
+   */
   int leastReplicas(String topic, ClusterImage image);
 
   /**
-   * The loads of the active brokers that respond in time.
-   *
-   * @param withSizes whether to ask for the size of each replica too
+   * Returns the disk usage of the active brokers that respond in time.
+   * @param withSizes whether to request the size of each replica too
    */
   BrokerLoads loads(boolean withSizes);
 
   /**
-   * Has a command decided.
-   *
-   * @param what completes "The balancer could not"
-   * @return false if it may not have been carried out
+   * Submits a command to the controller and waits for the result.
+   * @param what completes the log message "The balancer could not"
+   * @return false if the command may not have been carried out
    */
   boolean decide(String what, Command<?> command);
 
@@ -50,9 +63,9 @@ public interface ManagedCluster {
   void warn(String sentences);
 
   /**
-   * Takes the next step in the replacement or the return of a voter, if one is due.
-   *
-   * @param isStill whether the brokers have been still for long enough
+   * Takes the next step in replacing a lost voter or in giving a returned one its place back, if a
+   * step is due.
+   * @param isStill whether the brokers have been unchanged for balancer.settle.ms
    */
   void checkVoters(BalancerSettings settings, boolean isStill);
 }

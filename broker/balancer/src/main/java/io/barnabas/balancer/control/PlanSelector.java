@@ -32,11 +32,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Decides what the balancer does next. Pure. It pursues one goal at a time, so that no move has to
- * be undone for a more urgent one. While a broker is awaited, only lost replicas and full disks
- * count. Pins, racks and fills also wait until the cluster is still.
- *
- * @param leastReplicas how many replicas a topic should have at least
+ * Chooses the balancer's next plan, without side effects. It pursues one goal at a time, so that no
+ * move has to be undone for a more urgent one. While an absent broker may still return, it only
+ * replaces lost replicas and drains full disks. Restoring pinned placements, spreading over racks
+ * and filling new brokers also wait until the cluster has settled.
+ * @param leastReplicas the minimum number of replicas that a topic should have
  * @param mayDrain false while disks may still hold files that the last drain has deleted
  */
 public record PlanSelector(
@@ -45,20 +45,25 @@ public record PlanSelector(
     BrokerLoads loads,
     ToIntFunction<String> leastReplicas,
     boolean mayDrain) {
-  /** The plan's moves take at most an eighth of the partitions' share of the heap. */
+  /**
+   * The maximum number of moves in a plan, chosen so that they use at most an eighth of the
+   * partitions' heap share.
+   */
   private static final int MOST_MOVES =
       Math.clamp(
           ControlDeclarations.PARTITIONS.bytes() / 8 / ManagedMove.HEAP_BYTES,
           1,
           ApplyBalancerRequest.MOST_TARGETS);
 
-  /** A forecast plans about so many partitions at a time, because any client can ask for one. */
+  /**
+   * The approximate number of partitions that a forecast plans at a time. It is limited because any
+   * client can request a forecast.
+   */
   private static final int FORECAST_PARTITIONS = 5_000;
 
   /**
-   * The result.
-   *
-   * @param obstacle why something remains to be done that the plan does not do
+   * The plan that the balancer should queue next.
+   * @param obstacle the reason why some necessary work is not in the plan, if any
    */
   record Verdict(QueuePlan plan, Optional<Cause> obstacle) {}
 
@@ -100,7 +105,9 @@ public record PlanSelector(
         .toList();
   }
 
-  /** The plans for one goal, in parts of the cluster. Each is made when it is needed. */
+  /**
+   * Returns plans for one goal, each for a subset of the topics. The stream computes them lazily.
+   */
   public Stream<BalancePlan> forecast(Goal goal) {
     List<List<TopicImage>> parts = new ArrayList<>();
     int partitions = FORECAST_PARTITIONS;
@@ -120,12 +127,18 @@ public record PlanSelector(
     return forecast(goal).anyMatch(plan -> !plan.moves().isEmpty());
   }
 
-  /** Whether healing has taken any partition away from its pin. */
+  /**
+   * Returns whether the replacement of lost replicas has moved any partition away from the brokers
+   * to which an operator pinned it.
+   */
   public boolean hasDisplaced() {
     return image.balancer().pinned().values().stream().anyMatch(replicas -> !replicas.isEmpty());
   }
 
-  /** The goals that may be pursued now. Each stage begins when those before have nothing to do. */
+  /**
+   * Returns the sets of goals that may be pursued now, in order of priority. A set is used only if
+   * the earlier ones produce no moves.
+   */
   private List<Set<Goal>> stages() {
     List<Set<Goal>> stages = new ArrayList<>();
     boolean isCalm = conditions.awaited().isEmpty();
@@ -155,7 +168,10 @@ public record PlanSelector(
     return stages;
   }
 
-  /** Whether all active brokers have reported, and none of the new ones has only just done so. */
+  /**
+   * Returns whether a fill can be planned for all new brokers together: every active broker has
+   * reported its disks, and no new broker has done so only at the latest check.
+   */
   private boolean knowsAllNewBrokers() {
     List<Integer> others = with(Status.ACTIVE);
     return image.balancer().marked(Mark.Kind.FILLING).stream().noneMatch(others::contains)
@@ -164,7 +180,10 @@ public record PlanSelector(
             .allMatch(broker -> loads.byBroker().containsKey(broker.id()));
   }
 
-  /** A move of a partition without a leader does not count, because it may wait forever. */
+  /**
+   * Returns whether no move is running. A move of a partition without a leader does not count,
+   * because it may wait forever.
+   */
   private boolean isAtRest() {
     return image.balancer().running().keySet().stream()
         .map(id -> image.partition(id.topicId(), id.partition()).orElseThrow())
@@ -204,7 +223,10 @@ public record PlanSelector(
         .or(() -> awaited);
   }
 
-  /** Whether only the disks keep racks from being mended, or partitions from their pins. */
+  /**
+   * Returns the cause NO_DISK_SPACE if only a lack of disk space prevents spreading replicas over
+   * racks or returning partitions to their pinned brokers.
+   */
   private Optional<Cause> lackOfSpace(List<Set<Goal>> stages) {
     PlanSelector withSpace =
         new PlanSelector(image, conditions, new BrokerLoads(Map.of()), leastReplicas, false);
@@ -253,7 +275,10 @@ public record PlanSelector(
     return BalancePlan.of(brokers, partitions, pins, goals, MOST_MOVES);
   }
 
-  /** Counts a partition that moves, or that an operator has queued, where it is going. */
+  /**
+   * Builds the planner's input for a partition. One that is moving, or has a move queued by an
+   * operator, is counted at its target replicas.
+   */
   private BalancePlan.Partition partition(
       TopicPartition name, PartitionId id, long sizeBytes, boolean isHealing) {
     PartitionImage now = image.partition(id.topicId(), id.partition()).orElseThrow();
@@ -279,9 +304,8 @@ public record PlanSelector(
   }
 
   /**
-   * The brokers for one stage.
-   *
-   * @param trusted the silent brokers that take replicas all the same
+   * Builds the planner's input for all brokers, for one set of goals.
+   * @param trusted the brokers that may get replicas although they have not reported their disks
    */
   private List<BalancePlan.Broker> brokers(Set<Goal> goals, Set<Integer> trusted) {
     Map<Integer, Set<TopicPartition>> lost = onLostDirectories();
@@ -300,8 +324,9 @@ public record PlanSelector(
   }
 
   /**
-   * A replica that must be placed goes to any disk that is not quite full. But the executor drops a
-   * move to a broker that has declared itself full, and the next plan would be the same.
+   * Returns the status with which a broker is planned for these goals. A replica that must be
+   * placed may go to any disk that is not quite full, but not to a broker that has declared itself
+   * full: that move would be dropped and then planned again forever.
    */
   private Status statusFor(Set<Goal> goals, int id, Status status) {
     boolean mustPlace = goals.contains(Goal.REPLACE) || goals.contains(Goal.REPLICATION_FACTOR);
@@ -313,7 +338,8 @@ public record PlanSelector(
     if (mustPlace && isFull && status != Status.LEAVING) {
       return Status.AWAY;
     }
-    // Even before its fill can begin: that would bring back what it loses now.
+    // The broker counts as new even before its fill can begin, since the fill would bring back what
+    // it loses now.
     boolean isToBeFilled = status == Status.ACTIVE && image.balancer().has(Mark.Kind.FILLING, id);
     return isToBeFilled && (goals.contains(Goal.RACKS) || goals.contains(Goal.DISKS))
         ? Status.NEW

@@ -15,15 +15,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The state of the brokers that a plan rests on. When it changes, the balancer plans again.
- *
- * @param brokers the members, and those that are none but have replicas
- * @param silent those that count as away only because they have not reported their disks
+ * The state of the brokers on which a plan is based. When it changes, the balancer plans again.
+ * @param brokers the status of each registered broker, and of unregistered ones that have replicas
+ * @param silent the brokers that count as away only because they have not reported their disks
  * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
- *     are not urgent wait for it
+ * are not urgent wait for it
  * @param isStill whether no broker and no operator has changed anything for a while, and no
- *     election after a crash is under way
- * @param pins how many there are, so that a release leads to a plan
+ * election after a crash is under way
+ * @param pins the number of pinned partitions, so that releasing a pin triggers a plan
  */
 public record PlanningConditions(
     BalancerSettings settings,
@@ -35,11 +34,10 @@ public record PlanningConditions(
     boolean isStill,
     int pins) {
   /**
-   * Sums an image up.
-   *
+   * Derives the planning conditions from a metadata image and the balancer's observations.
    * @param responding the brokers that have reported their disks
-   * @param settled the brokers that had done so at the check before, too. New brokers that start
-   *     together are so filled by one plan
+   * @param settled the brokers that had also reported at the previous check. Waiting for this lets
+   * one plan fill all new brokers that start together
    */
   public static PlanningConditions of(
       ClusterImage image,

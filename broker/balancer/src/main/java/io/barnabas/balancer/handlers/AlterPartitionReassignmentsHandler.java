@@ -23,13 +23,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Moves partitions to other brokers, or cancels such moves. Responds when the controller has
- * decided. The brokers copy the data afterwards. A tagged field makes it a {@link BalancerRequest}.
- *
- * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
- *
+ * Handles AlterPartitionReassignments, which moves partitions to other brokers or cancels such
+ * moves. It responds when the controller has decided, and the brokers copy the data afterwards. A
+ * request with a tagged field is a {@link BalancerRequest}.
+ * <p>Versions 0 and 1. Version 1 can forbid a change of the replication factor.
  * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in
- * the ISR. Kafka counts them from the start. There, a partition with fewer replicas than that
+ * the ISR. Kafka counts them from the start, so in Kafka a partition with fewer replicas than that
  * minimum refuses acks=all until the copies are done.
  */
 public final class AlterPartitionReassignmentsHandler
@@ -61,8 +60,8 @@ public final class AlterPartitionReassignmentsHandler
   }
 
   /**
-   * Lists all partitions, because Kafka's admin client reports a bug if an error comes without
-   * them.
+   * Builds the response for a request that failed as a whole. It repeats the error for every
+   * partition, because Kafka's admin client reports a bug if they are missing.
    */
   private static AlterPartitionReassignmentsResponseData refusal(
       AlterPartitionReassignmentsRequestData request, Errors error, String reason) {

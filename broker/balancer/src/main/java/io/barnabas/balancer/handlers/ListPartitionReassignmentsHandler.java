@@ -14,10 +14,9 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The partitions that are on their way to other brokers; of all topics, or of those named. The
- * response omits partitions that do not move or do not exist.
- *
- * <p>Version 0.
+ * Handles ListPartitionReassignments (version 0), which lists the ongoing reassignments of all
+ * topics or of the named partitions. The response omits partitions that are not moving or do not
+ * exist.
  */
 public final class ListPartitionReassignmentsHandler
     extends Handler<ListPartitionReassignmentsRequestData> {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists reassignments and requests to the balancer for the audit. */
 public final class ReassignmentChanges implements Auditor {
-  /** Further brokers of a move are not named. */
+  /** The maximum number of a move's target brokers that an audit entry lists. */
   private static final int MAX_BROKERS = 20;
 
   @Override
@@ -29,7 +29,10 @@ public final class ReassignmentChanges implements Auditor {
     return Stream.concat(directed(asked, result), moved(asked, result));
   }
 
-  /** The moves that a request queues are listed like any others. */
+  /**
+   * Returns the audit entry for a request to the balancer, such as a pause. A request that queues
+   * moves has none, because its moves are audited like other reassignments.
+   */
   private static Stream<Change> directed(
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response) {

@@ -18,17 +18,19 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The executor of all moves, the balancer's own and those that operators have asked for. It ends
- * the moves that are complete or hopeless, and begins the next ones. The response is the number of
- * moves that are left.
- *
+ * The controller command that executes all managed moves, both the balancer's own and those
+ * requested by operators. It ends the moves that are complete or cannot succeed, and starts the
+ * next queued ones. The response is the number of remaining moves.
  * @param lost the brokers that have been away for too long to wait for
  * @param perBroker how many of the balancer's own large copies a broker sends or receives at once
- * @param obstacle what kept the last plan from doing all that is to be done
+ * @param obstacle the reason why the last plan left necessary work out, if any
  */
 public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obstacle)
     implements Command<Integer> {
-  /** Of one decision, so that not all clients look for new leaders at once. */
+  /**
+   * The maximum number of moves that one decision starts, so that not all clients have to find new
+   * leaders at once.
+   */
   private static final int MOST_STARTS = 500;
 
   private static final Comparator<Map.Entry<PartitionId, ManagedMove>> IN_TURN =
@@ -72,8 +74,9 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
   }
 
   /**
-   * The copies that may be given up. None while there is no leader, or while a new replica is an
-   * eligible leader: it may be the last one with all acknowledged records.
+   * Returns the brokers whose unfinished copies of a moving partition may be abandoned. There are
+   * none while the partition has no leader, or while a new replica is in the ELR, since that may be
+   * the last one with all acknowledged records.
    */
   static List<Integer> dispensable(PartitionImage partition) {
     return mayTurn(partition) ? copying(partition) : List.of();
@@ -89,16 +92,16 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     BrokerImage broker = image.brokers().get(id);
     return broker == null
         || lost.contains(id)
-        // It never counts as lost, so the move would wait for as long as the maintenance lasts.
+        // A broker in maintenance never counts as lost, so the move would wait for as long as the
+        // maintenance lasts.
         || (broker.fenced() && image.balancer().has(Mark.Kind.MAINTENANCE, id))
         || !broker.hasSpaceIn(directory)
         || Elections.isGone(directory, broker.directories());
   }
 
   /**
-   * Begins the moves whose turn it is.
-   *
-   * @return why the moves wait, if none makes progress
+   * Starts queued moves in order of priority, as far as the limits allow, and drops outdated ones.
+   * @return the reason why the moves wait, if none makes progress
    */
   private Optional<Cause> begin(MoveSteps steps, long nowMs) {
     ClusterImage image = steps.image();
@@ -147,7 +150,10 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     }
   }
 
-  /** Whether a move that has not begun no longer fits the cluster. */
+  /**
+   * Returns whether a queued move should be dropped, because its lost broker is back, the
+   * partition's replicas have changed, or a target broker cannot take it.
+   */
   private boolean isOutdated(ClusterImage image, PartitionImage partition, ManagedMove move) {
     int from = move.cause().node();
     boolean isBack =

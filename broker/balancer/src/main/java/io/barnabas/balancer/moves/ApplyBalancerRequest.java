@@ -39,10 +39,13 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets)
     implements Command<List<Result>> {
-  /** Of one request. */
+  /** The maximum number of reassignments in one request. */
   public static final int MOST_TARGETS = 10_000;
 
-  /** In the cluster. One decision can drop so many, as a cancellation does. */
+  /**
+   * The maximum number of queued moves in the cluster. One decision must be able to drop them all,
+   * as a cancellation does.
+   */
   static final int MOST_QUEUED = 100_000;
 
   public ApplyBalancerRequest {
@@ -50,8 +53,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
   }
 
   /**
-   * One result for each target, in their order.
-   *
+   * Applies the request, and responds with one result for each target, in the order of the targets.
    * @throws ApiException with a sentence for the operator, if the whole request is refused
    */
   @Override
@@ -122,7 +124,11 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     }
   }
 
-  /** An operator's balance hands a partition back to the balancer. */
+  /**
+   * Keeps the balancer from undoing an operator's move: pins a partition whose replicas are
+   * reduced, and stops filling a broker that is being removed. A requested balance instead unpins
+   * the partition.
+   */
   private static void keepFromUndoing(MoveSteps steps, PartitionId id, ManagedMove move) {
     BalancerImage balancer = steps.image().balancer();
     if (move.to().size() < move.from().size()) {
@@ -142,7 +148,10 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
         .orElseThrow(() -> new UnknownTopicOrPartitionException("There is no such partition."));
   }
 
-  /** A pin that exists stays as it is, so a healed partition still returns. */
+  /**
+   * Pins or unpins the selected partitions. An existing pin is left unchanged, so that a partition
+   * moved by healing still returns to its pinned brokers.
+   */
   private static void pin(MoveSteps steps, BalancerRequest.Pins pins) {
     BalancerImage before = steps.image().balancer();
     for (PartitionId id : select(steps.image(), pins)) {
@@ -173,7 +182,10 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     return selected;
   }
 
-  /** Copies in the ISR stay, because they may be its only members. */
+  /**
+   * Pauses the balancer, drops all queued moves, and abandons unfinished copies. New replicas that
+   * are already in the ISR stay, because they may be its only members.
+   */
   private static void cancel(MoveSteps steps) {
     BalancerImage balancer = steps.image().balancer();
     steps.mark(Mark.PAUSED, true);
@@ -195,7 +207,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
           "The cluster has no broker %s, and no such controller.".formatted(broker));
     }
     if (!isBroker && isOn && !ReleaseLevels.hasBalancerMemory(image)) {
-      // An active controller of the level before could not end it.
+      // An active controller of an earlier release could not end this maintenance.
       throw new UnsupportedVersionException(
           "A dedicated controller's maintenance needs level %s of %s. Pause the balancer instead."
               .formatted(ReleaseLevels.BALANCER_MEMORY, Features.RELEASE));

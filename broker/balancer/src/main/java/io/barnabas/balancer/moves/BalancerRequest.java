@@ -21,9 +21,8 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
  */
 public sealed interface BalancerRequest {
   /**
-   * The request's reassignments are queued, not begun at once.
-   *
-   * @param bytes what each is expected to copy, in the order of the request
+   * Queues the request's reassignments instead of starting them at once.
+   * @param bytes the expected size of each reassignment's copies, in the order of the request
    */
   record Queue(Cause cause, Pace pace, List<Long> bytes) implements BalancerRequest {
     private static final Set<Cause.Type> CAUSES =
@@ -42,7 +41,7 @@ public sealed interface BalancerRequest {
     }
   }
 
-  /** No move begins until {@link Resume}. Those that run go on. */
+  /** Stops the balancer from starting moves until a {@link Resume}. Running moves continue. */
   record Pause() implements BalancerRequest {}
 
   record Resume() implements BalancerRequest {}
@@ -54,10 +53,10 @@ public sealed interface BalancerRequest {
   record Maintenance(int broker, boolean isOn) implements BalancerRequest {}
 
   /**
-   * Pins partitions where they are, or releases them.
-   *
+   * Pins partitions to their current brokers, so that the balancer does not move them, or releases
+   * such pins.
    * @param topic empty for all topics; internal ones are then not pinned
-   * @param partition empty for all of the topic
+   * @param partition empty for all partitions of the topic
    */
   record Pins(Optional<String> topic, Optional<Integer> partition, boolean isOn)
       implements BalancerRequest {
@@ -67,7 +66,10 @@ public sealed interface BalancerRequest {
     }
   }
 
-  /** Adds this to a request. */
+  /**
+   * Encodes this request into the tagged field of an AlterPartitionReassignments request, and
+   * returns that request.
+   */
   default AlterPartitionReassignmentsRequestData addTo(
       AlterPartitionReassignmentsRequestData request) {
     RecordOutput out = new RecordOutput();
@@ -99,8 +101,8 @@ public sealed interface BalancerRequest {
   }
 
   /**
-   * What a request asks of the balancer; empty if it is one of Kafka's.
-   *
+   * Decodes the balancer request in the tagged field of an AlterPartitionReassignments request.
+   * Returns empty for a plain Kafka request.
    * @throws InvalidRequestException if this release cannot read the field
    */
   static Optional<BalancerRequest> in(AlterPartitionReassignmentsRequestData request) {

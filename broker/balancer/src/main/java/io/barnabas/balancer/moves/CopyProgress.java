@@ -8,20 +8,21 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * How far one broker is with the copies that the balancer's moves give it.
- *
- * @param plannedBytes of its running and queued copies
- * @param copiedBytes of its running copies; no more than was planned
+ * One broker's progress in copying the replicas that the balancer's moves add to it.
+ * @param plannedBytes the total size of its running and queued copies
+ * @param copiedBytes the bytes that its running copies have copied, at most the planned size
  * @param bytesPerSecond the mean rate of its running copies so far; 0 if that is not known yet
  */
 public record CopyProgress(long plannedBytes, long copiedBytes, long bytesPerSecond) {
-  /** A copy's first fetch is not throttled, so a younger copy says little about the rate. */
+  /**
+   * The age below which a copy's rate is not estimated, because its first fetch is not throttled.
+   */
   private static final long LEAST_AGE_MS = 1_000;
 
   /**
-   * Measures a broker.
-   *
-   * @param sizes the bytes of its replica of a partition; 0 if it has none
+   * Computes a broker's progress from the moves in the metadata and the current sizes of its
+   * replicas.
+   * @param sizes the size in bytes of the broker's replica of a partition; 0 if it has none
    */
   public static CopyProgress of(
       ClusterImage image, int broker, ToLongFunction<TopicIdPartition> sizes, long nowMs) {

@@ -14,7 +14,10 @@ import java.util.TreeSet;
 public final class HoldReasons {
   private HoldReasons() {}
 
-  /** Why the balancer holds still; empty if it need not. */
+  /**
+   * Returns the reason why the balancer must not start its own moves (a pause, too many absent
+   * brokers, or a rolling upgrade), or empty if it may.
+   */
   public static Optional<Cause> of(ClusterImage image) {
     if (image.balancer().isPaused()) {
       return Optional.of(Cause.of(Cause.Type.BALANCER_PAUSED));
@@ -30,8 +33,8 @@ public final class HoldReasons {
   }
 
   /**
-   * The brokers that have replicas but are not active, or are no members. One whose replicas have
-   * all been replaced is not missed any more.
+   * Returns the brokers that have replicas but are inactive or unregistered. A broker whose
+   * replicas have all been replaced is not included.
    */
   public static Set<Integer> absentWithReplicas(ClusterImage image) {
     Set<Integer> assigned = new HashSet<>();
@@ -42,7 +45,10 @@ public final class HoldReasons {
     return new TreeSet<>(assigned);
   }
 
-  /** A fenced broker does not count: one that is lost for good would hold the balancer forever. */
+  /**
+   * Returns whether the unfenced brokers run different releases, as in a rolling upgrade. Fenced
+   * brokers are ignored, because a permanently lost one would block the balancer forever.
+   */
   public static boolean runsSeveralReleases(ClusterImage image) {
     return image.brokers().values().stream()
             .filter(broker -> !broker.fenced())

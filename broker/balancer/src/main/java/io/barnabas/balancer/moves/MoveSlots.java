@@ -8,13 +8,19 @@ import java.util.Map;
 
 /** Counts the moves that copy, and says whether another may begin. For use by one thread. */
 final class MoveSlots {
-  /** A copy below this size takes less time than the decisions around it. */
+  /**
+   * The size below which a copy counts as small, because it takes less time than the controller's
+   * decisions about it.
+   */
   private static final long SMALL_BYTES = 8 << 20;
 
-  /** So many small copies share the place of a large one. */
+  /** The number of small copies that together use the slot of one large copy. */
   private static final int SMALL_PER_LARGE = 10;
 
-  /** Whatever an operator asks for, so that one decision can undo them all. */
+  /**
+   * The upper limit on running moves requested by operators, whatever they ask for, so that one
+   * decision can undo them all.
+   */
   private static final int MOST_REQUESTED = 5_000;
 
   private final long capacity;
@@ -22,9 +28,8 @@ final class MoveSlots {
   private int requested;
 
   /**
-   * Starts with no move.
-   *
-   * @param perBroker how many of the balancer's own large copies a broker sends or receives
+   * Creates a counter with all slots free.
+   * @param perBroker how many of the balancer's own large copies a broker sends or receives at once
    */
   MoveSlots(int perBroker) {
     capacity = (long) perBroker * SMALL_PER_LARGE;

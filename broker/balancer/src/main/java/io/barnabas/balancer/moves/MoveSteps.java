@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps of moves within one decision, and their records. None asks for an unclean election, and
- * none takes a replica out of the ISR before another has joined in its place. For one use.
+ * Collects the metadata records that start, finish or abandon moves within one controller decision.
+ * No step requests an unclean election, or removes a replica from the ISR before its replacement
+ * has joined. An instance is used once.
  */
 final class MoveSteps {
   private final Elections elections;
@@ -33,7 +34,7 @@ final class MoveSteps {
     elections = new Elections(image);
   }
 
-  /** With the steps so far. */
+  /** Returns the metadata image with all records collected so far applied. */
   ClusterImage image() {
     return image;
   }
@@ -42,7 +43,10 @@ final class MoveSteps {
     return records;
   }
 
-  /** A move's partition exists, because moves go with their topic. */
+  /**
+   * Returns the current state of a move's partition. It always exists, because moves are deleted
+   * with their topic.
+   */
   PartitionImage partition(PartitionId id) {
     return image.partition(id.topicId(), id.partition()).orElseThrow();
   }
@@ -85,7 +89,11 @@ final class MoveSteps {
     }
   }
 
-  /** Notes the operator's replicas that healing is about to change, if the partition can return. */
+  /**
+   * Records the replicas that an operator has pinned before healing changes them, so that the
+   * partition can return to them later. Does nothing if one of those brokers is no longer
+   * registered.
+   */
   void rememberPin(PartitionId id, ManagedMove move) {
     if (isPinnedInPlace(id)
         && ReleaseLevels.hasBalancerMemory(image)
@@ -98,7 +106,10 @@ final class MoveSteps {
     return List.of().equals(image.balancer().pinned().get(id));
   }
 
-  /** Forgets a move whose reassignment has ended, and has its new preferred leader lead. */
+  /**
+   * Removes a move whose reassignment has ended, and elects the new preferred leader if that has
+   * changed.
+   */
   void finish(PartitionId id, ManagedMove move) {
     drop(id);
     if (move.isHealing() && isPinnedInPlace(id)) {
@@ -116,8 +127,9 @@ final class MoveSteps {
   }
 
   /**
-   * Gives up the copies on some brokers, none of which is in the ISR. For each, a replica stays
-   * that was to go. If no copy remains, the partition is as it was planned from.
+   * Abandons a move's copies on the given brokers, none of which is in the ISR. For each, a replica
+   * that was to be removed stays. If no copy remains, the partition returns to its original
+   * replicas.
    */
   void giveUp(PartitionId id, ManagedMove move, List<Integer> brokers, Cause cause) {
     PartitionImage partition = partition(id);

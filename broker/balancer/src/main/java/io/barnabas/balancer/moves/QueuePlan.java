@@ -20,7 +20,7 @@ import org.pcollections.TreePMap;
  */
 public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer> filled)
     implements Command<Integer> {
-  /** Empties the balancer's own queue. */
+  /** The empty plan, which drops the queued moves that the balancer has planned itself. */
   public static final QueuePlan NOTHING = new QueuePlan(TreePMap.empty(), List.of());
 
   public QueuePlan {
@@ -53,7 +53,10 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
     return new Decision<>(steps.records(), queued);
   }
 
-  /** A running move may wait for a replica that is lost. It then gets the new target at once. */
+  /**
+   * Returns whether a planned healing move should redirect the partition's running move at once,
+   * since the running move may be waiting for a lost replica.
+   */
   private static boolean mendsRunning(ClusterImage image, PartitionId id, ManagedMove move) {
     return move.isHealing()
         && !image.balancer().isPaused()

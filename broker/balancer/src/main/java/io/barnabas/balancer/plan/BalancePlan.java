@@ -8,15 +8,14 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which partitions should be on other brokers, and why. The same input gives the same plan,
- * whatever its order.
- *
+ * A plan of which partitions should move to other brokers, and why. The same input gives the same
+ * plan, whatever its order.
  * @param moves the changes, the most urgent first
  * @param before each broker's load now, by id
  * @param after each broker's load when all moves are made, by id
  * @param unplaced the partitions that need another replica, for which there is no broker, or
- *     another rack, which has too few brokers
- * @param isWhole false if the plan ends at its limit of moves
+ * another rack, which has too few brokers
+ * @param isWhole false if the plan was cut off at its limit of moves
  */
 public record BalancePlan(
     List<Move> moves,
@@ -32,10 +31,9 @@ public record BalancePlan(
   }
 
   /**
-   * Plans.
-   *
+   * Computes the moves that achieve the given goals.
    * @param partitions all partitions of the cluster
-   * @param maxMoves at most so many partitions change
+   * @param maxMoves the maximum number of partitions to change
    */
   public static BalancePlan of(
       Collection<Broker> brokers, Collection<Partition> partitions, Set<Goal> goals, int maxMoves) {
@@ -43,9 +41,8 @@ public record BalancePlan(
   }
 
   /**
-   * Plans with pins.
-   *
-   * @param pins the replicas to which {@link Goal#PINS} takes partitions back
+   * Computes the moves that achieve the given goals, taking pinned placements into account.
+   * @param pins the replicas to which {@link Goal#PINS} returns partitions
    */
   public static BalancePlan of(
       Collection<Broker> brokers,
@@ -62,17 +59,23 @@ public record BalancePlan(
     REPLACE,
     /** Each partition has as many replicas as it should. */
     REPLICATION_FACTOR,
-    /** Healed partitions are back where an operator had placed them. */
+    /**
+     * Partitions that were moved off a lost broker are back on the brokers to which an operator
+     * pinned them.
+     */
     PINS,
     /** No partition has more replicas in one rack than it must, if all brokers have a rack. */
     RACKS,
     /** Brokers whose disks are more than 80 % full come down to 70 %. */
     DISKS,
-    /** Like the next one, but only new brokers get replicas. */
+    /** New brokers get replicas until they have their share. No other broker gets any. */
     FILL,
     /** Brokers have equal numbers of each topic's replicas, and then of all replicas. */
     REPLICAS,
-    /** The same for preferred leaders. If there are new brokers, only these get their share. */
+    /**
+     * Brokers have equal numbers of preferred leaders, per topic and then overall. If there are new
+     * brokers, only these get their share.
+     */
     LEADERS,
     /** Brokers that lead busy partitions swap them for idle ones of the same topic. */
     TRAFFIC
@@ -81,19 +84,18 @@ public record BalancePlan(
   /** What a plan may do with a broker. */
   public enum Status {
     ACTIVE,
-    /** Active, and to be filled. */
+    /** The broker is active and new, and is to get its share of the replicas. */
     NEW,
-    /** Keeps its replicas, and gets none. */
+    /** The broker is unavailable for now: it keeps its replicas and gets no new ones. */
     AWAY,
-    /** Loses its replicas. */
+    /** The broker is lost or being removed, so all its replicas move elsewhere. */
     LEAVING
   }
 
   /**
-   * A broker that is a member.
-   *
-   * @param disk its fullest; empty if that is not known, and then taken to have space enough
-   * @param lost the partitions whose replicas here are on a lost disk
+   * A registered broker, as input for a plan.
+   * @param disk its fullest disk; if empty, the broker is assumed to have enough space
+   * @param lost the partitions whose replicas on this broker are on a lost disk
    */
   public record Broker(
       int id, Optional<String> rack, Status status, Optional<Disk> disk, Set<TopicPartition> lost) {
@@ -121,7 +123,7 @@ public record BalancePlan(
       boolean isOpen,
       int replicas,
       List<Disk> others) {
-    /** A disk that is fuller than this is drained. */
+    /** The used fraction of a disk above which the balancer moves replicas off it. */
     private static final double DRAINED_ABOVE = 0.8;
 
     public Disk {
@@ -129,7 +131,7 @@ public record BalancePlan(
       others = List.copyOf(others);
     }
 
-    /** The disk that gets all of its broker's new replicas. */
+    /** Creates a broker's only disk that accepts new replicas. */
     public Disk(long usedBytes, long totalBytes, Set<TopicPartition> elsewhere) {
       this(usedBytes, totalBytes, elsewhere, true, 0, List.of());
     }
@@ -146,13 +148,13 @@ public record BalancePlan(
   }
 
   /**
-   * A partition as it is, or will be after its reassignment.
-   *
+   * A partition as input for a plan: as it is now, or will be after its running reassignment.
    * @param replicas the preferred leader first; without those that are being removed
    * @param replicationFactor how many replicas it should have
-   * @param sizeBytes of one replica
-   * @param copyBytes what a new replica copies. A tiered one grows to the full size only later
-   * @param bytesPerSecond what its leader receives from clients and sends to them
+   * @param sizeBytes the size of one replica
+   * @param copyBytes the bytes that a new replica copies. A tiered one grows to the full size only
+   * later
+   * @param bytesPerSecond the traffic between its leader and clients, in both directions
    * @param adding the replicas that are being copied, whose disks are about to fill
    * @param removing the replicas whose disk space is about to be freed
    * @param isFixed whether the plan must leave it alone
@@ -173,7 +175,7 @@ public record BalancePlan(
       removing = List.copyOf(removing);
     }
 
-    /** One whose new replicas copy all its bytes. */
+    /** Creates a partition whose new replicas copy its full size, as without tiered storage. */
     public Partition(
         TopicPartition id,
         List<Integer> replicas,
@@ -195,7 +197,10 @@ public record BalancePlan(
           isFixed);
     }
 
-    /** One that is not being reassigned, has the right number of replicas, and may move. */
+    /**
+     * Creates a partition that is not being reassigned, has the right number of replicas, and may
+     * move.
+     */
     public static Partition settled(TopicPartition id, List<Integer> replicas, long sizeBytes) {
       return new Partition(
           id, replicas, replicas.size(), sizeBytes, 0, List.of(), List.of(), false);
@@ -219,7 +224,10 @@ public record BalancePlan(
           id, replicas, factor, sizeBytes, copyBytes, bytesPerSecond, adding, removing, isFixed);
     }
 
-    /** Takes its entry, if it has one, from what new replicas of tiered partitions copy. */
+    /**
+     * Returns a copy whose new replicas copy the number of bytes that the map has for this
+     * partition, or the full size if it has no entry.
+     */
     public Partition withCopyBytes(Map<TopicPartition, Long> tiered) {
       long bytes = tiered.getOrDefault(id, sizeBytes);
       return new Partition(
@@ -241,12 +249,11 @@ public record BalancePlan(
   }
 
   /**
-   * A partition's change.
-   *
-   * @param goal the most urgent one that it serves
-   * @param broker that this goal relieves or fills; -1 if it is about none
-   * @param reasons a clause for each thing that it mends
-   * @param bytes what it copies
+   * A planned change of one partition's replicas.
+   * @param goal the most urgent goal that the move serves
+   * @param broker the broker that this goal relieves or fills, or -1
+   * @param reasons a clause for each problem that the move fixes
+   * @param bytes the total size of the replicas that it copies
    */
   public record Move(
       TopicPartition id,

@@ -18,21 +18,27 @@ import org.apache.kafka.common.TopicPartition;
  * so the planning ends. For one use.
  */
 final class BalancePlanner {
-  /** Well below overfull, so that a disk is not drained of what it has just been given. */
+  /**
+   * The used fraction up to which a disk gets replicas. It is well below the threshold for
+   * draining, so that a disk is not drained of what it has just been given.
+   */
   private static final double FILLED_UP_TO = 0.7;
 
-  /** A disk that other files keep above that is drained only from here on, to save its writes. */
+  /**
+   * The used fraction from which a disk is drained even though other files keep it above the target
+   * of a drain, so that it can still be written to.
+   */
   private static final double NEARLY_FULL = 0.9;
 
   /**
-   * If all disks are fuller, an operator's plan and empty replicas may go this far beyond the
-   * emptiest.
+   * If all disks are above the usual fill limit, an operator's plan and empty replicas may fill a
+   * disk to this fraction beyond the emptiest one.
    */
   private static final double TOLERANCE = 0.05;
 
   private static final double NEVER_FILLED_ABOVE = 0.95;
 
-  /** Not even a replica that must be placed fills a disk beyond this. */
+  /** The used fraction beyond which no disk is filled, even with a replica that must be placed. */
   private static final double FULL = 0.99;
 
   private final PlannedCluster placement;
@@ -43,7 +49,9 @@ final class BalancePlanner {
   /** Whether an operator has asked to balance the cluster, and sees the plan first. */
   private final boolean isAsked;
 
-  /** Before any move. */
+  /**
+   * The active brokers whose fullest disk was above the drain threshold before any planned move.
+   */
   private final List<PlannedBroker> overfull;
 
   BalancePlanner(PlannedCluster placement, Set<Goal> goals) {
@@ -123,7 +131,10 @@ final class BalancePlanner {
         : "broker %s has lost a disk".formatted(broker.id());
   }
 
-  /** Replicas on absent brokers are dropped first, because the move would wait for them. */
+  /**
+   * Adds or removes replicas until a partition has its replication factor. Replicas on absent
+   * brokers are removed first, because the move would wait for them.
+   */
   private void resize(PlannedPartition partition) {
     int wanted = partition.given().replicationFactor();
     if (partition.replicas().size() == wanted) {
@@ -147,7 +158,7 @@ final class BalancePlanner {
     }
   }
 
-  /** Whether a broker has the disk space for a replica that need not be placed. */
+  /** Returns whether a broker has enough disk space to get a replica by an optional move. */
   private boolean hasSpace(PlannedBroker broker, PlannedPartition partition) {
     double fullness = broker.fullnessOnTaking(partition.sizeBytes());
     boolean fillsNothing = partition.sizeBytes() == 0;
@@ -173,8 +184,9 @@ final class BalancePlanner {
   }
 
   /**
-   * Takes replicas from full disks first, and from new brokers last. Otherwise it takes the last
-   * ones, so that the preferred leader stays.
+   * Moves a partition's replicas from racks that have several to racks that have fewer. It moves
+   * replicas on full disks first and those on new brokers last. Otherwise it starts at the end of
+   * the assignment, so that the preferred leader stays.
    */
   private void spreadOverRacks(PlannedPartition partition) {
     List<PlannedBroker> replicas = new ArrayList<>(partition.replicas().reversed());
@@ -210,8 +222,8 @@ final class BalancePlanner {
   }
 
   /**
-   * Whether these brokers would have twice their share or more, if each such partition gave them a
-   * replica. The name of their rack may be a typo.
+   * Returns whether the given brokers would have at least twice their share if every such partition
+   * gave them a replica. Their rack is then so small that its name may be a typo.
    */
   private boolean wouldOverload(List<PlannedBroker> takers, PlannedPartition partition) {
     return !partition.replicas().containsAll(takers)
@@ -229,7 +241,10 @@ final class BalancePlanner {
             || broker.fullnessWith(-placement.replicaBytesOn(broker)) <= FILLED_UP_TO);
   }
 
-  /** Takes large partitions first, but no more bytes than it must while smaller ones will do. */
+  /**
+   * Moves replicas off a broker's overfull disk. It moves large partitions first, but prefers
+   * smaller ones where these are enough.
+   */
   private void drain(PlannedBroker from) {
     if (!needsDrain(from)) {
       return;
@@ -269,8 +284,8 @@ final class BalancePlanner {
   }
 
   /**
-   * The broker for a replica that must be placed. Any with enough space will do.
-   *
+   * Chooses the broker for a replica that must be placed, among all with enough space. Returns
+   * empty if there is none.
    * @param inRack how many of the partition's other replicas are in a broker's rack
    */
   private Optional<PlannedBroker> best(

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What brokers report of their working log directories, as the input of a plan.
- *
- * @param byBroker without the brokers that did not respond
- * @param copyBytes what new replicas of tiered partitions copy, as far as leaders have reported it
+ * The disk usage that brokers report for their working data directories, as the input of a plan.
+ * @param byBroker the directories of each broker that has responded
+ * @param copyBytes the bytes that new replicas of tiered partitions copy, as far as leaders have
+ * reported them
  */
 public record BrokerLoads(
     Map<Integer, List<Directory>> byBroker, Map<TopicPartition, Long> copyBytes) {

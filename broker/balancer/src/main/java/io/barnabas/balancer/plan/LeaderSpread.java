@@ -42,7 +42,10 @@ final class LeaderSpread {
     }
   }
 
-  /** The work on one topic, or on the cluster if the topic is empty. */
+  /**
+   * One pass that evens out the preferred leaders of one topic, or of the whole cluster if the
+   * topic is empty.
+   */
   private final class Round {
     private final Map<PlannedBroker, Set<PlannedPartition>> led = new LinkedHashMap<>();
     private final ToIntFunction<PlannedBroker> count;
@@ -86,7 +89,8 @@ final class LeaderSpread {
         Map<PlannedBroker, PlannedPartition> reachedBy = new HashMap<>();
         Optional<PlannedBroker> to = search(from, least, reachedBy);
         if (to.isEmpty()) {
-          // What it reaches leads no more than it does, and reaches nothing else.
+          // The brokers reachable from this one lead no more than it does and reach no others, so
+          // they can be skipped too.
           givers.remove(from);
           givers.removeIf(each -> reachedBy.containsKey(each) && !each.isNew() && !from.isNew());
         } else if (pass(from, to.get(), reachedBy)) {
@@ -99,10 +103,10 @@ final class LeaderSpread {
     }
 
     /**
-     * Searches breadth first for a broker that leads at least two partitions fewer. Of those that
-     * one broker reaches, it takes the one that leads least.
-     *
-     * @param least what the emptiest broker leads
+     * Searches breadth first for a broker that leads at least two partitions fewer, and to which
+     * leadership can be passed through shared partitions. Among those reached from one broker, it
+     * chooses the one that leads the fewest.
+     * @param least the lowest number of partitions that any broker leads
      */
     private Optional<PlannedBroker> search(
         PlannedBroker from, int least, Map<PlannedBroker, PlannedPartition> reachedBy) {
@@ -147,7 +151,10 @@ final class LeaderSpread {
               || its.leadersOn(next) < its.leadersOn(partition.replicas().getFirst()));
     }
 
-    /** Changes each partition of the chain. False if the limit of moves does not allow that. */
+    /**
+     * Passes one preferred leadership from a broker to another along the chain of partitions that
+     * the search found. Returns false if the limit of moves does not allow that.
+     */
     private boolean pass(
         PlannedBroker from, PlannedBroker to, Map<PlannedBroker, PlannedPartition> reachedBy) {
       Map<PlannedPartition, PlannedBroker> chain = new LinkedHashMap<>();

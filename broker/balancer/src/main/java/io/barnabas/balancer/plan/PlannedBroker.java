@@ -6,7 +6,7 @@ import io.barnabas.balancer.plan.BalancePlan.Partition;
 import io.barnabas.balancer.plan.BalancePlan.Status;
 import org.apache.kafka.common.TopicPartition;
 
-/** A broker with the load that the moves planned so far leave it. */
+/** A broker during planning, with its load after the moves planned so far. */
 final class PlannedBroker {
   private final Broker broker;
   private final int index;
@@ -16,10 +16,9 @@ final class PlannedBroker {
   private int leaders;
 
   /**
-   * Starts without replicas.
-   *
-   * @param index its place among the plan's brokers
-   * @param rackIndex the same for brokers of the same rack
+   * Creates a planned broker without replicas.
+   * @param index its position among the plan's brokers
+   * @param rackIndex a number that is equal for brokers of the same rack
    */
   PlannedBroker(Broker broker, int index, int rackIndex) {
     this.broker = broker;
@@ -44,7 +43,10 @@ final class PlannedBroker {
     return broker.status() == Status.ACTIVE || broker.status() == Status.NEW;
   }
 
-  /** Whether its replica of a partition must be replaced. */
+  /**
+   * Returns whether this broker's replica of a partition must be replaced, because the broker is
+   * leaving or the replica's disk is lost.
+   */
   boolean hasLost(TopicPartition partition) {
     return broker.status() == Status.LEAVING || broker.lost().contains(partition);
   }

@@ -69,7 +69,10 @@ final class PlannedCluster {
     }
   }
 
-  /** A broker that is no member counts as one that leaves, in a rack of its own. */
+  /**
+   * Returns the planned broker with this ID. An unregistered broker is treated as leaving, and as
+   * being in a rack of its own.
+   */
   PlannedBroker broker(int id) {
     return byId.computeIfAbsent(
         id,
@@ -101,22 +104,25 @@ final class PlannedCluster {
     return members.size();
   }
 
-  /** By id. */
+  /** Returns the brokers that may get replicas, sorted by ID. */
   List<PlannedBroker> active() {
     return active;
   }
 
-  /** By name, each with those of its partitions that may move. */
+  /** Returns the topics sorted by name, each with those of its partitions that may move. */
   List<PlannedTopic> topics() {
     return topics;
   }
 
-  /** By name. */
+  /** Returns the partitions that the plan may move, sorted by topic and number. */
   List<PlannedPartition> movable() {
     return movable;
   }
 
-  /** Whether the limit of moves allows a change of all these. If not, the plan is not whole. */
+  /**
+   * Returns whether the limit of moves allows changing all these partitions. If not, the plan is
+   * marked as incomplete.
+   */
   boolean mayChange(List<PlannedPartition> partitions) {
     int more = 0;
     for (PlannedPartition partition : partitions) {
@@ -127,7 +133,10 @@ final class PlannedCluster {
     return may;
   }
 
-  /** Changes a partition, for the sake of a broker or of none, which is -1. */
+  /**
+   * Plans new replicas for a partition, and records the goal and the reason. The broker is the one
+   * that the move relieves or fills, or -1.
+   */
   void change(
       PlannedPartition partition, List<PlannedBroker> to, Goal goal, int broker, String reason) {
     partition.assign(to);

@@ -10,11 +10,11 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A broker's disks with the bytes that the moves planned so far leave them. As in the controller, a
- * new replica goes to the one with the fewest replicas.
+ * A broker's disks during planning, with their usage after the moves planned so far. As in the
+ * controller, a new replica goes to the disk with the fewest replicas.
  */
 final class PlannedDisks {
-  /** In place of the disks of a broker that has reported none. */
+  /** The placeholder for the disk of a broker that has reported none. */
   private static final Disk UNKNOWN = new Disk(0, 0, Set.of());
 
   private static final class Space {
@@ -36,7 +36,10 @@ final class PlannedDisks {
   private final Set<TopicPartition> elsewhere;
   private final Space fullest;
 
-  /** The fullest comes first, so that it is assumed where the controller may choose either. */
+  /**
+   * The disks that accept new replicas. The fullest comes first, so that it is assumed in a tie,
+   * where the controller may choose either.
+   */
   private final List<Space> open = new ArrayList<>();
 
   /** The new replicas that have not gone to the fullest disk. */
@@ -57,7 +60,10 @@ final class PlannedDisks {
     return fullest.fullnessWith(bytes);
   }
 
-  /** The same for the disk that a new replica of this size would go to. */
+  /**
+   * Returns the used fraction that the disk chosen for a new replica of this size would have with
+   * that replica.
+   */
   double fullnessOnTaking(long bytes) {
     return next().fullnessWith(bytes);
   }
@@ -83,7 +89,10 @@ final class PlannedDisks {
     }
   }
 
-  /** The space that an old replica frees on another disk than the fullest is not counted on. */
+  /**
+   * Frees the space of a replica that is planned to leave. Space that an existing replica frees on
+   * a disk other than the fullest is not counted.
+   */
   void remove(TopicPartition partition, long bytes) {
     Space space = isOnFullest(partition) ? fullest : added.remove(partition);
     if (space != null) {

@@ -4,7 +4,7 @@ import io.barnabas.balancer.plan.BalancePlan.Partition;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A partition with the replicas that the moves planned so far leave it. */
+/** A partition during planning, with its replicas after the moves planned so far. */
 final class PlannedPartition {
   private final Partition given;
   private final PlannedTopic topic;
@@ -31,7 +31,7 @@ final class PlannedPartition {
     return given.sizeBytes();
   }
 
-  /** The preferred leader first. */
+  /** Returns the planned replicas, the preferred leader first. */
   List<PlannedBroker> replicas() {
     return replicas;
   }
@@ -40,12 +40,18 @@ final class PlannedPartition {
     return !replicas.equals(original);
   }
 
-  /** What it costs to put a replica elsewhere: nothing, if it is yet to be copied anyway. */
+  /**
+   * Returns the extra bytes that moving the replica off this broker would copy. That is 0 if the
+   * replica is only planned, and has to be copied anyway.
+   */
   long bytesToMoveFrom(PlannedBroker broker) {
     return original.contains(broker) ? given.copyBytes() : 0;
   }
 
-  /** How many replicas, other than one that leaves, are in a broker's rack. */
+  /**
+   * Returns how many of the partition's replicas are in a broker's rack, not counting the leaving
+   * one.
+   */
   int inRackOf(PlannedBroker broker, PlannedBroker leaving) {
     int count = 0;
     for (PlannedBroker replica : replicas) {
@@ -54,7 +60,10 @@ final class PlannedPartition {
     return count;
   }
 
-  /** Whether one broker can take another's replica, with the racks no worse spread. */
+  /**
+   * Returns whether the replica may move from one broker to another without spreading the partition
+   * worse over the racks.
+   */
   boolean canMove(PlannedBroker from, PlannedBroker to) {
     return !replicas.contains(to)
         && !to.hasLost(given.id())
@@ -64,8 +73,9 @@ final class PlannedPartition {
   }
 
   /**
-   * A new broker may only be tried out, so it gets neither the only copy nor the last old one. That
-   * may be on a broker that counts as new because it has returned after its loss.
+   * Returns whether a replica on an established broker remains if the given one moves. A new broker
+   * may only be on trial, so it gets neither the only copy nor the last old one. That copy may be
+   * on a broker that counts as new because it has returned after being lost.
    */
   private boolean keepsProvenCopy(PlannedBroker from) {
     for (PlannedBroker replica : replicas) {
@@ -76,7 +86,10 @@ final class PlannedPartition {
     return false;
   }
 
-  /** The replicas on absent brokers may be lost, so the others must stay as well spread, too. */
+  /**
+   * Returns whether a replica may move to another rack. Replicas on absent brokers may be lost, so
+   * the active replicas alone must also stay as well spread.
+   */
   private boolean mayChangeRack(PlannedBroker from, PlannedBroker to) {
     int moreInRack = 0;
     for (PlannedBroker replica : replicas) {
@@ -87,7 +100,10 @@ final class PlannedPartition {
     return moreInRack <= 0 && !hasFullerRackThan(from);
   }
 
-  /** If so, spreading the racks would bring a replica back that has left this broker's rack. */
+  /**
+   * Returns whether another rack has more of the partition's replicas than this broker's rack.
+   * Spreading over racks would then bring back a replica that left this rack.
+   */
   private boolean hasFullerRackThan(PlannedBroker broker) {
     int own = inRackOf(broker, broker) + 1;
     for (PlannedBroker replica : replicas) {

@@ -38,7 +38,10 @@ final class PlannedTopic {
     return leaders.getOrDefault(broker, 0);
   }
 
-  /** Counts a partition's replicas in or out, here and on their brokers. */
+  /**
+   * Adds a partition's replicas and preferred leader to the counts of this topic and of their
+   * brokers (sign 1), or subtracts them (sign -1).
+   */
   void count(List<PlannedBroker> brokers, int sign) {
     for (PlannedBroker broker : brokers) {
       replicas.merge(broker, sign, Integer::sum);
@@ -48,7 +51,10 @@ final class PlannedTopic {
     brokers.getFirst().count(0, sign);
   }
 
-  /** False if no broker has two of its replicas: then no move can spread them better. */
+  /**
+   * Returns whether some broker has at least two replicas of this topic. Otherwise no move can
+   * spread the topic better.
+   */
   boolean mayBeUneven() {
     return replicas.values().stream().anyMatch(count -> count > 1);
   }

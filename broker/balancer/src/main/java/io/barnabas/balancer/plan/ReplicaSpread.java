@@ -25,10 +25,9 @@ final class ReplicaSpread {
   private final List<PlannedBroker> toDrain;
 
   /**
-   * Changes nothing yet.
-   *
+   * Prepares the balancing of replica counts, without planning anything yet.
    * @param hasSpace whether a broker has the disk space for a replica
-   * @param toDrain the brokers whose drain is still due
+   * @param toDrain the brokers whose disks still have to be drained
    */
   ReplicaSpread(
       PlannedCluster placement,
@@ -59,17 +58,19 @@ final class ReplicaSpread {
   }
 
   /**
-   * The replicas that each broker should have. A fill gives new brokers only their share, or they
-   * would have to take all that is uneven among the old ones. They give only what they have beyond
-   * it, or a later plan of the same fill would bring it back.
+   * Returns the mean number of replicas per active broker. A fill gives new brokers only this
+   * share, or they would absorb all unevenness among the old ones. New brokers give away only what
+   * they have beyond it, or a later plan of the same fill would bring it back.
    */
   private int share(ToIntFunction<PlannedBroker> count) {
     return placement.active().stream().mapToInt(count).sum() / placement.active().size();
   }
 
   /**
-   * The last copy on an old broker can go to a new one only after the fill. Its drain could then
-   * bring the partition back to a broker that has given it away.
+   * Returns false if, during a fill, a new broker should keep its replica because the partition's
+   * only copy on an old broker is on a disk that must be drained. That copy can move to a new
+   * broker only after the fill, and its drain could then bring the partition back to a broker that
+   * has given it away.
    */
   private boolean mayGive(PlannedBroker from, PlannedPartition partition) {
     if (goal != Goal.FILL || !from.isNew() || partition.sizeBytes() == 0) {
@@ -81,7 +82,10 @@ final class ReplicaSpread {
         || !old.getFirst().isOnDisk(partition.given().id());
   }
 
-  /** A replica that its broker could give: the cheapest first, then followers, then by place. */
+  /**
+   * A replica that its broker could give away. Candidates sort by the bytes to copy, then followers
+   * before leaders, then in the order in which they were found.
+   */
   private record Offer(PlannedPartition partition, long bytes, boolean leads, int place)
       implements Comparable<Offer> {
     @Override
@@ -93,13 +97,19 @@ final class ReplicaSpread {
     }
   }
 
-  /** Looks at each replica of a topic, or of the cluster, at most once. */
+  /**
+   * One pass that evens out the replica counts of a topic or of the cluster. It considers each
+   * replica at most once.
+   */
   private final class Round {
     private final int[] counts = new int[placement.memberCount()];
     private final String scope;
     private final int share;
 
-    /** Ties go by all replicas, so that evening out a topic helps the cluster too. */
+    /**
+     * Orders brokers by their count in this pass. Ties are broken by total replicas, so that
+     * evening out a topic helps the cluster too.
+     */
     private final Comparator<PlannedBroker> emptiestFirst =
         Comparator.comparingInt(this::count).thenComparingInt(PlannedBroker::replicas);
 
@@ -116,7 +126,10 @@ final class ReplicaSpread {
       return counts[broker.index()];
     }
 
-    /** Whether a move from one to the other makes them more even. */
+    /**
+     * Returns whether moving a replica between these brokers would make their counts more even,
+     * within the limits of a fill.
+     */
     private boolean isFuller(PlannedBroker from, PlannedBroker to) {
       return count(from) - count(to) >= 2
           && (goal != Goal.FILL

@@ -13,10 +13,16 @@ import java.util.Map;
  * Only partitions that may move are counted.
  */
 final class TrafficSpread {
-  /** A broker may lead this much more than the mean. */
+  /**
+   * The factor by which the traffic that a broker leads may exceed the mean before the broker is
+   * relieved.
+   */
   private static final double TOLERANCE = 1.1;
 
-  /** Smaller gains are noise, and not worth a change of leaders. */
+  /**
+   * The minimum traffic that a swap of leaders must shift. Smaller gains are noise, and not worth a
+   * change of leaders.
+   */
   private static final long LEAST_GAIN_BYTES_PER_SECOND = 1 << 20;
 
   private final PlannedCluster placement;
@@ -27,7 +33,10 @@ final class TrafficSpread {
     placement.movable().forEach(each -> traffic.merge(leader(each), rate(each), Long::sum));
   }
 
-  /** Looks at each partition once, topic by topic, the busiest first. */
+  /**
+   * Plans the swaps of leaders that relieve busy brokers. It considers each partition once, topic
+   * by topic, the busiest first.
+   */
   void run() {
     double limit = TOLERANCE * placement.active().stream().mapToLong(this::of).average().orElse(0);
     for (PlannedTopic topic : placement.topics()) {

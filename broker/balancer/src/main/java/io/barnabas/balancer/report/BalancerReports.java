@@ -51,7 +51,10 @@ public record BalancerReports(
     Controller controller,
     ToLongFunction<TopicIdPartition> sizes)
     implements Feature {
-  /** Leaves space for the state and the watched partitions. */
+  /**
+   * The maximum size of the moves in a report, which leaves space for the state and the watched
+   * partitions.
+   */
   private static final int MAX_MOVES_BYTES = Query.MAX_REPORT_BYTES / 2;
 
   private static final Set<Cause.Type> OVERRULING =
@@ -146,7 +149,11 @@ public record BalancerReports(
         move.isRunning() ? sizes.applyAsLong(named.id()) : 0);
   }
 
-  /** A move that is cancelled before it begins leaves no event of its partition. */
+  /**
+   * Reports a watched partition's replicas, whether it is moving, and when its move was last
+   * cancelled or overruled. The time of a cancellation of all moves counts too, because a move that
+   * has not begun leaves no event of its partition.
+   */
   private static Optional<BalancerReport.Watched> watched(
       ClusterImage image, ClusterHistory history, BalancerQuery.Name name, OptionalLong allMs) {
     Optional<TopicImage> topic = image.topicByName(name.topic());

@@ -24,13 +24,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What the balancer will do, and when. It asks the {@link PlanSelector} and the {@link
- * BalancerDeadlines} that will decide, but takes all disks to have space. Pure.
+ * Predicts what the balancer will do and when, without side effects. It uses the same {@link
+ * PlanSelector} and {@link BalancerDeadlines} as the balancer, but assumes that all disks have
+ * space.
  */
 record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
   private static final String RACKS = "spread replicas over racks";
 
-  /** When it begins to replace an absent broker's replicas; empty if it would not. */
+  /**
+   * Returns the time at which the balancer will begin to replace an absent broker's replicas, or
+   * empty if it will not.
+   */
   OptionalLong replaceAtMs(int broker) {
     ClusterImage image = deadlines.image();
     boolean heals =
@@ -42,7 +46,10 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     return heals ? OptionalLong.of(atCheck(deadlines.lostAtMs(broker))) : OptionalLong.empty();
   }
 
-  /** The work that it puts off, unless a pause or a stall says so already. */
+  /**
+   * Returns the work that the balancer is postponing and the reason, unless a pause or a stall
+   * already explains it.
+   */
   Optional<Wait> waiting() {
     ClusterImage image = deadlines.image();
     if (!isOn() || image.balancer().isPaused()) {
@@ -124,7 +131,7 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     return new Wait(work, new Reason(cause, OptionalInt.empty(), text), OptionalLong.empty());
   }
 
-  /** The lack of a rack counts as one. */
+  /** Returns the number of distinct racks of the brokers, counting "no rack" as one. */
   private long racks() {
     return deadlines.image().brokers().values().stream().map(BrokerImage::rack).distinct().count();
   }
@@ -133,7 +140,10 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     return deadlines.settings().mode() == BalancerSettings.Mode.ON;
   }
 
-  /** The balancer notices the end of a wait at its next check. */
+  /**
+   * Returns the latest time at which the balancer notices a deadline, which is one check interval
+   * after it.
+   */
   private long atCheck(long dueMs) {
     return dueMs + deadlines.settings().checkIntervalMs();
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Lists a page of the pins. Pure. */
+/** Builds one page of the report that lists the pinned partitions. It has no side effects. */
 public final class PinList {
   private PinList() {}
 

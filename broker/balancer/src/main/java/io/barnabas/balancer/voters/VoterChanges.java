@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Changes the voters, and the marks about them. Below {@link ReleaseLevels#BALANCER_MEMORY}, the
- * marks that the metadata cannot have last only for this term. For the balancer's thread.
+ * Adds and removes voters, and stores the balancer's marks about them in the metadata. Below {@link
+ * ReleaseLevels#BALANCER_MEMORY}, marks that the metadata cannot hold are kept in memory for this
+ * controller's term. Used only by the balancer's thread.
  */
 public final class VoterChanges {
   private final Controller controller;
@@ -27,7 +28,10 @@ public final class VoterChanges {
     this.submitter = submitter;
   }
 
-  /** Returns false if it may not have been done, as the other changes do. */
+  /**
+   * Adds a voter to the quorum and waits for the result. Returns false if the voter may not have
+   * been added.
+   */
   boolean add(QuorumMember member) {
     return submitter.await("add a voter", controller.addVoter(member));
   }
@@ -37,7 +41,7 @@ public final class VoterChanges {
         "remove a voter", controller.removeVoter(member.nodeId(), member.directoryId()));
   }
 
-  /** The nodes with a mark, by id. */
+  /** Returns the sorted IDs of the nodes that have a mark of this kind. */
   List<Integer> marked(Mark.Kind kind) {
     return Stream.concat(controller.image().balancer().marks().stream(), unstored.stream())
         .filter(mark -> mark.kind() == kind)
@@ -51,7 +55,10 @@ public final class VoterChanges {
     return new BalancerChange.Marked(new Mark(kind, node), isSet);
   }
 
-  /** Makes changes in one decision. */
+  /**
+   * Stores changes of the marks about voters in one controller decision. Returns false if they may
+   * not have been stored.
+   */
   boolean note(List<BalancerChange> changes) {
     boolean hasMemory = ReleaseLevels.hasBalancerMemory(controller.image());
     List<MetadataRecord> records =

@@ -19,17 +19,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives the vote of a voter that is lost for good to a controller that has none. It removes the old
- * voter first, which costs no tolerance and keeps within the limit of voters. Both nodes are marked
- * in the metadata before, so that a successor ends what was begun. {@link VoterSpread} gives the
- * vote back. For the balancer's thread.
+ * Replaces a permanently lost voter with a controller that is not a voter. It removes the old voter
+ * first, which costs no fault tolerance and keeps within the limit of voters. Both nodes are marked
+ * in the metadata beforehand, so that the next active controller can complete the replacement.
+ * {@link VoterSpread} reverses it when the old voter returns. Used only by the balancer's thread.
  */
 public final class VoterReplacement {
   private final Clock clock;
   private final VoterChanges changes;
   private final long beganNanos;
 
-  /** Since when this controller has seen each voter silent, by a clock that does not jump. */
+  /**
+   * The monotonic time at which this controller first found each voter unresponsive, by node ID.
+   */
   private final Map<Integer, Long> silentSinceNanos = new HashMap<>();
 
   public VoterReplacement(Clock clock, VoterChanges changes) {
@@ -38,7 +40,7 @@ public final class VoterReplacement {
     beganNanos = clock.nanoTime();
   }
 
-  /** Takes the next step, if one is due. */
+  /** Takes the next step in replacing a lost voter, if a step is due. */
   public void check(VotersAndSpares now, BalancerSettings settings) {
     List<Integer> silent =
         now.silent().stream()
@@ -59,7 +61,10 @@ public final class VoterReplacement {
     }
   }
 
-  /** Stores since when voters are silent, so that a successor goes on counting. */
+  /**
+   * Stores in the metadata since when each voter has been unresponsive, so that the next active
+   * controller continues the count.
+   */
   private void noteSilences(VotersAndSpares now, List<Integer> silent) {
     List<BalancerChange> noted = new ArrayList<>();
     for (int id : silent) {
@@ -69,7 +74,7 @@ public final class VoterReplacement {
         noted.add(new BalancerChange.VoterSilent(id, Optional.of(silence)));
       }
     }
-    // A new leader of the quorum may take its election for a response of all.
+    // Just after its election, the quorum's leader may count all voters as having responded.
     if (msSince(beganNanos) >= VotersAndSpares.RECENT_MS) {
       now.image().balancer().silentVoters().keySet().stream()
           .filter(id -> !silent.contains(id))
@@ -103,7 +108,10 @@ public final class VoterReplacement {
                 mark(Mark.Kind.VOTER_CHOSEN, chosen, true)));
   }
 
-  /** Until the old voter is removed, the replacement can be called off. */
+  /**
+   * Takes the next step of a replacement that has begun: removes the lost voter, adds the spare, or
+   * ends it. Until the old voter is removed, the replacement can be called off.
+   */
   private void goOn(VotersAndSpares now, int lost, boolean mayRemove) {
     int chosen = now.image().balancer().marked(Mark.Kind.VOTER_CHOSEN).getFirst();
     Optional<QuorumMember> old = now.voter(lost);
@@ -124,7 +132,9 @@ public final class VoterReplacement {
   }
 
   /**
-   * An interim voter that is lost has no place to return to, and one that was due keeps its own.
+   * Clears the marks of a voter replacement. If it succeeded, marks the lost voter as due to return
+   * and its replacement as interim. A lost interim voter has no place to return to, and a
+   * replacement that was itself due to return stays for good.
    */
   private void end(int lost, int chosen, boolean isReplaced) {
     List<BalancerChange> marks = new ArrayList<>();
@@ -143,7 +153,10 @@ public final class VoterReplacement {
     boolean _ = changes.note(marks);
   }
 
-  /** The chosen one, or else the best for the racks, or else the lowest id. */
+  /**
+   * Picks the controller that replaces a lost voter: the one already chosen, or else the best for
+   * the spread over racks, or else the one with the lowest ID.
+   */
   private Optional<QuorumMember> spare(VotersAndSpares now, int lost) {
     Comparator<Integer> bestFirst =
         Comparator.comparing(

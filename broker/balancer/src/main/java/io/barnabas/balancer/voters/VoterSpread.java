@@ -19,9 +19,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Exchanges a voter that works for a spare controller: to give a replaced voter its place back, or
- * so that the quorum survives the loss of a rack. It adds first, so that the quorum is never
- * smaller, unless that has all the voters that it can have. For the balancer's thread.
+ * Exchanges a working voter for a spare controller, to give a replaced voter its place back or so
+ * that the quorum survives the loss of a rack. It adds before it removes, so that the quorum never
+ * shrinks, unless the quorum already has the maximum number of voters. Used only by the balancer's
+ * thread.
  */
 public final class VoterSpread {
   private static final int FEWEST_TO_SPREAD = 3;
@@ -41,7 +42,10 @@ public final class VoterSpread {
     }
   }
 
-  /** A change of this begins the wait again: an operator may be half-way through a change. */
+  /**
+   * A snapshot of the quorum's members. Any change restarts the waiting period, because an operator
+   * may be half-way through a change of the voters.
+   */
   private record Members(
       Set<QuorumMember> voters, List<Integer> silent, List<QuorumMember> spares) {}
 
@@ -56,9 +60,8 @@ public final class VoterSpread {
   }
 
   /**
-   * Makes an exchange, if one is due.
-   *
-   * @param isStill whether the brokers have been still for long enough
+   * Exchanges a voter for a spare controller, if an exchange is due.
+   * @param isStill whether the brokers have been unchanged for balancer.settle.ms
    */
   public void check(VotersAndSpares now, BalancerSettings settings, boolean isStill) {
     Members seen = new Members(Set.copyOf(now.voters()), now.silent(), now.spares());
@@ -80,7 +83,11 @@ public final class VoterSpread {
     }
   }
 
-  /** A due controller that had joined, and that an operator has removed, is to stay out. */
+  /**
+   * Clears the due-to-return mark of each controller that had rejoined the voters and that an
+   * operator has since removed, so that it stays out. Returns false if that may not have been
+   * stored.
+   */
   private boolean forgetsRemoved(VotersAndSpares now) {
     return changes.note(
         changes.marked(Mark.Kind.VOTER_DUE).stream()
@@ -91,7 +98,10 @@ public final class VoterSpread {
             .toList());
   }
 
-  /** Ends an exchange that a predecessor or an operator has left. False if there is none. */
+  /**
+   * Completes or clears an exchange of voters that an earlier controller or an operator has left
+   * unfinished. Returns false if there is none.
+   */
   private boolean endsLeftovers(VotersAndSpares now) {
     List<Integer> due = changes.marked(Mark.Kind.VOTER_DUE);
     List<Integer> interim = changes.marked(Mark.Kind.VOTER_INTERIM);
@@ -110,7 +120,7 @@ public final class VoterSpread {
           joining.filter(now.voters()::contains).isEmpty()
               && due.stream().anyMatch(now.image().controllers()::containsKey)
               && now.voters().size() == Quorum.MAX_VOTERS - 1;
-      // It waits for a silent spare: a new leader of the quorum may not have heard from it yet.
+      // Wait for an unresponsive spare, which may not have contacted the quorum's new leader yet.
       if (isHalfMade && !joining.map(changes::add).orElse(false)) {
         return true;
       }
@@ -120,7 +130,10 @@ public final class VoterSpread {
     return !ended.isEmpty();
   }
 
-  /** The running controllers that are due, first those that have joined by themselves. */
+  /**
+   * Returns the controllers that were replaced as voters and are due to get their place back: first
+   * those that are voters again, then the running spares.
+   */
   private Stream<QuorumMember> returned(VotersAndSpares now) {
     List<Integer> due = changes.marked(Mark.Kind.VOTER_DUE);
     return Stream.concat(now.voters().stream(), now.spares().stream())
@@ -147,7 +160,10 @@ public final class VoterSpread {
         .filter(exchange -> exchange.mostInOneRack(now) < now.mostInOneRack());
   }
 
-  /** The best for the racks. Of equal ones, it spares the cluster an election. */
+  /**
+   * Returns the exchange that spreads the voters best over the racks. In a tie it keeps the active
+   * controller, which avoids an election.
+   */
   private static Optional<Exchange> best(
       VotersAndSpares now, Stream<QuorumMember> joining, Predicate<Integer> mayLeave) {
     List<QuorumMember> leaving =
@@ -172,7 +188,7 @@ public final class VoterSpread {
     }
     boolean removesFirst = !hasJoined && now.voters().size() == Quorum.MAX_VOTERS;
     if (removesFirst && !ReleaseLevels.hasBalancerMemory(now.image())) {
-      // A successor would not know that a voter is yet to be added.
+      // At this level the next active controller would not know that a voter is yet to be added.
       return;
     }
     boolean _ =

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** The voters and the spare controllers, as the active controller sees them at one time. Pure. */
 public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowMs) {
-  /** A member that has responded within this time is there. */
+  /** A quorum member counts as responsive if its last contact was within this time. */
   static final long RECENT_MS = 5_000;
 
   public List<QuorumMember> voters() {
@@ -49,7 +49,10 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
         .toList();
   }
 
-  /** A node keeps its registration as a controller when it restarts without that role. */
+  /**
+   * Returns whether a node currently runs as a controller. Its registration is not enough, because
+   * a node keeps that when it restarts without the role.
+   */
   boolean isController(int id) {
     MetadataRecord.ControllerImage registered = image.controllers().get(id);
     return registered != null
@@ -63,14 +66,20 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
     return image.balancer().has(Mark.Kind.MAINTENANCE, id);
   }
 
-  /** Absent brokers are no reason to wait: nothing is copied. */
+  /**
+   * Returns whether the balancer may change the voters: it is on, is not paused, and no rolling
+   * upgrade is under way. Absent brokers do not matter, because nothing is copied.
+   */
   boolean mayChange(BalancerSettings settings) {
     return settings.mode() == BalancerSettings.Mode.ON
         && !image.balancer().isPaused()
         && !HoldReasons.runsSeveralReleases(image);
   }
 
-  /** Only brokers register a rack. */
+  /**
+   * Returns a node's rack, or empty if it has none or is not a broker, since only brokers register
+   * a rack.
+   */
   Optional<String> rack(int id) {
     return image.broker(id).flatMap(BrokerImage::rack);
   }
@@ -80,7 +89,10 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
     return mostInOneRack(voters().stream().map(QuorumMember::nodeId));
   }
 
-  /** The same if one node joins the voters, and another leaves. */
+  /**
+   * Returns the largest number of voters that would be in one rack after one node joined the voters
+   * and another left.
+   */
   long mostInOneRack(int joining, int leaving) {
     return mostInOneRack(
         Stream.concat(voters().stream().map(QuorumMember::nodeId), Stream.of(joining))

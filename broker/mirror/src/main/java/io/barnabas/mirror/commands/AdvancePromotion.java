@@ -17,11 +17,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Takes topics to another phase, all or none. Returns false, and changes nothing, if a topic, its
- * settings or one of its leader epochs has changed since the step was planned.
- *
- * @param seen the image on which it was planned
- * @param next each topic as it is to be
+ * The controller command that moves mirror topics to another phase of their promotion, all or none.
+ * It returns false and changes nothing if a topic, its settings or one of its leader epochs has
+ * changed since the step was planned.
+ * @param seen the image on which the step was planned
+ * @param next the new state of each topic
  */
 public record AdvancePromotion(ClusterImage seen, Map<Uuid, MirrorTopic> next)
     implements Command<Boolean> {

@@ -122,7 +122,11 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     return records;
   }
 
-  /** A gap may have stopped a partition before the cluster could store gaps. */
+  /**
+   * Returns whether resuming a mirror restarts a partition that stopped for this reason. Deleted
+   * source records qualify, because they may have stopped a partition before the cluster could
+   * store gaps.
+   */
   private static boolean isRetried(MirrorStop.Reason reason) {
     return reason == MirrorStop.Reason.INVALID_BATCH
         || reason == MirrorStop.Reason.DELETED_BEFORE_COPIED;
@@ -171,7 +175,10 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     return records;
   }
 
-  /** A request that is repeated without an option leaves that option as it is. */
+  /**
+   * Returns a topic's state after a request to promote it, or throws if the request is not allowed.
+   * Repeating the request without an option leaves that option as it is.
+   */
   private MirrorTopic promoting(
       ClusterImage image, MirrorTopic topic, MirrorRequest.Promote promote) {
     MirrorTopic chosen =

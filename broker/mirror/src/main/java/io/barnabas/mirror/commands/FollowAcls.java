@@ -20,10 +20,10 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * Adds a source's ACLs, and removes the copies of those that it no longer has. A copy is known by
- * its id, whose first half is a hash of the mirror's name and source. Other ACLs are never removed.
- *
- * @param scope the patterns that still follow
+ * The controller command that adds a source cluster's ACLs, and removes the copies of those that
+ * the source no longer has. A copy is recognized by its ID, whose first half is a hash of the
+ * mirror's name and source. Other ACLs are never removed.
+ * @param scope selects the resource patterns whose ACLs are still copied
  */
 public record FollowAcls(
     String mirror, List<AclBinding> acls, Predicate<ResourcePattern> scope, Supplier<Uuid> newIds)
@@ -61,7 +61,10 @@ public record FollowAcls(
     return new Decision<>(records, notes);
   }
 
-  /** Gives the copies other ids, so that a later mirror of this name does not remove them. */
+  /**
+   * Returns the records that give a mirror's copied ACLs new IDs, so that a later mirror of the
+   * same name does not remove them.
+   */
   static List<MetadataRecord> release(ClusterImage image, String mirror) {
     long mark = mark(image, mirror);
     List<MetadataRecord> records = new ArrayList<>();
