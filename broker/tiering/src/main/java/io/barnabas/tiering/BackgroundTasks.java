@@ -22,17 +22,26 @@ final class BackgroundTasks {
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int MAX_LOGGED = 16;
 
-  /** Each request to the store has a limit, but a folder on a network disk may hang for ever. */
+  /**
+   * The time after which a running task is reported as hung. Each request to a bucket has a
+   * timeout, but a folder on a network disk may hang forever.
+   */
   private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-  /** A sweep lists the whole bucket. */
+  /**
+   * The time after which a running sweep is reported as hung. It is long because a sweep lists the
+   * whole bucket.
+   */
   private static final long HUNG_SWEEP_NANOS = TimeUnit.HOURS.toNanos(12);
 
-  /** The longest pause after a first failure, which may be that of a failover. It then doubles. */
+  /**
+   * The longest pause before a task is retried after its first failure, which may be due to a
+   * failover. It doubles with further failures.
+   */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   interface Task {
-    /** Returns false if nothing was due. */
+    /** Runs the task once. Returns false if it had no work to do. */
     boolean run() throws IOException;
   }
 
@@ -62,7 +71,10 @@ final class BackgroundTasks {
     start(name, kind, new Signal(world), () -> pauseNanos, task);
   }
 
-  /** Runs a task after each pause, which the signal may cut short. */
+  /**
+   * Starts a thread that runs a task repeatedly, after a pause each time. Waking the signal cuts
+   * the pause short.
+   */
   void start(String name, BackgroundTask kind, Signal signal, LongSupplier pauseNanos, Task task) {
     signals.add(signal);
     Runnable repeat =
@@ -83,7 +95,7 @@ final class BackgroundTasks {
     threads.add(world.threads().startPlatform("barnabas-tiering-" + name, repeat));
   }
 
-  /** Returns false if it has failed. */
+  /** Runs a task once and reports the outcome. Returns false if it failed. */
   private boolean attempt(String name, BackgroundTask kind, Signal signal, Task task) {
     TaskStatus status = world.tasks().of(kind);
     status.began(name, kind.equals(TieringDeclarations.SWEEP) ? HUNG_SWEEP_NANOS : HUNG_NANOS);

@@ -60,7 +60,10 @@ final class TieredStorage implements TieringStats, AutoCloseable {
   private final SegmentCoordinator coordinator;
   private final SegmentClient commands;
 
-  /** Searches have their own connections, where they do not wait for replication. */
+  /**
+   * The client for lookups of segments. It has its own connections, so lookups do not queue behind
+   * commands that wait for replication.
+   */
   private final SegmentClient searches;
 
   private final StoreReader reader;
@@ -151,7 +154,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     return own.isPresent();
   }
 
-  /** What serves the other nodes, and operators. */
+  /** Returns the handlers of tiered storage's requests from other nodes and from operators. */
   List<Operation> operations() {
     List<Operation> all = new ArrayList<>(List.of(coordinator.operation(), shared.operation()));
     all.addAll(ownerCheck.operations());
@@ -196,7 +199,10 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     return reader.stats().cacheBytes();
   }
 
-  /** Ends all that the threads may wait for, and only then waits for them. */
+  /**
+   * Stops tiered storage: first closes everything on which its threads may block, then joins the
+   * threads.
+   */
   @Override
   public void close() {
     tasks.stop();

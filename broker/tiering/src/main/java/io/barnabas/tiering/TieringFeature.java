@@ -36,15 +36,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/** Keeps old segments in an object store. While that is off, it only says so in its reports. */
+/**
+ * Adds tiered storage to a node, which keeps old segments in an object store. While it is disabled,
+ * the feature only reports that.
+ */
 public final class TieringFeature implements Feature {
   private final NodeSettings settings;
   private final Optional<TieredStorage> storage;
 
   /**
-   * Sends nothing to the store before it starts.
-   *
-   * @param internalTopics finds a feature's topic by its name
+   * Creates the feature. Nothing is sent to the object store until it is started.
+   * @param internalTopics finds an internal topic's definition by its name
    */
   public TieringFeature(
       World world,
@@ -64,7 +66,7 @@ public final class TieringFeature implements Feature {
             : Optional.empty();
   }
 
-  /** Empty while tiered storage is off. */
+  /** Returns the source of tiered storage's metrics, or empty if tiered storage is disabled. */
   public Optional<TieringStats> stats() {
     return storage.isEmpty() ? Optional.empty() : Optional.of(storage.get());
   }

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 
 /** Parses schemas. A format's libraries are loaded with its first schema. */
 public final class Schemas {
-  /** For the copies of a text in its other forms, and for its part in a comparison. */
+  /**
+   * The estimated heap per character of a schema, for the copies of its text in other forms and for
+   * its part in a comparison.
+   */
   private static final int BYTES_PER_CHARACTER = 16 + SchemaLimits.COMPARISON_BYTES_PER_CHARACTER;
 
   private static final int BYTES_PER_SCHEMA = 16 << 10;
@@ -40,7 +43,7 @@ public final class Schemas {
         + (type == SchemaType.PROTOBUF ? ProtoHeap.bytes(texts) : JsonHeap.bytes(texts));
   }
 
-  /** The same for a JSON value that is encoded. */
+  /** Returns an upper estimate of the heap needed to encode a JSON value as a record. */
   public static long heapBytes(String json) {
     return JsonHeap.bytes(List.of(json)) + 3L * SchemaLimits.encodedBytes(json.length());
   }
@@ -74,7 +77,10 @@ public final class Schemas {
     return schema;
   }
 
-  /** As {@link #parse}, but takes the flaws that another registry may have let pass. */
+  /**
+   * Parses a schema that is already stored. Unlike {@link #parse}, it accepts flaws that another
+   * registry may have allowed.
+   */
   public static Schema parseStored(SchemaType type, String text, List<Referenced> references) {
     return parse(type, text, references, false);
   }

@@ -23,10 +23,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
- * Lets the settings of groups follow a source's. A value that was set here stays, and so do all
- * settings of a group that is used here, which may belong to another application. Returns a note
- * for each group whose settings then differ from the source's.
- *
+ * The controller command that copies the settings of a source cluster's groups. A value that was
+ * set in this cluster stays, and so do all settings of a group that is used in this cluster, which
+ * may belong to another application. Returns a note for each group whose settings then differ from
+ * the source's.
  * @param groups the settings that each group has of its own at the source
  * @param usedHere the groups that have had members in this cluster, and its share groups
  */
@@ -36,7 +36,7 @@ public record FollowGroupSettings(
     Set<String> usedHere,
     GroupBounds bounds)
     implements Command<List<Note>> {
-  /** Begins each of the notes. */
+  /** The prefix of each note about a group whose settings differ from the source's. */
   public static final String NOT_COPIED = "Its settings are not all copied";
 
   @Override
@@ -49,7 +49,10 @@ public record FollowGroupSettings(
     return new Decision<>(records, notes);
   }
 
-  /** Returns why some settings differ from the source's afterwards, if they do. */
+  /**
+   * Adds the records that copy one group's settings from the source. Returns the reason if some
+   * settings still differ afterwards.
+   */
   private Optional<String> follow(
       ClusterImage image, String group, Map<String, String> there, List<MetadataRecord> records) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
@@ -92,7 +95,10 @@ public record FollowGroupSettings(
     return String.join(", ", names) + ".";
   }
 
-  /** Takes each of the source's values that is valid with those taken before it. */
+  /**
+   * Returns the local settings with as many of the source's values as possible. Each value is
+   * applied only if it is valid together with those applied before it.
+   */
   private Map<String, String> nearest(
       Map<String, String> here, Set<String> names, Map<String, String> there) {
     Map<String, String> taken = here;

@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** Lets quotas follow a source's. An entity whose quotas were set or changed here keeps them. */
+/**
+ * The controller command that copies a source cluster's client quotas. An entity whose quotas were
+ * set or changed in this cluster keeps them.
+ */
 public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Double>> quotas)
     implements Command<List<Note>> {
   @Override

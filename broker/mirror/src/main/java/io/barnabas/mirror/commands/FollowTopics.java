@@ -31,11 +31,10 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
- * Creates a mirror's topics, and lets their partitions, epochs and settings follow the source's.
- * Returns a note for each topic that cannot follow.
- *
+ * The controller command that creates a mirror's topics, and updates their partitions, leader
+ * epochs and settings to match the source's. Returns a note for each topic where that fails.
  * @param tiersNewTopics whether a new topic is tiered if its settings allow it
- * @param newIds for topics that cannot have the source's id
+ * @param newIds supplies IDs for topics that cannot have the source's ID
  */
 public record FollowTopics(
     String mirror,
@@ -44,19 +43,24 @@ public record FollowTopics(
     boolean tiersNewTopics,
     Supplier<Uuid> newIds)
     implements Command<List<Note>> {
-  /** Once so many of the sources' ids were used, copies get ids of their own. */
+  /**
+   * The maximum number of source topic IDs that the metadata remembers as used. Beyond it, copies
+   * get new IDs.
+   */
   private static final int MAX_USED_IDS = 50_000;
 
-  /** Further topics wait for the next command, so that the records fit into one entry. */
+  /**
+   * The number of records after which further topics wait for the next command, so that the records
+   * fit into one entry of the metadata log.
+   */
   private static final int ENOUGH_RECORDS = 10_000;
 
   private static final String POLICY = "cleanup.policy";
 
   /**
-   * A topic of the source.
-   *
-   * @param leaderEpochs the highest that is known of each partition
-   * @param settings those to copy. If they are not known, a new topic keeps all its records
+   * A topic of the source cluster that is to be copied.
+   * @param leaderEpochs the highest known leader epoch of each partition
+   * @param settings the settings to copy. If they are not known, a new topic keeps all its records
    */
   public record SourceTopic(
       String name, Uuid id, List<Integer> leaderEpochs, Optional<Map<String, String>> settings) {}
@@ -132,7 +136,10 @@ public record FollowTopics(
     return refusal(image, topic, Map.of(), tiered).isEmpty() ? tiered : copied;
   }
 
-  /** The records of the earlier steps stay if a later one is refused. */
+  /**
+   * Adds the records that update an existing copy's epochs, partitions and settings. If a later
+   * step throws, the records of the earlier steps stay in the list.
+   */
   private void follow(
       ClusterImage image, TopicImage here, SourceTopic source, List<MetadataRecord> records) {
     MirrorTopic topic =
@@ -182,12 +189,16 @@ public record FollowTopics(
     }
   }
 
-  /** Takes each wanted value that is valid with those taken before it. */
+  /**
+   * Returns the topic's settings with as many of the wanted values as possible. Each value is
+   * applied only if it is valid together with those applied before it.
+   */
   private Map<String, String> nearest(
       ClusterImage image, String topic, Map<String, String> before, Map<String, String> wanted) {
     Map<String, String> goal = new TreeMap<>(wanted);
     if (refusal(image, topic, before, with(before, POLICY, wanted)).isPresent()) {
-      // The source's retention is meant for its own policy, which may ignore it.
+      // The source's retention is meant for its cleanup policy, which may ignore it, and that
+      // policy is refused in this cluster.
       goal.putAll(MirrorRules.KEEPS_ALL);
     }
     Map<String, String> taken = before;

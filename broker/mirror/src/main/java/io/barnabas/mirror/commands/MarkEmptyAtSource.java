@@ -12,8 +12,8 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Stores which partitions were seen empty at the source. Their logs here cannot tell a later leader
- * that the copy has begun. Returns whether anything changed.
+ * The controller command that records which partitions were seen empty at the source. Their empty
+ * local logs cannot tell a later leader that the copy has begun. Returns whether anything changed.
  */
 public record MarkEmptyAtSource(Map<Uuid, Set<Integer>> partitions) implements Command<Boolean> {
   @Override

@@ -10,14 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Keeps this cluster's leader epochs apart from a source's. */
+/**
+ * Keeps the leader epochs of mirror partitions above the source's epochs, which the copied batches
+ * carry.
+ */
 final class MirrorEpochs {
-  /** The epochs of an era. A log forgets its producers where the era of its batches changes. */
+  /**
+   * The number of leader epochs in an era. A log forgets its producers where the era of its batches
+   * changes.
+   */
   private static final int ERA = 1 << 24;
 
   private MirrorEpochs() {}
 
-  /** The first epoch of the next era. Batches of the last era cannot be copied. */
+  /**
+   * Returns the first leader epoch of the era after that of a source's epoch. Batches of the last
+   * possible era cannot be copied.
+   */
   static int above(int sourceEpoch) {
     return (Math.clamp(sourceEpoch, 0, Integer.MAX_VALUE - ERA) / ERA + 1) * ERA;
   }
@@ -29,7 +38,10 @@ final class MirrorEpochs {
         (number, epoch) -> number < sourceEpochs.size() ? above(sourceEpochs.get(number)) : epoch);
   }
 
-  /** Changes a topic in new leader epochs, which fence all that its leaders began before. */
+  /**
+   * Returns the records that change a mirror topic's state and raise all its leader epochs, which
+   * fences whatever its leaders began before.
+   */
   static List<MetadataRecord> change(ClusterImage image, Uuid id, MirrorTopic next) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(MirrorChange.of(id, next).record());

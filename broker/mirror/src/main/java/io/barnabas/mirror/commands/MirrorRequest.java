@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
  * the field, so a client checks the cluster's level first.
  */
 public sealed interface MirrorRequest {
-  /** The limit for the field. The names of at least 4,000 topics fit. */
+  /** The maximum size of an encoded request. The names of at least 4,000 topics fit. */
   int MAX_BYTES = 1 << 20;
 
   String name();
@@ -33,8 +33,9 @@ public sealed interface MirrorRequest {
   }
 
   /**
-   * Replaces what is present. The source must stay the same cluster, and new servers need new
-   * settings: stored credentials never go to another address.
+   * Replaces those parts of a mirror's definition that are present in this request. The source must
+   * stay the same cluster, and new servers need new settings: stored credentials never go to
+   * another address.
    */
   record Update(
       String name,
@@ -51,10 +52,12 @@ public sealed interface MirrorRequest {
 
   record Pause(String name) implements MirrorRequest {}
 
-  /** Also tries partitions again that an invalid batch or a gap has stopped. */
+  /**
+   * Resumes a paused mirror, and restarts partitions that an invalid batch or a gap has stopped.
+   */
   record Resume(String name) implements MirrorRequest {}
 
-  /** Refused while the mirror has topics that are not promoted. */
+  /** Deletes a mirror. It is refused while the mirror has topics that are not promoted. */
   record Delete(String name) implements MirrorRequest {}
 
   /**
@@ -104,7 +107,10 @@ public sealed interface MirrorRequest {
   /** Calls off the planned promotions that are not complete. */
   record CancelPromotion(String name) implements MirrorRequest {}
 
-  /** Adds this to a request. */
+  /**
+   * Encodes this request into the tagged field of an AlterPartitionReassignments request, and
+   * returns that request.
+   */
   default AlterPartitionReassignmentsRequestData addTo(
       AlterPartitionReassignmentsRequestData request) {
     RecordOutput out = new RecordOutput();
@@ -150,8 +156,8 @@ public sealed interface MirrorRequest {
   }
 
   /**
-   * What a request asks of a mirror; empty if it has no such field.
-   *
+   * Decodes the mirror request in the tagged field of an AlterPartitionReassignments request.
+   * Returns empty if it has no such field.
    * @throws InvalidRequestException if this release cannot read the field
    */
   static Optional<MirrorRequest> in(AlterPartitionReassignmentsRequestData request) {

@@ -12,7 +12,9 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Which of a source's topics, settings and ACLs a mirror copies. */
 public final class MirrorRules {
-  /** These depend on the cluster's size and disks, so the values here stay. */
+  /**
+   * The topic settings that are never copied, because they depend on the cluster's size and disks.
+   */
   private static final Set<String> OF_CLUSTER =
       Set.of(
           "min.insync.replicas",
@@ -33,11 +35,11 @@ public final class MirrorRules {
           "min.compaction.lag.ms",
           "max.compaction.lag.ms");
 
-  /** With these, a topic deletes nothing. */
+  /** The topic settings with which no record is ever deleted. */
   public static final Map<String, String> KEEPS_ALL =
       Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
 
-  /** These decide which records a topic accepts, and in which form. */
+  /** The topic settings that decide which records a topic accepts, and in which form. */
   private static final Set<String> OF_RECORDS =
       Set.of(
           "max.message.bytes",
@@ -61,7 +63,8 @@ public final class MirrorRules {
   }
 
   /**
-   * Whether a value that a topic inherits at the source is copied, if it differs from that here.
+   * Returns whether a setting is copied even if the source's topic only inherits it as a default,
+   * provided that this cluster's default differs.
    */
   public static boolean followsDefault(String setting) {
     return OF_RETENTION.contains(setting) || OF_RECORDS.contains(setting);

@@ -14,9 +14,15 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Stores the stops that leaders have found. Returns the new ones. */
+/**
+ * The controller command that marks mirror partitions as stopped, after their leaders have found
+ * that they cannot be copied further. Returns the stops that are new.
+ */
 public record StopPartitions(List<Found> stops) implements Command<List<StopPartitions.Found>> {
-  /** A stop counts only in the leader epoch in which it was found. */
+  /**
+   * A partition's reason to stop copying. It is stored only if the partition is still in the leader
+   * epoch in which it was found.
+   */
   public record Found(TopicIdPartition id, int leaderEpoch, MirrorStop stop) {}
 
   public StopPartitions {

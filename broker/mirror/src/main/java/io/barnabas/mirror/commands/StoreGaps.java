@@ -15,10 +15,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Stores the gaps that leaders have found, which allows the leaders to skip them. Returns whether
- * anything changed.
- *
- * @param found by topic and partition
+ * The controller command that stores the ranges of offsets that the source deleted before they were
+ * copied, which allows the leaders to skip them. Returns whether anything changed.
+ * @param found the gaps by topic ID and partition
  */
 public record StoreGaps(Map<Uuid, Map<Integer, Gap>> found) implements Command<Boolean> {
   @Override

@@ -39,7 +39,9 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Follows the source's ACLs and quotas, and lists its SCRAM users that are missing here. */
+/**
+ * Copies the source cluster's ACLs and quotas, and reports its SCRAM users that this cluster lacks.
+ */
 record AccessFollower(TargetCluster target, SourceCluster source) {
   private static final int ACLS_VERSION = 3;
   private static final int QUOTAS_VERSION = 1;
@@ -145,13 +147,19 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
         .collect(Collectors.toSet());
   }
 
-  /** Once producers write here, a source that is taken apart must not lock them out. */
+  /**
+   * Returns whether all ACLs and quotas are still copied. That ends with the first promotion, so
+   * that dismantling the source cannot lock out this cluster's producers.
+   */
   private boolean follows() {
     return target.mirror().copiesAccess()
         && target.topics().values().stream().allMatch(MirrorTopic::isReadOnly);
   }
 
-  /** An ACL that names one topic comes along only with that topic. */
+  /**
+   * Returns whether the ACLs of a resource pattern are copied. An ACL that names a single topic is
+   * copied only if the mirror copies that topic.
+   */
   private boolean isWanted(ResourcePattern pattern) {
     if (!namesOneTopic(pattern)) {
       return true;

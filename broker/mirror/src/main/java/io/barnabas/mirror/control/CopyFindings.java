@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** Keeps what a leader has found out about its copy, and the next would not. For one thread. */
+/**
+ * Preserves what partition leaders have learned about their copies and their successors would not
+ * know: gaps, empty source partitions, and possibly missed tombstones. Not thread-safe.
+ */
 final class CopyFindings {
   private static final String TOMBSTONES =
       MirrorStatus.MAY_KEEP_DELETED_KEYS
@@ -24,7 +27,10 @@ final class CopyFindings {
 
   private final TargetCluster target;
 
-  /** By id, because a new copy of a topic begins afresh. */
+  /**
+   * The topics whose copies may have missed tombstones. They are kept by ID, so that a new copy of
+   * a topic is not affected.
+   */
   private final Set<Uuid> mayLackTombstones = new TreeSet<>();
 
   CopyFindings(TargetCluster target) {

@@ -31,16 +31,22 @@ import org.apache.kafka.common.internals.Topic;
  * For one thread.
  */
 final class ForcedOffsets {
-  /** Begins the notes on a promotion that has happened. They stay as long as the mirror. */
+  /**
+   * The prefix of the notes about a forced promotion that has happened. They stay as long as the
+   * mirror exists.
+   */
   private static final String DONE = "The forced promotion";
 
-  /** Begins the note on what a promotion would do now. */
+  /** The prefix of the note about what a forced promotion would do now. */
   private static final String PREVIEW = "A forced promotion of all topics";
 
   private static final String ADVICE =
       " A group that writes to these topics may skip input: reset it to before its missing output.";
 
-  /** A healthy mirror moves groups back by seconds, which needs no note. */
+  /**
+   * How far back in time a forced promotion must move groups before a note warns of it. A healthy
+   * mirror moves them back only by seconds.
+   */
   private static final long NOTABLE_AGE_MS = TimeUnit.MINUTES.toMillis(1);
 
   private static final int MAX_NOTES = 50;
@@ -59,14 +65,17 @@ final class ForcedOffsets {
         .forEach(outcomes::add);
   }
 
-  /** Whether a stored note is outdated once another loop runs. */
+  /**
+   * Returns whether a note only previews a forced promotion, and is therefore outdated once another
+   * loop runs.
+   */
   static boolean isPreview(Note note) {
     return note.sentence().startsWith(PREVIEW);
   }
 
   /**
-   * Moves the groups back in the topics whose forced promotion waits for nothing else. Safe to
-   * repeat. Returns why these topics must stay read-only, if they must.
+   * Rewinds the groups' offsets in the topics whose forced promotion waits for nothing else. Safe
+   * to repeat. Returns the reason if these topics must stay read-only for now.
    */
   Optional<String> moveBack(LeaderReports leaders) {
     Map<Uuid, MirrorTopic> topics = leaders.image().mirrors().topicsOf(target.mirror().name());
@@ -105,7 +114,7 @@ final class ForcedOffsets {
       return Optional.empty();
     } catch (IOException e) {
       if (!ReleaseLevels.hasMirrorMemory(leaders.image())) {
-        // At this level, the operator could not end a wait with --keep-offsets.
+        // At this feature level, the operator could not end a wait with --keep-offsets.
         note("", " could not move all groups back. " + e.getMessage() + ADVICE);
         return Optional.empty();
       }
@@ -115,7 +124,10 @@ final class ForcedOffsets {
     }
   }
 
-  /** A later promotion of these topics moves no group back in the topics that are writable. */
+  /**
+   * Adds a warning if the forced promotion leaves out lagging topics. Promoting those later will
+   * not rewind groups in the topics that are already writable.
+   */
   private void noteTopicsLeftOut(Checkpoint chosen, LeaderReports leaders) {
     List<String> behind =
         chosen.awaited().keySet().stream()
@@ -129,7 +141,10 @@ final class ForcedOffsets {
     }
   }
 
-  /** An offset that the first checkpoint lacks is taken from the earliest one that has it. */
+  /**
+   * Rewinds one group to its offsets in the first checkpoint. An offset that this checkpoint lacks
+   * comes from the earliest one that has it.
+   */
   private void moveBack(
       String group,
       List<Checkpoint> checkpoints,
@@ -191,7 +206,10 @@ final class ForcedOffsets {
     }
   }
 
-  /** What forced promotions have done, and what one of all topics would do now. */
+  /**
+   * Returns the notes on what forced promotions have done to groups, and on what a forced promotion
+   * of all topics would do now.
+   */
   List<Note> notes() {
     List<Note> notes = new ArrayList<>(outcomes);
     Map<Uuid, MirrorTopic> topics = target.topics();

@@ -30,7 +30,10 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads the offsets of the source's groups, and fits them to the logs here. For one thread. */
+/**
+ * Copies the committed offsets of the source's groups to this cluster, clamped to the ranges of the
+ * local logs. Not thread-safe.
+ */
 final class GroupFollower {
   private static final int FIND_VERSION = 3;
   private static final long MAX_NAME_BYTES = 16 << 20;
@@ -41,7 +44,10 @@ final class GroupFollower {
   private final OwnCommits own;
   private final OffsetCheckpoints checkpoints;
 
-  /** The groups that were listed last. While its coordinator moves, no broker lists a group. */
+  /**
+   * The groups that the source listed in the last round. They are remembered because no broker
+   * lists a group while its coordinator moves.
+   */
   private Set<String> known;
 
   GroupFollower(
@@ -59,10 +65,9 @@ final class GroupFollower {
   }
 
   /**
-   * Copies the offsets of as many groups as it can.
-   *
+   * Copies the offsets of as many of the source's groups as possible.
    * @param isFinal whether a transaction's pending offsets of a sealed topic count as a failure
-   * @throws IOException if a group may be missing or outdated here
+   * @throws IOException if a group may be missing or outdated in this cluster
    */
   void follow(SourceMetadata metadata, LeaderReports leaders, boolean isFinal, Consumer<Note> notes)
       throws IOException {
@@ -147,7 +152,10 @@ final class GroupFollower {
     reading.add(group, offsets);
   }
 
-  /** A broker with outdated metadata may omit a topic, whose offsets were then skipped. */
+  /**
+   * Throws if the source's metadata lacks a sealed topic. A broker with outdated metadata may omit
+   * a topic, whose offsets were then skipped.
+   */
   private static void checkSealedAreListed(SourceMetadata metadata, LeaderReports leaders)
       throws IOException {
     for (MirrorPartition here : leaders.partitions().values()) {
@@ -163,7 +171,10 @@ final class GroupFollower {
     }
   }
 
-  /** The groups that may have offsets, with their coordinators. */
+  /**
+   * Lists the source's groups that may have offsets, each with the broker ID of its coordinator.
+   * Share groups are left out with a note.
+   */
   private Map<String, Integer> list(SourceMetadata metadata, Consumer<Note> notes)
       throws IOException {
     Map<String, Integer> groups = new HashMap<>();
@@ -191,7 +202,10 @@ final class GroupFollower {
     return groups;
   }
 
-  /** The coordinator, or -1 if the source's ACLs hide the group by now. */
+  /**
+   * Returns the broker ID of a group's coordinator at the source, or -1 if the source's ACLs now
+   * hide the group.
+   */
   private int find(String group) throws IOException {
     var response =
         source
@@ -224,7 +238,9 @@ final class GroupFollower {
                         .setRequireStable(isStable));
   }
 
-  /** Returns why the group is left out, if it is. */
+  /**
+   * Commits a group's source offsets in this cluster. Returns the reason if the group is left out.
+   */
   private Optional<String> copy(
       String group, OffsetFetchResponseData offsets, SourceMetadata metadata, LeaderReports leaders)
       throws IOException {
@@ -251,7 +267,7 @@ final class GroupFollower {
         }
       }
     }
-    // A group's offsets here are also looked at while the leaders of its partitions are silent.
+    // The group's local offsets are checked even while the leaders of its partitions do not report.
     boolean isOfMirror =
         offsets.topics().stream().anyMatch(it -> target.readOnly(it.name()).isPresent());
     Predicate<TopicPartition> isRestored =
@@ -273,7 +289,10 @@ final class GroupFollower {
     return Optional.of("It has members in this cluster, so its offsets are not copied.");
   }
 
-  /** The source's offsets may mean other records once a partition has stopped. */
+  /**
+   * Returns whether a local partition is still a true copy of the source's. Once it has stopped or
+   * the topic was re-created, the source's offsets may mean other records.
+   */
   private static boolean isSameLog(
       MirrorPartition here, SourceMetadata metadata, ClusterImage image) {
     return here.copy().flatMap(MirrorPartition.Copy::stop).isEmpty()

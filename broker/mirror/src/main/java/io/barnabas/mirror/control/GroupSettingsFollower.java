@@ -25,16 +25,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/** Follows the settings of the source's groups, such as dead letter topics. For one thread. */
+/** Copies the settings of the source's groups, such as dead letter topics. Not thread-safe. */
 final class GroupSettingsFollower {
-  /** The first version that lists the groups with settings. */
+  /** The first version of ListConfigResources that can list the groups with settings. */
   private static final int LIST_RESOURCES_VERSION = 1;
 
   private static final int GROUPS_AT_ONCE = 50;
 
   /**
-   * The limit for the names of the groups, and again for their settings. These are written twice in
-   * one entry of the quorum's log.
+   * The maximum total size of the groups' names, and separately of their settings. The settings are
+   * written twice in one entry of the metadata log.
    */
   private static final long MAX_BYTES = 1 << 20;
 
@@ -50,7 +50,7 @@ final class GroupSettingsFollower {
   private final SourceCluster source;
   private final LocalGroups local;
 
-  /** Those of the last round that has succeeded. */
+  /** The notes of the last round that succeeded. */
   private List<Note> notes;
 
   GroupSettingsFollower(TargetCluster target, SourceCluster source, LocalGroups local) {
@@ -68,7 +68,10 @@ final class GroupSettingsFollower {
     return notes;
   }
 
-  /** Follows once, unless all topics are promoted. */
+  /**
+   * Copies the settings of the source's groups once, unless all of the mirror's topics are
+   * promoted.
+   */
   void follow() throws IOException {
     if (target.topics().values().stream().noneMatch(MirrorTopic::isReadOnly)) {
       return;
@@ -125,7 +128,8 @@ final class GroupSettingsFollower {
                   ListConfigResourcesResponseData.class,
                   ApiKeys.LIST_CONFIG_RESOURCES,
                   LIST_RESOURCES_VERSION,
-                  // Another broker may be older, and cannot be asked for groups.
+                  // This broker may be older than the one that was probed, and version 0 cannot
+                  // list groups.
                   version -> version == 0 ? new ListConfigResourcesRequestData() : request);
       if (isServed(response.errorCode(), "the groups with settings")) {
         return response.configResources().stream()
@@ -168,9 +172,9 @@ final class GroupSettingsFollower {
   }
 
   /**
-   * False for an error that a retry would not end, so that it cannot hold up a planned promotion.
-   *
-   * @param what as in {@link SourceCluster#isGranted}
+   * Returns whether a source's error code means success. A retriable error throws, and a permanent
+   * one returns false, so that it cannot hold up a planned promotion.
+   * @param what completes the message "The source did not list"
    */
   private static boolean isServed(short errorCode, String what) throws IOException {
     Errors error = Errors.forCode(errorCode);
@@ -180,7 +184,10 @@ final class GroupSettingsFollower {
     return error == Errors.NONE;
   }
 
-  /** The settings that each group has of its own. Omits the groups that the source refuses. */
+  /**
+   * Reads the settings that each group has of its own at the source. Omits the groups for which the
+   * source refuses that.
+   */
   private Map<String, Map<String, String>> read(Set<String> groups, List<Note> found)
       throws IOException {
     Map<String, Map<String, String>> settings = new TreeMap<>();

@@ -102,7 +102,7 @@ record LeaderReports(
     return Optional.ofNullable(partitions.get(id));
   }
 
-  /** All partitions of a topic of the image, by number. */
+  /** Returns all partitions of a topic in the image, in order. */
   List<TopicPartition> ids(Uuid topicId) {
     TopicImage topic = image.topicById(topicId).orElseThrow();
     return ids(topic.name(), topic.partitions().size());
@@ -112,7 +112,10 @@ record LeaderReports(
     return IntStream.range(0, count).mapToObj(number -> new TopicPartition(topic, number)).toList();
   }
 
-  /** The sealed partitions whose promotion gives all groups the source's offsets. */
+  /**
+   * Returns a test for the sealed partitions whose promotion resets all groups to the source's
+   * offsets (--restore-offsets).
+   */
   Predicate<TopicPartition> restoring() {
     return id ->
         of(id)
@@ -122,7 +125,10 @@ record LeaderReports(
             .isPresent();
   }
 
-  /** The ends of the copied records, once all partitions of a topic have completed their seal. */
+  /**
+   * Returns the final end offsets of a topic's copied records, by partition. Returns empty until
+   * all its partitions have stopped copying and replicated their ends.
+   */
   Optional<List<Long>> sealedEnds(Uuid topicId) {
     List<TopicPartition> ids = ids(topicId);
     return Optional.of(

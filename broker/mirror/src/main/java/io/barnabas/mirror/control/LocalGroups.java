@@ -49,7 +49,10 @@ final class LocalGroups {
   private static final int LIST_VERSION = 4;
   private static final int NO_EPOCH = -1;
 
-  /** Keeps a commit's records within one batch, unless their metadata is long. */
+  /**
+   * The maximum number of offsets in one request, which keeps a commit's records within one batch
+   * unless their metadata is long.
+   */
   private static final int OFFSETS_AT_ONCE = 200;
 
   /** A committed offset. */
@@ -61,7 +64,10 @@ final class LocalGroups {
           Objects.requireNonNullElse(fetched.metadata(), ""));
     }
 
-    /** Moves it into a log. Drops an epoch that a consumer could not validate there. */
+    /**
+     * Returns this position clamped to the offsets of a local log. Drops a leader epoch that a
+     * consumer could not validate in that log.
+     */
     Position within(MirrorPartition log) {
       long end = log.sealedEndOffset().orElse(log.highWatermark());
       long clamped = Math.max(log.logStartOffset(), Math.min(offset, end));
@@ -71,10 +77,13 @@ final class LocalGroups {
     }
   }
 
-  /** A position at the source, and the same within the log here. */
+  /**
+   * An offset to commit for a group: its value at the source, and the position clamped to the local
+   * log.
+   */
   record Wanted(long sourceOffset, Position position) {}
 
-  /** The outcome of {@link #moveBack}. */
+  /** The outcome of rewinding a group's offsets with {@link #moveBack}. */
   enum Move {
     UNCHANGED,
     MOVED,
@@ -101,10 +110,10 @@ final class LocalGroups {
   }
 
   /**
-   * Commits the offsets that differ. Returns false if the group's members prevent that.
-   *
-   * @param isRestored the partitions in which even a group that has committed here gets the
-   *     source's offset, or loses its own if the source has none
+   * Commits those of a group's source offsets that differ from its local ones. Returns false if the
+   * group's members prevent that.
+   * @param isRestored selects the partitions in which even a group that has committed in this
+   * cluster gets the source's offset, or loses its own if the source has none
    */
   boolean commit(
       String group, Map<TopicPartition, Wanted> wanted, Predicate<TopicPartition> isRestored)
@@ -123,8 +132,9 @@ final class LocalGroups {
   }
 
   /**
-   * Lowers the offsets that are above the given ones, and sets those that are missing. A group that
-   * has committed here is moved only in the restored partitions.
+   * Lowers a group's offsets that are above the given ones, and sets those that are missing. A
+   * group that has committed in this cluster is lowered only in the partitions that are selected as
+   * restored.
    */
   Move moveBack(
       String group, Map<TopicPartition, Position> earlier, Predicate<TopicPartition> isRestored)
@@ -157,7 +167,9 @@ final class LocalGroups {
     return changed.isEmpty() ? Move.UNCHANGED : Move.MOVED;
   }
 
-  /** A group no longer counts as used here once all its offsets are restored. */
+  /**
+   * Clears a group's mark as used in this cluster if all its offsets were reset to the source's.
+   */
   private void noteRestored(
       String group,
       Map<TopicPartition, Position> before,
@@ -169,7 +181,10 @@ final class LocalGroups {
     }
   }
 
-  /** Returns false if the group has members. */
+  /**
+   * Commits a group's changed offsets at its local coordinator. Returns false if that is refused
+   * because the group has members.
+   */
   private boolean send(
       int coordinator,
       String group,
@@ -197,7 +212,10 @@ final class LocalGroups {
     return true;
   }
 
-  /** Returns false if the group's members read these partitions. */
+  /**
+   * Deletes a group's offsets in the given partitions. Returns false if that is refused because the
+   * group's members consume them.
+   */
   private boolean delete(int coordinator, String group, List<TopicPartition> ids)
       throws IOException {
     for (var some : ids.stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
@@ -288,7 +306,11 @@ final class LocalGroups {
     return changed;
   }
 
-  /** An offset of unknown origin is a client's if it is ahead, or if the group had members. */
+  /**
+   * Returns whether a client in this cluster, rather than the mirror, has committed any of the
+   * group's offsets. An offset of unknown origin counts as a client's if it is ahead of the
+   * source's, or if it differs and the group has had members.
+   */
   private boolean hasCommitted(
       int coordinator,
       String group,
@@ -312,7 +334,10 @@ final class LocalGroups {
     return isInDoubt && hasHadMembers(coordinator, group);
   }
 
-  /** Offsets alone make an empty classic group without a protocol type. */
+  /**
+   * Returns whether a group has or has had members in this cluster. A group that was created only
+   * by offset commits is an empty classic group without a protocol type.
+   */
   private boolean hasHadMembers(int coordinator, String group) throws IOException {
     var request = new DescribeGroupsRequestData().setGroups(List.of(group));
     var described =
@@ -330,9 +355,9 @@ final class LocalGroups {
   }
 
   /**
-   * Lists some of this cluster's groups.
-   *
-   * @param hasHadMembers false for the groups that are only offsets, as the mirror creates them
+   * Lists either this cluster's groups that have had members, or those that have not.
+   * @param hasHadMembers false for the groups that consist only of offsets, as the mirror creates
+   * them
    */
   Set<String> list(boolean hasHadMembers) throws IOException {
     Set<Integer> coordinators = new TreeSet<>();

@@ -15,18 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rounds of one mirror. Each compares the source, the leaders here and the image, so a new
- * active controller needs only the metadata. For one thread.
+ * The active controller's loop for one mirror. Each round compares the source, the local partition
+ * leaders and the metadata image, so a new active controller needs only the metadata. Runs on one
+ * thread.
  */
 final class MirrorLoop {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorLoop.class);
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long PROMOTING_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** For settings, ACLs, quotas and users. */
+  /** The interval between the rounds that also copy settings, ACLs and quotas, and check users. */
   private static final long FULL_ROUND_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Lets the leaders act on a change before they are asked. */
+  /**
+   * The minimum pause between rounds, which lets the partition leaders act on a change before they
+   * are queried.
+   */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final TargetCluster target;
@@ -154,7 +158,7 @@ final class MirrorLoop {
       notes.take(Kind.QUOTA, access::followQuotas);
       notes.take(Kind.USER, access::tellMissingUsers);
     } else if (!before.containsAll(access.readOnlyTopics())) {
-      // A new topic is readable at once.
+      // A new topic is readable at once, so its ACLs must not wait for the next full round.
       notes.take(Kind.ACL, access::followAcls);
     }
     // After a failed step, the client knows no brokers until it has new metadata.

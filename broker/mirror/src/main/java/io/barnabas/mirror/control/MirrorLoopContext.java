@@ -10,9 +10,9 @@ import io.barnabas.world.World;
 import java.util.function.Function;
 
 /**
- * What the mirrors' loops need of their node.
- *
- * @param led reports for this node what other nodes report over the network
+ * The parts of a node that the mirrors' loops use.
+ * @param led answers a query about the mirror partitions that this node leads, without going over
+ * the network
  */
 public record MirrorLoopContext(
     World world,

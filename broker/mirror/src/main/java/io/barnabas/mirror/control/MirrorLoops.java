@@ -21,7 +21,7 @@ public final class MirrorLoops implements AutoCloseable {
   private final MirrorLoopContext node;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // Guarded by lock.
   private final Map<String, Running> loops = new TreeMap<>();
   private Map<Uuid, MirrorTopic> seenTopics = Map.of();
   private boolean closed;
@@ -30,7 +30,10 @@ public final class MirrorLoops implements AutoCloseable {
     this.node = node;
   }
 
-  /** Notes that the metadata or the leadership has changed. Never waits. */
+  /**
+   * Starts, stops or wakes the mirrors' loops after a change of the metadata or of the active
+   * controller. Never blocks.
+   */
   @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
   public void look() {
     lock.lock();
@@ -62,7 +65,7 @@ public final class MirrorLoops implements AutoCloseable {
         last.filter(each -> each.target().hasTermOf(target))
             .map(Running::memory)
             .orElseGet(() -> GroupMemory.of(target));
-    // A round for many partitions computes for a while, which would keep a carrier thread.
+    // A round for many partitions takes a while, and would occupy a virtual thread's carrier.
     WorldThread thread =
         node.world()
             .threads()

@@ -24,7 +24,10 @@ import org.apache.kafka.common.Uuid;
 
 /** Fills a mirror's {@link OffsetHistory}, and stores it in the metadata. For one thread. */
 final class OffsetCheckpoints {
-  /** Limits what a round writes to the quorum's log. The groups take turns if more has changed. */
+  /**
+   * The maximum size of the group offsets that one round writes to the metadata log. If more has
+   * changed, the groups are written in rotation.
+   */
   private static final long STORED_BYTES_PER_ROUND = 256 << 10;
 
   private final TargetCluster target;
@@ -56,8 +59,8 @@ final class OffsetCheckpoints {
     Map<Uuid, Optional<List<Long>>> ends = new HashMap<>();
     topics.forEach((id, topic) -> {
       SourceMetadata.Topic there = metadata.topics().get(topic.name());
-      // A topic that is deleted at the source gets no more output, so no group waits for it.
-      // If it is created again, it has no end offsets here, and its new output is never reached.
+      // A topic that is deleted at the source gets no more output, so no group waits for it. If it
+      // is created again, no end offsets are read for it, and its new output is never reached.
       if (there != null) {
         List<TopicPartition> ids = LeaderReports.ids(topic.name(), there.partitions().size());
         ends.put(
@@ -70,7 +73,10 @@ final class OffsetCheckpoints {
     history.add(reading, ends);
   }
 
-  /** Finds the checkpoints that the copies have reached. */
+  /**
+   * Updates the history with the checkpoints whose source end offsets the local copies have now
+   * reached.
+   */
   void advance(LeaderReports leaders) {
     history.advance(target.topics(), (id, ends) -> progress(leaders, id, ends));
   }
@@ -84,7 +90,11 @@ final class OffsetCheckpoints {
         .orElse(Progress.BEHIND);
   }
 
-  /** A stopped partition may have other records than the source below the same offset. */
+  /**
+   * Returns how far a partition's copy is relative to an end offset of the source. A stopped
+   * partition counts as behind, because it may have other records than the source below the same
+   * offset.
+   */
   private static Progress progress(MirrorTopic topic, Optional<MirrorPartition> led, long end) {
     if (end == 0) {
       return Progress.DECIDED;
@@ -107,7 +117,10 @@ final class OffsetCheckpoints {
     return copiedEnd >= end ? Progress.COPIED : Progress.BEHIND;
   }
 
-  /** Stores the newest checkpoint and the one that is complete for all topics. */
+  /**
+   * Stores in the metadata the groups' offsets of the newest checkpoint, and of the checkpoint that
+   * all topics' copies have reached.
+   */
   void store() throws IOException {
     Optional<Checkpoint> newest = history.newest();
     if (newest.isEmpty()) {

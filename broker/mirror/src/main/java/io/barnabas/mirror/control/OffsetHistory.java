@@ -24,10 +24,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Earlier offsets of the source's groups, to which a forced promotion returns. A group writes its
- * output before it commits, so the end offsets that are read after its offsets cover that output.
- * The history lasts for a term of the active controller, and begins with what the metadata has. For
- * one thread at a time.
+ * Earlier offsets of the source's groups, to which a forced promotion rewinds them. A group writes
+ * its output before it commits, so end offsets that are read after its offsets cover that output.
+ * The history lasts for one term of the active controller, and is initialized from the metadata.
+ * Used by one thread at a time.
  */
 final class OffsetHistory {
   private static final int MAX_CHECKPOINTS = 16;
@@ -35,17 +35,24 @@ final class OffsetHistory {
   private static final long END_OFFSET_BYTES = 32;
 
   /**
-   * A transaction writes all its markers within this time. One that is open for longer after a
-   * checkpoint had not committed any of its offsets, so a hanging transaction holds no group back.
+   * The time within which a transaction writes all its markers. One that stays open for longer
+   * after a checkpoint had not committed any of its offsets, so a hanging transaction holds no
+   * group back.
    */
   private static final long MARKER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** How far a topic's copy is, compared with some end offsets of the source. */
   enum Progress {
     BEHIND,
-    /** It has all records below them, but a transaction among these is still open. */
+    /**
+     * The copy has all records below the source's end offsets, but a transaction among them is
+     * still open.
+     */
     COPIED,
-    /** It has all records below them, and the markers of their transactions. */
+    /**
+     * The copy has all records below the source's end offsets, and the markers of their
+     * transactions.
+     */
     DECIDED
   }
 
@@ -70,7 +77,10 @@ final class OffsetHistory {
     }
   }
 
-  /** The oldest first. Only that one may be complete for all topics. */
+  /**
+   * The checkpoints, oldest first. Only the oldest can have been reached by the copies of all
+   * topics.
+   */
   private final List<Checkpoint> checkpoints = new ArrayList<>();
 
   private final Set<Uuid> knownTopics = new HashSet<>();
@@ -97,7 +107,7 @@ final class OffsetHistory {
         latest.put(each.getKey(), group.latest());
       }
     }
-    // Both share their offsets with the image, so they take no bytes.
+    // Both checkpoints share their offsets with the image, so they count as 0 bytes.
     if (!complete.isEmpty()) {
       checkpoints.add(new Checkpoint(timeMs, clock.nanoTime(), complete, new HashMap<>(), 0));
     }
@@ -142,8 +152,9 @@ final class OffsetHistory {
   }
 
   /**
-   * A new copy may lack output that is older than all checkpoints, as when a topic is copied again.
-   * So they all wait until it reaches the first end offsets that are read for it.
+   * Makes all checkpoints wait for each topic that is new to the mirror, until its copy reaches the
+   * first end offsets read for it. A new copy may lack output that is older than all checkpoints,
+   * as when a topic is copied again.
    */
   private void noteTopics(Set<Uuid> topics) {
     for (Uuid id : topics) {
@@ -155,8 +166,9 @@ final class OffsetHistory {
   }
 
   /**
-   * The index whose removal leaves the shortest interval in relation to its age, so that recent
-   * checkpoints stay close together. The two oldest stay, or a long lag would never reach one.
+   * Returns the index of the checkpoint to drop: the one whose removal leaves the shortest interval
+   * relative to its age, so that recent checkpoints stay close together. The two oldest always
+   * stay, or a copy with a long lag would never reach one.
    */
   private int leastUseful() {
     long nowNanos = checkpoints.getLast().timeNanos();
@@ -170,9 +182,10 @@ final class OffsetHistory {
   }
 
   /**
-   * Notes how far the copies are, and drops the checkpoints that a newer one makes needless.
-   *
-   * @param topics of the mirror. One that a planned promotion has made writable is complete
+   * Records which checkpoints the topics' copies have reached, and drops those older than the
+   * newest one that all have reached.
+   * @param topics the mirror's topics. One that a planned promotion has made writable has reached
+   * every checkpoint
    * @param progress compares a topic's copy with end offsets of the source
    */
   void advance(Map<Uuid, MirrorTopic> topics, BiFunction<Uuid, List<Long>, Progress> progress) {
@@ -201,7 +214,10 @@ final class OffsetHistory {
     account();
   }
 
-  /** The index of that checkpoint, or 0 if there is none. */
+  /**
+   * Returns the index of the newest checkpoint that the copies of these topics have reached, or 0
+   * if there is none.
+   */
   private int newestCompleteFor(Set<Uuid> topics) {
     int index = Math.max(0, checkpoints.size() - 1);
     while (index > 0 && !checkpoints.get(index).isCompleteFor(topics)) {
@@ -219,7 +235,10 @@ final class OffsetHistory {
     bytes = neededBytes();
   }
 
-  /** The newest checkpoint that is complete for these topics, or else the oldest, and all later. */
+  /**
+   * Returns the newest checkpoint that the copies of these topics have reached, or else the oldest,
+   * followed by all later ones.
+   */
   List<Checkpoint> since(Set<Uuid> topics) {
     return List.copyOf(checkpoints.subList(newestCompleteFor(topics), checkpoints.size()));
   }
@@ -236,7 +255,9 @@ final class OffsetHistory {
     return checkpoints.stream().findFirst().filter(oldest -> oldest.awaited().isEmpty());
   }
 
-  /** Gives its heap back, when no loop uses it any more. */
+  /**
+   * Drops all checkpoints and releases their heap. Called when no loop uses the history any more.
+   */
   void close() {
     checkpoints.clear();
     account();

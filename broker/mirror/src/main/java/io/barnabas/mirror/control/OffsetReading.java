@@ -10,7 +10,10 @@ import java.util.TreeMap;
 final class OffsetReading {
   private static final long MAX_BYTES = 4 << 20;
 
-  /** Keeps the metadata record of a group within one entry of the quorum's log. */
+  /**
+   * The maximum size of one group's offsets, which keeps its metadata record within one entry of
+   * the metadata log.
+   */
   private static final long MAX_GROUP_BYTES = 1 << 20;
 
   private static final long OFFSET_BYTES = 56;
@@ -37,7 +40,10 @@ final class OffsetReading {
             .sum();
   }
 
-  /** A group beyond the limits is left out. A forced promotion then names it. */
+  /**
+   * Adds a group's offsets, unless they exceed the size limits. A forced promotion warns about a
+   * group that was left out.
+   */
   void add(String group, List<Offset> offsets) {
     long groupBytes = bytesOf(group, offsets);
     if (!offsets.isEmpty() && groupBytes <= MAX_GROUP_BYTES && bytes + groupBytes <= MAX_BYTES) {
@@ -46,7 +52,10 @@ final class OffsetReading {
     }
   }
 
-  /** Notes that the source has withheld an offset, which must not be taken for a missing one. */
+  /**
+   * Marks this reading as incomplete, because the source has withheld an offset that must not be
+   * mistaken for a missing one.
+   */
   void fail() {
     hasFailed = true;
   }

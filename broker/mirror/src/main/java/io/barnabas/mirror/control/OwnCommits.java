@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the offsets that a mirror has committed from those that clients have committed here. It
- * lasts for a term of the active controller; the notes carry its findings to the next. For one
- * thread at a time.
+ * Distinguishes the offsets that a mirror has committed from those that clients have committed in
+ * this cluster. It lasts for one term of the active controller, and the mirror's stored notes carry
+ * its findings to the next. Used by one thread at a time.
  */
 final class OwnCommits {
   private static final Logger LOG = LoggerFactory.getLogger(OwnCommits.class);
@@ -34,13 +34,16 @@ final class OwnCommits {
   enum Origin {
     MIRROR,
     CLIENT,
-    /** The offset is older than this term. */
+    /** The offset was committed before this controller's term, so it is not known by whom. */
     UNKNOWN
   }
 
   private record Key(String group, TopicPartition id) {}
 
-  /** A commit without a response may or may not have replaced the offset before it. */
+  /**
+   * The two values that a group's offset may have without a client's commit. A commit of the mirror
+   * that got no response may or may not have replaced the earlier value.
+   */
   private record Offsets(long before, long sent, Origin origin) {}
 
   private final String mirror;
@@ -49,7 +52,7 @@ final class OwnCommits {
   private final HeapAllowance heap;
   private long bytes;
 
-  /** Whether an offset was left out since the last that were forgotten. */
+  /** Whether an offset could not be tracked for lack of memory since entries were last freed. */
   private boolean isFull;
 
   private boolean hasSeenAll;
@@ -65,7 +68,7 @@ final class OwnCommits {
   Origin originOf(String group, TopicPartition id, long offset) {
     Offsets own = known.get(new Key(group, id));
     if (own == null) {
-      // Without memory, a group is rather named in vain than its commit replaced.
+      // If memory ran out, a false warning about a group is better than overwriting its commit.
       return hasSeenAll || isFull ? Origin.CLIENT : Origin.UNKNOWN;
     }
     return offset == own.before() || offset == own.sent() ? own.origin() : Origin.CLIENT;
@@ -81,7 +84,10 @@ final class OwnCommits {
     put(group, id, new Offsets(before, sent, Origin.MIRROR));
   }
 
-  /** Notes an offset that cannot be compared with the source's yet, so its origin stays open. */
+  /**
+   * Records an offset whose origin stays unknown, because it cannot be compared with the source's
+   * yet.
+   */
   void postpone(String group, TopicPartition id, long offset) {
     if (!known.containsKey(new Key(group, id))) {
       put(group, id, new Offsets(offset, offset, Origin.UNKNOWN));
@@ -106,8 +112,8 @@ final class OwnCommits {
   }
 
   /**
-   * Forgets the topics that are no longer copied. Groups that the source lacks go only when memory
-   * runs out, because one that returns would count as used here.
+   * Stops tracking the topics that are no longer copied. Groups that the source lacks are dropped
+   * only when memory runs out, because one that reappears would count as used in this cluster.
    */
   void prune(Set<String> groupsAtSource, Predicate<String> isCopied) {
     known
@@ -120,12 +126,15 @@ final class OwnCommits {
     isFull &= freedBytes == 0;
   }
 
-  /** Gives its heap back, when no loop uses it any more. */
+  /** Releases the reserved heap. Called when no loop uses this object any more. */
   void close() {
     prune(Set.of(), _ -> false);
   }
 
-  /** Notes that a round has seen all groups' offsets, so that any other is a client's. */
+  /**
+   * Records that a round has seen the offsets of all groups, so that any untracked offset from now
+   * on is a client's.
+   */
   void sawAll() {
     hasSeenAll = true;
   }
@@ -144,7 +153,7 @@ final class OwnCommits {
     usedHere.remove(shown(group));
   }
 
-  /** As a note has it, which also bounds its size. */
+  /** Returns a group's name as it appears in a note: printable, and limited in length. */
   private static String shown(String group) {
     return Printable.line(group, StatusNotes.MAX_CHARACTERS);
   }

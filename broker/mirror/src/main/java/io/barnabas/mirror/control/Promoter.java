@@ -28,13 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes topics writable. The topics of planned promotions take each step together, because one
- * application may write to several. Forced ones do not wait for each other. For one thread.
+ * Promotes mirror topics, which makes them writable. The topics of planned promotions take each
+ * step together, because one application may write to several. Those of forced promotions do not
+ * wait for each other. Not thread-safe.
  */
 final class Promoter {
   private static final Logger LOG = LoggerFactory.getLogger(Promoter.class);
 
-  /** For how long the source's end offsets must stay the same before topics are sealed. */
+  /**
+   * How long the source's end offsets must stay unchanged before topics are sealed, which ends
+   * their copying.
+   */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final String NOT_REPLICATED =
@@ -44,11 +48,11 @@ final class Promoter {
   private record Ends(List<Long> offsets, long sinceNanos) {}
 
   /**
-   * What a round has found out.
-   *
+   * The results of one round of the mirror's loop on which a planned promotion depends.
    * @param isComplete whether offsets and settings were copied after the leaders' reports
-   * @param doubts on topics that may have missed tombstones
-   * @param settings why a topic's settings forbid its promotion; current if the round is complete
+   * @param doubts the notes on topics that may have missed tombstones
+   * @param settings gives the reason why a topic's settings forbid its promotion; current if the
+   * round is complete
    */
   record Round(
       boolean hasSource,
@@ -77,7 +81,10 @@ final class Promoter {
     return !promoting(target.image(), _ -> true).isEmpty();
   }
 
-  /** Whether a topic only waits for the last copy of the source's offsets and settings. */
+  /**
+   * Returns whether a topic that is being promoted has finished copying records, so that it only
+   * needs the final copy of the source's offsets and settings.
+   */
   boolean hasSealed(LeaderReports leaders) {
     return promoting(leaders.image(), _ -> true).keySet().stream()
         .anyMatch(id -> leaders.sealedEnds(id).isPresent());
@@ -93,9 +100,9 @@ final class Promoter {
   }
 
   /**
-   * Promotes the sealed topics of forced promotions.
-   *
-   * @param offsetsObstacle why the groups are not moved back yet
+   * Makes the topics of forced promotions writable once all their partitions have stopped copying
+   * and replicated their ends.
+   * @param offsetsObstacle the reason why the groups' offsets are not rewound yet, if any
    */
   void advanceForced(LeaderReports leaders, Optional<String> offsetsObstacle, Consumer<Note> waits)
       throws IOException {
@@ -114,7 +121,10 @@ final class Promoter {
     advance(leaders, next);
   }
 
-  /** Takes the next step, after a new look at the source. */
+  /**
+   * Rereads the source's end offsets and takes the next step of the planned promotions: seals the
+   * topics, promotes them, or resumes copying if the source has changed.
+   */
   void advancePlanned(LeaderReports leaders, Round round, Consumer<Note> waits) throws IOException {
     Map<Uuid, MirrorTopic> topics = promoting(leaders.image(), topic -> !topic.isForced());
     ends.keySet().retainAll(topics.keySet());
@@ -170,7 +180,10 @@ final class Promoter {
         .orElse(0);
   }
 
-  /** False if the logs here are known to differ from the source's, or to end in a transaction. */
+  /**
+   * Returns false if a topic's local logs are known to end at other offsets than the source's, or
+   * within an open transaction.
+   */
   private boolean isWhole(LeaderReports leaders, Uuid id) {
     Ends there = ends.get(id);
     return there == null
@@ -205,7 +218,11 @@ final class Promoter {
         : Optional.of("A leader here has not confirmed and replicated the end of its copy.");
   }
 
-  /** Equal end offsets prove nothing until the leader's fetch has shown no divergence. */
+  /**
+   * Returns whether a partition's leader has copied and replicated all of the source's records
+   * without an error. Equal end offsets alone prove nothing until its fetch has shown no
+   * divergence.
+   */
   private static boolean isCaughtUp(MirrorPartition here) {
     return here.copy().filter(copy -> copy.error().isEmpty() && copy.stop().isEmpty()).isPresent()
         && here.lagRecords().equals(Optional.of(0L))
@@ -233,8 +250,9 @@ final class Promoter {
   }
 
   /**
-   * Finds producers that were not moved, and what a forced promotion has left behind. A finding
-   * stays, even if the source no longer shows it.
+   * Returns notes on promoted topics for which the source has records that were not copied, because
+   * producers were not moved or the promotion was forced. A note stays even if the source no longer
+   * shows it.
    */
   List<Note> lateWrites(SourceMetadata metadata) throws IOException {
     List<Note> notes = new ArrayList<>(target.storedNotes());

@@ -16,8 +16,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 
 /**
- * Compares the settings that decide which records a copy keeps, as they are in effect, with the
- * source's. One round with settings fills it. For one thread.
+ * Compares the effective retention and compaction settings of mirror topics with the source's. One
+ * round of the loop that reads settings fills it. Not thread-safe.
  */
 final class RetentionCheck {
   private static final String NOT_READ = "The source has not told its settings.";
@@ -66,7 +66,7 @@ final class RetentionCheck {
     return obstacles.getOrDefault(topic, Optional.of(NOT_READ));
   }
 
-  /** The differences that are known. */
+  /** Returns a note for each topic whose retention is known to differ from the source's. */
   List<Note> notes() {
     return obstacles.entrySet().stream()
         .flatMap(each ->

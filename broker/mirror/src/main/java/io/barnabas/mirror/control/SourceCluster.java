@@ -51,13 +51,19 @@ final class SourceCluster {
     return !MirrorRules.isInternal(topic) && pattern.test(topic);
   }
 
-  /** Built on demand, so that settings which are no longer valid do not block a promotion. */
+  /**
+   * Returns the client for the source, and creates it on first use, so that settings which are no
+   * longer valid do not block a promotion.
+   */
   SourceClient client() {
     SourceClient present = client;
     return present == null ? renewedClient() : present;
   }
 
-  /** Builds a new client if a provider's secret has changed. */
+  /**
+   * Returns the client for the source, after replacing it if a secret from a config provider has
+   * changed.
+   */
   private SourceClient renewedClient() {
     SourceResources sources = target.node().sources();
     MirrorSource now = sources.resolved(target.mirror().source());
@@ -74,7 +80,7 @@ final class SourceCluster {
     return present;
   }
 
-  /** Any thread may call it. */
+  /** Closes the client for the source, if there is one. Any thread may call this. */
   private void close() {
     SourceClient present = client;
     if (present != null) {
@@ -82,7 +88,10 @@ final class SourceCluster {
     }
   }
 
-  /** New metadata of the cluster that the mirror first reached. */
+  /**
+   * Fetches the source's metadata. Throws if it comes from this cluster, or from another cluster
+   * than the one that the mirror first reached.
+   */
   SourceMetadata metadata() throws IOException {
     SourceMetadata metadata = renewedClient().metadata();
     String id = metadata.clusterId();
@@ -112,7 +121,10 @@ final class SourceCluster {
         .filter(there -> there.error() == Errors.NONE && topic.isCopyOf(there.id()));
   }
 
-  /** The high watermarks of all partitions of the originals. Omits those without a leader. */
+  /**
+   * Fetches the source's high watermarks of all partitions of these mirror topics. Omits partitions
+   * without a leader.
+   */
   Map<TopicPartition, Long> ends(SourceMetadata metadata, Collection<MirrorTopic> topics)
       throws IOException {
     List<TopicPartition> ids = new ArrayList<>();
@@ -126,7 +138,10 @@ final class SourceCluster {
             metadata, ids, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
   }
 
-  /** The groups that a broker coordinates. Empty if the mirror's principal lacks an ACL. */
+  /**
+   * Lists the groups that a broker of the source coordinates. Returns empty if the mirror's
+   * principal lacks an ACL.
+   */
   Optional<List<ListedGroup>> groups(int broker) throws IOException {
     var response =
         client()

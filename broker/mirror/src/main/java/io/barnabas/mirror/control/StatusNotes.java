@@ -25,7 +25,10 @@ import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A mirror's notes. Each step of a round replaces those of its kind. For the loop's thread. */
+/**
+ * Collects the notes that make up a mirror's status, and stores them in the metadata. Each step of
+ * a round replaces the notes of its kind. Used only by the loop's thread.
+ */
 final class StatusNotes {
   private static final Logger LOG = LoggerFactory.getLogger(StatusNotes.class);
   private static final int MAX_OF_KIND = 100;
@@ -33,7 +36,7 @@ final class StatusNotes {
   private static final String MORE = "More are not listed.";
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** A step of a round, which tells what it leaves out. */
+  /** A step of a mirror's round, which reports what it could not copy as notes. */
   interface Step {
     void run(Consumer<Note> notes) throws IOException;
   }
@@ -46,9 +49,10 @@ final class StatusNotes {
   private final Map<Kind, List<Note>> lasting = new EnumMap<>(Kind.class);
 
   /**
-   * Begins with the stored notes, each of which stays until the step of its kind has run.
-   *
-   * @param isKept the stored notes that {@link #keep} replaces, even if that step cannot run
+   * Starts with the notes stored in the metadata, each of which stays until the step of its kind
+   * has run.
+   * @param isKept selects the stored notes that {@link #keep} replaces, even if that step cannot
+   * run
    */
   StatusNotes(TargetCluster target, Predicate<Note> isKept) {
     this.target = target;
@@ -93,7 +97,7 @@ final class StatusNotes {
     if (isRepeated && warnings.isDue(kind.name())) {
       LOG.warn("Mirror {} will try again: {}", target.mirror().name(), Printable.line(reason));
     }
-    // These two kinds are shown by themselves.
+    // Failures of these two kinds are shown in the mirror's status, and need no report of the task.
     if (kind == Kind.SOURCE || kind == Kind.PROMOTION) {
       return printable(new Note(kind, "", reason));
     }
@@ -102,7 +106,7 @@ final class StatusNotes {
         new Note(kind, "", isRepeated ? MirrorStatus.STEP_FAILS + ": " + reason : reason));
   }
 
-  /** Ends the reports of failed steps, which are no longer repeated on this node. */
+  /** Clears the task reports of failed steps, because this node no longer retries those steps. */
   void stepsAreNotDue() {
     failing.forEach(kind -> status.isNotDue(subject(kind)));
   }
@@ -111,7 +115,10 @@ final class StatusNotes {
     return "%s, step %s".formatted(target.mirror().name(), kind);
   }
 
-  /** Replaces the notes that neither a failed step nor its many other notes may displace. */
+  /**
+   * Sets the lasting notes of a kind. They are kept apart from a step's own notes, so that neither
+   * its failure nor its many other notes can displace them.
+   */
   void keep(Kind kind, List<Note> notes) {
     List<Note> kept =
         new ArrayList<>(notes.stream().limit(MAX_OF_KIND).map(StatusNotes::printable).toList());
@@ -128,7 +135,7 @@ final class StatusNotes {
         Printable.line(note.sentence(), MAX_CHARACTERS));
   }
 
-  /** Writes them to the metadata if they have changed. */
+  /** Writes the mirror's notes to the metadata if they have changed. */
   void store() throws IOException {
     List<Note> all =
         Stream.concat(byKind.values().stream(), lasting.values().stream())

@@ -97,7 +97,10 @@ final class TargetCluster implements AutoCloseable {
     return term == other.term;
   }
 
-  /** Whether the term and the mirror's definition are still those of this loop. */
+  /**
+   * Returns whether this node is still the active controller in the loop's term, and the mirror's
+   * definition is unchanged.
+   */
   boolean isCurrent() {
     return node.controller().isActive() && isCurrentIn(image());
   }
@@ -107,7 +110,10 @@ final class TargetCluster implements AutoCloseable {
         && image.mirrors().mirror(mirror.name()).equals(Optional.of(mirror));
   }
 
-  /** Asks the quorum, before a change that it does not fence. */
+  /**
+   * Confirms through the quorum that this loop still runs the mirror, and throws otherwise. Called
+   * before changes that the quorum does not fence, such as offset commits.
+   */
   void confirmCurrent() throws IOException {
     await(node.controller().readBarrier().thenApply(_ -> true));
     if (!isCurrent()) {
@@ -115,7 +121,10 @@ final class TargetCluster implements AutoCloseable {
     }
   }
 
-  /** Decides a command. Only one that changes something goes to the controller's queue. */
+  /**
+   * Runs a controller command, audits it, and returns its response. The command is submitted only
+   * if a trial on the current image changes something.
+   */
   <A> A decide(Command<A> command) throws IOException {
     Decision<A> trial = command.decide(image(), node.world().clock().wallTimeMillis());
     if (trial.records().isEmpty()) {
@@ -137,7 +146,10 @@ final class TargetCluster implements AutoCloseable {
     return await(committed);
   }
 
-  /** A controller that has lost its role may have replicated the records before. */
+  /**
+   * Returns the error to audit for a command's failure. A lost controller role is audited as a
+   * timeout, because the records may have been replicated before.
+   */
   private static Errors outcome(@Nullable Throwable failure) {
     Errors error = failure == null ? Errors.NONE : FutureFailures.error(failure);
     return error == Errors.NOT_CONTROLLER ? Errors.REQUEST_TIMED_OUT : error;
@@ -158,12 +170,15 @@ final class TargetCluster implements AutoCloseable {
     return result.orElseThrow(() -> new IOException("This cluster did not respond in time."));
   }
 
-  /** The action runs at once if the loop is stopped already. */
+  /**
+   * Registers an action to run when the loop is stopped. It runs at once if the loop is already
+   * stopped.
+   */
   void onStop(Runnable action) {
     var _ = stopped.thenRun(action);
   }
 
-  /** Ends the loop's waits, and so the loop. */
+  /** Stops the mirror's loop by ending all its waits. */
   void stop() {
     signal.close();
     stopped.complete(null);

@@ -42,7 +42,10 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the source's topics, partitions and settings, and stores stops. For one thread. */
+/**
+ * Copies the source's topics, partition counts and settings, and stores which partitions have
+ * stopped copying. Not thread-safe.
+ */
 final class TopicFollower {
   private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
   private static final int TOPICS_AT_ONCE = 50;
@@ -52,10 +55,16 @@ final class TopicFollower {
   private final TargetCluster target;
   private final SourceCluster source;
 
-  /** The reasons by the settings' names, since they were last told. */
+  /**
+   * The reason why each topic setting was not copied, by the setting's name, since these were last
+   * reported.
+   */
   private final Map<String, String> leftOut = new TreeMap<>();
 
-  /** What the last round with settings has noted. The rounds between do not see all of it. */
+  /**
+   * The notes of the last round that copied settings. The rounds in between repeat them, because
+   * they do not read all settings.
+   */
   private List<Note> ofSettings = List.of();
 
   private Optional<RetentionCheck> retention = Optional.empty();
@@ -66,9 +75,9 @@ final class TopicFollower {
   }
 
   /**
-   * Follows once.
-   *
-   * @param withSettings whether the settings of existing topics follow too
+   * Runs one round: creates and updates the mirror's topics to match the source, and stores stopped
+   * partitions.
+   * @param withSettings whether to copy the settings of existing topics too
    */
   void follow(
       SourceMetadata metadata, LeaderReports leaders, boolean withSettings, Consumer<Note> notes)
@@ -120,7 +129,8 @@ final class TopicFollower {
           .forEach(result -> check.compare(result, target.image(), defaults.settings()));
     }
     if (withSettings) {
-      // Each round finds the topics without a copy anew, and the operator may have freed a name.
+      // Notes on topics without a copy are not kept: each round finds them again, and the operator
+      // may have freed a name.
       ofSettings =
           found.stream()
               .filter(note -> !note.sentence().startsWith(MirrorStatus.NOT_COPIED))
@@ -153,7 +163,10 @@ final class TopicFollower {
         .toList();
   }
 
-  /** The topics to follow. A copy goes on even if the pattern no longer selects it. */
+  /**
+   * Returns the names of the source's topics to copy. An existing copy continues even if the
+   * pattern no longer selects it.
+   */
   private Set<String> names(SourceMetadata metadata, Consumer<Note> notes) {
     Set<String> names = new TreeSet<>();
     metadata
@@ -246,7 +259,7 @@ final class TopicFollower {
   private void stop(SourceMetadata metadata, LeaderReports leaders) throws IOException {
     Set<Uuid> recreated = recreated(metadata);
     if (!recreated.isEmpty()) {
-      // The next broker must say so too, because a stop is for good.
+      // A second broker must confirm this, because a stop is permanent.
       recreated.retainAll(recreated(source.metadata()));
     }
     List<Found> found = new ArrayList<>();
@@ -272,7 +285,11 @@ final class TopicFollower {
         MirrorStop.Reason.valueOf(stop.reason()), stop.offset(), stop.sourceOffset());
   }
 
-  /** An id that an earlier copy had is the old topic's, from a broker with outdated metadata. */
+  /**
+   * Returns the IDs of the mirror topics whose originals the source has deleted and created again.
+   * A source ID that an earlier copy had does not count: it is an old topic's, from a broker with
+   * outdated metadata.
+   */
   private Set<Uuid> recreated(SourceMetadata metadata) {
     Set<Uuid> used = target.image().mirrors().usedIds();
     Set<Uuid> ids = new HashSet<>();

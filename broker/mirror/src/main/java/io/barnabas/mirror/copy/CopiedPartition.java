@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition that this node copies as its leader in one epoch. Thread-safe: when the source's
- * leader moves, two fetchers have it for a moment. Only fetchers wait for its lock.
+ * A mirror partition that this node copies from the source as its leader in one epoch. It decides
+ * what to fetch and handles the responses. Thread-safe, because two fetchers have it for a moment
+ * when the source's leader moves. Only fetchers wait for its lock.
  */
 final class CopiedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedPartition.class);
@@ -41,7 +42,10 @@ final class CopiedPartition {
   private static final int MAX_DOUBLINGS = 8;
   private static final int MAX_ERROR_CHARACTERS = 300;
 
-  /** A batch may have been corrupted on its way. */
+  /**
+   * The number of fetches with an invalid batch after which the copy stops. It is retried because a
+   * batch may have been corrupted in transit.
+   */
   private static final int MAX_INVALID_FETCHES = 3;
 
   private final Clock clock;
@@ -60,7 +64,7 @@ final class CopiedPartition {
   private volatile Optional<String> error = Optional.empty();
   private volatile Optional<MirrorStop> stop = Optional.empty();
 
-  // Under the lock.
+  // Guarded by lock.
   private final MarkerCheck markers;
   private OptionalLong transactionInDoubt = OptionalLong.empty();
   private int failedAppends;
@@ -105,7 +109,10 @@ final class CopiedPartition {
     isEnabled = enabled;
   }
 
-  /** Takes the partition's last gap from the metadata. Without one, any gap stops the copy. */
+  /**
+   * Sets the last range of offsets that the metadata records as deleted at the source before it was
+   * copied. If this is never called, any such gap stops the copy.
+   */
   void takeStoredGap(MirrorGap gap) {
     storedGap = Optional.of(gap);
   }
@@ -137,7 +144,10 @@ final class CopiedPartition {
     return Optional.ofNullable(route.get());
   }
 
-  /** Takes a leader from the source's metadata, unless that is outdated. */
+  /**
+   * Sets the source broker from which the partition is fetched, unless the route's leader epoch is
+   * outdated.
+   */
   void routeTo(SourceRoute found) {
     SourceRoute present = route.get();
     if (found.epoch()
@@ -161,7 +171,10 @@ final class CopiedPartition {
     route.set(null);
   }
 
-  /** The next fetch waits for new metadata, which also shows whether the topic is the same. */
+  /**
+   * Records a fetch's error and drops its route. The next fetch waits for new metadata, which also
+   * shows whether the topic is still the same.
+   */
   void fail(FetchPosition asked, String why) {
     if (asked.route().equals(route.get())) {
       error = Optional.of(why);
@@ -177,7 +190,10 @@ final class CopiedPartition {
 
   // --- fetches
 
-  /** What to fetch from this broker now. */
+  /**
+   * Returns the position from which to fetch this partition from a source broker, or empty if it
+   * should not be fetched from that broker now.
+   */
   Optional<FetchPosition> position(InetSocketAddress broker) {
     SourceRoute present = route.get();
     if (present == null
@@ -200,8 +216,9 @@ final class CopiedPartition {
   }
 
   /**
-   * A skip raises the high watermark before the followers have skipped too. If records were
-   * appended meanwhile, a follower that became the leader would seem to have lost committed ones.
+   * Returns whether copying must wait until the in-sync followers have also skipped to the new log
+   * start. A skip raises the high watermark before they have. If records were appended meanwhile, a
+   * follower that became the leader would seem to have lost committed ones.
    */
   private boolean awaitsFollowersAtStart() {
     LogView view = replica.log().view();
@@ -230,12 +247,16 @@ final class CopiedPartition {
     return isActive() && asked.route().equals(route.get()) && asked.offset() == fetchOffset();
   }
 
-  /** Takes the partition's part of a response. The caller must make the append safe. */
+  /**
+   * Handles this partition's part of a fetch response, and appends its records. If it returns a
+   * ticket, the caller must start the flush and replication with it.
+   */
   Optional<AppendTicket> take(FetchPosition asked, FetchResponseData.PartitionData data) {
     lock.lock();
     try {
       if (!isCurrent(asked)) {
-        // The session would not repeat all that this response says.
+        // The response is discarded, and the fetch session would not repeat all of it, so a new one
+        // is needed.
         renewRoute(asked);
       } else if (data.errorCode() != Errors.NONE.code()) {
         fail(asked, "The source responds with " + Errors.forCode(data.errorCode()));
@@ -311,7 +332,10 @@ final class CopiedPartition {
     }
   }
 
-  /** Takes the bounds of the source's log, which does not have the offset that was asked for. */
+  /**
+   * Handles OFFSET_OUT_OF_RANGE, given the bounds of the source's log: moves the copy to the
+   * source's log start, stops it, or retries.
+   */
   void outOfRange(FetchPosition asked, long sourceStart, long sourceEnd) {
     lock.lock();
     try {
@@ -364,7 +388,10 @@ final class CopiedPartition {
     }
   }
 
-  /** Follows each response. In a session, it omits the partitions that have not changed. */
+  /**
+   * Updates the lag, the error and the log start after a fetch response. It is called even if the
+   * response omits this partition, which in a fetch session means that nothing has changed.
+   */
   void confirm(FetchPosition asked, long nowNanos) {
     lock.lock();
     try {

@@ -41,17 +41,26 @@ import org.slf4j.LoggerFactory;
 public final class Copiers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Copiers.class);
 
-  /** A replica opens and takes its role a moment after the image says so. */
+  /**
+   * The pause before checking again for a replica that is not the leader yet. A replica opens and
+   * becomes the leader a moment after the image says so.
+   */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** A replica that moves to another disk is replaced without a new image. */
+  /**
+   * The interval at which the replicas are checked even without a new image, because a replica that
+   * moves to another disk is replaced without one.
+   */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long DEFAULT_DELETE_RETENTION_MS = TimeUnit.DAYS.toMillis(1);
 
   private record PartitionId(Uuid topicId, int partition) {}
 
-  /** A change of any of these needs new connections. */
+  /**
+   * Identifies a mirror's connection to its source. A change of any component requires new
+   * connections.
+   */
   private record Link(String mirror, MirrorSource source, Optional<String> clusterId) {}
 
   private final World world;
@@ -63,7 +72,7 @@ public final class Copiers implements AutoCloseable {
   private volatile ClusterImage newest = ClusterImage.empty("");
   private volatile Map<PartitionId, CopiedPartition> copied = Map.of();
 
-  // Only the thread uses these.
+  // Used only by this object's thread.
   private final Map<Link, SourceRouter> routers = new LinkedHashMap<>();
   private final List<WorldThread> routerThreads = new ArrayList<>();
   private boolean mustRetry;
@@ -84,7 +93,10 @@ public final class Copiers implements AutoCloseable {
     signal.wake();
   }
 
-  /** Empty unless this node copies the partition in its present leader epoch. Never waits. */
+  /**
+   * Returns the progress of a partition's copy, or empty unless this node copies it in its current
+   * leader epoch. Never blocks.
+   */
   public Optional<MirrorPartition.Copy> progress(Uuid topicId, int partition) {
     return Optional.ofNullable(copied.get(new PartitionId(topicId, partition)))
         .filter(CopiedPartition::isLeader)

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** How far a partition's copy is behind its source. Thread-safe, and never waits for a disk. */
 final class CopyProgress {
-  /** A source that has been silent for longer may have records that are not known here. */
+  /**
+   * How long a response of the source counts as current. A source that has been silent for longer
+   * may have records that this node does not know of.
+   */
   private static final long FRESH_MS = 4L * SourceBroker.MAX_WAIT_MS;
 
   private final Clock clock;
@@ -33,7 +36,7 @@ final class CopyProgress {
   private final long beganNanos;
   private final boolean hasInheritedRecords;
 
-  /** The last sample that the high watermark here has reached, and the next one. */
+  /** The last sample of the source's end offset that the local high watermark has reached. */
   private volatile @Nullable Sample reached;
 
   private volatile @Nullable Sample awaited;
@@ -69,12 +72,18 @@ final class CopyProgress {
     }
   }
 
-  /** Notes that the source was empty, so that every record which it gets belongs to the copy. */
+  /**
+   * Records that the source partition was empty, so that the copy must include every record from
+   * offset 0.
+   */
   void beginAtZero() {
     beginsAtZero = true;
   }
 
-  /** Until then, the copy begins wherever the source's log starts. */
+  /**
+   * Returns whether the copy's first offset is fixed. Until then, the copy begins wherever the
+   * source's log starts.
+   */
   boolean hasBegun() {
     return beginsAtZero || replica.view().logEndOffset() > 0;
   }
@@ -88,7 +97,10 @@ final class CopyProgress {
     newestTimestampMs = timestampMs;
   }
 
-  /** Notes that the source still ends where it was last seen to end. */
+  /**
+   * Records that the source's end offset is still the last one seen at this time, and updates the
+   * samples from which the lag in time is computed.
+   */
   void confirm(long nowNanos) {
     long endOffset = sourceEnd;
     long highWatermark = replica.highWatermark();
@@ -108,8 +120,8 @@ final class CopyProgress {
   }
 
   /**
-   * The time since the source had no more than is readable here. During the first copy of old
-   * records, only their timestamps tell it.
+   * Returns the copy's lag in time: how long ago the source last had no more than is now readable
+   * locally. During the first copy of old records, it is estimated from their timestamps.
    */
   private long lagMs() {
     Sample last = reached;

@@ -8,15 +8,24 @@ import java.util.concurrent.TimeUnit;
 final class FetchLimits {
   static final int MAX_FETCHERS = 128;
 
-  /** For the responses of all fetchers. Only a single larger batch exceeds a fetcher's part. */
+  /**
+   * The maximum size of the responses of all of a mirror's fetchers together. Only a single larger
+   * batch exceeds a fetcher's part.
+   */
   private static final int TOTAL_BYTES = 16 << 20;
 
-  /** Many mirrors share this instead. */
+  /**
+   * The maximum size of the responses of all mirrors on a node. With many mirrors, each gets an
+   * equal part of it.
+   */
   private static final int NODE_BYTES = 32 << 20;
 
   private static final int MAX_FETCH_BYTES = 4 << 20;
 
-  /** Under a rate limit, smaller fetches spread the load evenly. */
+  /**
+   * The number of fetches over which a second's rate limit is divided, because smaller fetches
+   * spread the load evenly.
+   */
   private static final int FETCHES_PER_SECOND = 2;
 
   private final Clock clock;
@@ -33,7 +42,10 @@ final class FetchLimits {
             clock.nanoTime());
   }
 
-  /** Takes the rate limit, 0 for none, and the number of the cluster's mirrors. */
+  /**
+   * Sets the mirror's rate limit in bytes per second (0 for none), and the number of mirrors that
+   * share the node's memory.
+   */
   void configure(long limit, int mirrors) {
     mirrorBytes = Math.min(TOTAL_BYTES, NODE_BYTES / mirrors);
     bytesPerSecond = limit;

@@ -10,21 +10,27 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Notices that the source may have removed the marker of a transaction that is open here. The copy
- * would take the producer's next marker for it, and perhaps show aborted records.
- *
+ * Detects that the source may have removed the marker of a transaction that is open in the local
+ * copy. The copy would mistake the producer's next marker for it, and perhaps expose aborted
+ * records.
  * <p>Compaction keeps a marker for {@code delete.retention.ms} after its transaction's last batch
  * is gone. So a gap hides no marker if the source had one of those batches within that time. Where
- * that is not known, the transaction's first batch is fetched again. For one thread at a time.
+ * that is not known, the transaction's first batch is fetched again. Used by one thread at a time.
  */
 final class MarkerCheck {
   private final Clock clock;
   private final PartitionLog log;
 
-  /** This leader does not know when the batches below it were fetched. */
+  /**
+   * The log end offset when this leader took over. It does not know when the batches below it were
+   * fetched.
+   */
   private final long inheritedEnd;
 
-  /** The source has just shown the open transactions that begin up to this offset. */
+  /**
+   * The open transactions that begin at or below this offset have just been confirmed to exist at
+   * the source; -1 if none.
+   */
   private long foundUpTo = -1;
 
   MarkerCheck(Clock clock, PartitionLog log) {
@@ -33,7 +39,11 @@ final class MarkerCheck {
     inheritedEnd = log.view().logEndOffset();
   }
 
-  /** The first offset of a transaction that the source must show before these are appended. */
+  /**
+   * Returns the first offset of an open transaction whose marker may be missing from the fetched
+   * batches. The source must confirm that it still has that offset before the batches are appended.
+   * Returns empty if there is none.
+   */
   OptionalLong inDoubt(MemoryRecords fetched, long deleteRetentionMs) {
     long next = log.view().logEndOffset();
     Set<Long> continued = new HashSet<>();

@@ -17,7 +17,10 @@ final class ReplicationWindow {
   /** An append counts as at least so many bytes, which bounds their number. */
   private static final int MIN_APPEND_BYTES = 4_096;
 
-  /** A partition that takes longer waits alone, so that it does not hold the others up. */
+  /**
+   * The longest that a fetcher waits for an append to be replicated. After that only the slow
+   * partition is held back, and the others continue.
+   */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private record Append(CopiedPartition partition, long endOffset, int bytes, long dueNanos) {

@@ -9,7 +9,10 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** Takes the batches that a log can append from the records of a response. */
 final class SourceBatches {
-  /** Conversion ends here. The next fetch gets the other batches again. */
+  /**
+   * The maximum size of old-format batches converted from one response. The next fetch gets the
+   * remaining batches again.
+   */
   private static final int MAX_CONVERTED_BYTES = 1 << 20;
 
   private SourceBatches() {}

@@ -30,7 +30,10 @@ final class SourceFetcher {
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MAX_THROTTLE_MS = TimeUnit.MINUTES.toMillis(5);
 
-  /** After a small response, records gather for a moment. Each fetch costs both clusters CPU. */
+  /**
+   * The pause after a small response, which lets records accumulate. Each fetch costs both clusters
+   * CPU time.
+   */
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int SMALL_BYTES = 256 << 10;
@@ -117,7 +120,7 @@ final class SourceFetcher {
     rotation += tickets.size();
     long debtNanos = limits.take(bytes);
     if (response.throttleMs() > 0) {
-      // Such a response omits partitions that have changed.
+      // A throttled response omits partitions that have changed.
       signal.sleepUnlessClosed(
           TimeUnit.MILLISECONDS.toNanos(Math.min(response.throttleMs(), MAX_THROTTLE_MS)));
     }
@@ -129,7 +132,10 @@ final class SourceFetcher {
     pause(Math.max(debtNanos, isBehind || bytes >= SMALL_BYTES ? 0 : LINGER_NANOS));
   }
 
-  /** Kafka does not tell the bounds of a log along with OFFSET_OUT_OF_RANGE. */
+  /**
+   * Fetches the source's start and end offsets of partitions that got OFFSET_OUT_OF_RANGE, and
+   * passes them to the partitions. Kafka does not send them with that error.
+   */
   private void findBounds(List<FetchPosition> positions) throws IOException {
     if (positions.isEmpty()) {
       return;
@@ -153,7 +159,7 @@ final class SourceFetcher {
     }
   }
 
-  /** Pauses in steps, because the rate limit may change. */
+  /** Pauses for the rate limit in short steps, so that a change of the limit takes effect. */
   private void pause(long nanos) {
     long endNanos = clock.nanoTime() + nanos;
     long leftNanos = nanos;
@@ -162,7 +168,9 @@ final class SourceFetcher {
     }
   }
 
-  /** Ends the thread soon. */
+  /**
+   * Signals the fetcher's thread to end and closes its connection, without waiting for the thread.
+   */
   void stop() {
     signal.close();
     broker.close();

@@ -39,7 +39,7 @@ final class SourceRouter {
   private final WorldThread thread;
   private volatile List<CopiedPartition> partitions = List.of();
 
-  // Only the thread uses these.
+  // Used only by the router's thread.
   private final Map<InetSocketAddress, SourceFetcher> fetchers = new LinkedHashMap<>();
   private final List<WorldThread> fetcherThreads = new ArrayList<>();
   private long refreshes;
@@ -151,7 +151,10 @@ final class SourceRouter {
     return fetcher;
   }
 
-  /** Keeps the lag of paused and stopped partitions current. */
+  /**
+   * Fetches the source's end offsets of paused and stopped partitions, so that their lag stays
+   * current.
+   */
   private void measure(List<CopiedPartition> inactive, SourceMetadata metadata) throws IOException {
     Map<TopicPartition, Long> ends =
         client.offsets(

@@ -27,7 +27,10 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * positions have changed. For one thread.
  */
 final class SourceSession {
-  /** Kafka 2.8 has it. It is the first version with the last fetched epoch. */
+  /**
+   * The Fetch version that names topics instead of IDs. Kafka 2.8 has it, and it is the first with
+   * the last fetched epoch.
+   */
   private static final int BY_NAME_VERSION = 12;
 
   private static final int BY_ID_VERSION = 17;
@@ -43,7 +46,7 @@ final class SourceSession {
 
   private final SourceBroker broker;
 
-  /** The positions that the broker knows. */
+  /** The positions that were last sent to the broker in this fetch session. */
   private final Map<Key, FetchPosition> sent = new LinkedHashMap<>();
 
   private FetchMetadata next = FetchMetadata.INITIAL;
@@ -53,13 +56,16 @@ final class SourceSession {
     this.broker = broker;
   }
 
-  /** Fetches from these positions. Empty if the broker has dropped the session. */
+  /**
+   * Sends a fetch for these positions and waits for the response. Returns empty if the broker has
+   * dropped the session.
+   */
   Optional<Response> fetch(List<FetchPosition> wanted, int maxBytes) throws IOException {
     boolean hasIds =
         wanted.stream().noneMatch(each -> each.partition().sourceId().equals(Uuid.ZERO_UUID));
     FetchMetadata current =
         wanted.stream().anyMatch(this::isRenewed) ? next.nextCloseExistingAttemptNew() : next;
-    // Whatever fails, the next request begins a session.
+    // If anything below fails, the next request begins a new session.
     next = current.nextCloseExistingAttemptNew();
     FetchResponseData response =
         broker.call(
@@ -91,7 +97,10 @@ final class SourceSession {
     return Optional.of(new Response(partitions, response.throttleTimeMs()));
   }
 
-  /** Such a partition needs the bounds of its log, which a session sends only when they change. */
+  /**
+   * Returns whether a partition's route was renewed since its last fetch. It then needs a new
+   * session, because a session sends the bounds of a log only when they change.
+   */
   private boolean isRenewed(FetchPosition position) {
     FetchPosition known = sent.get(key(position.partition()));
     return known != null && !known.route().equals(position.route());

@@ -37,12 +37,15 @@ final class ResponseMemory {
     return true;
   }
 
-  /** The part of one connection. */
+  /** The memory that one connection has reserved for its response buffer. */
   final class Share {
     private int bytes;
     private boolean closed;
 
-    /** Returns whether the connection's buffer may have this size from now on. */
+    /**
+     * Tries to change the memory reserved for the connection's buffer, and returns whether that
+     * size was granted.
+     */
     boolean resize(int wantedBytes) {
       lock.lock();
       try {

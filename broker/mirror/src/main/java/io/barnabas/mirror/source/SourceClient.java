@@ -26,14 +26,14 @@ public final class SourceClient implements AutoCloseable {
   private static final int METADATA_VERSION = 12;
   private static final int MAX_CONNECTIONS = 16;
 
-  /** The brokers that a request for any broker tries. */
+  /** The maximum number of brokers tried for a request that any broker can serve. */
   private static final int MAX_ATTEMPTS = 3;
 
   private final SourceConnector source;
   private final List<InetSocketAddress> bootstrap;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // Guarded by lock.
   private final SequencedMap<InetSocketAddress, SourceBroker> connections = new LinkedHashMap<>();
   private boolean closed;
 
@@ -69,7 +69,10 @@ public final class SourceClient implements AutoCloseable {
     return metadata;
   }
 
-  /** As {@link SourceBroker#call}, to a broker of the last metadata. */
+  /**
+   * Sends a request to the source broker with this ID in the last metadata, and waits for the
+   * response. See {@link SourceBroker#call}.
+   */
   public <R extends ApiMessage> R call(
       int broker,
       Class<R> response,
@@ -81,7 +84,8 @@ public final class SourceClient implements AutoCloseable {
   }
 
   /**
-   * As {@link SourceBroker#call}, for a request that any broker serves and that may be repeated.
+   * Sends a request to any broker of the source and waits for the response, trying other brokers
+   * after a failure. The request must be safe to repeat. See {@link SourceBroker#call}.
    */
   public <R extends ApiMessage> R callAny(
       Class<R> response, ApiKeys api, int newestVersion, IntFunction<ApiMessage> request)
@@ -102,7 +106,10 @@ public final class SourceClient implements AutoCloseable {
     }
   }
 
-  /** As {@link SourceBroker#offsets}, from each partition's leader. */
+  /**
+   * Lists the offsets of partitions by sending ListOffsets to each one's leader at the source.
+   * Omits partitions that have no leader or are refused. See {@link SourceBroker#offsets}.
+   */
   public Map<TopicPartition, Long> offsets(
       SourceMetadata metadata,
       Collection<TopicPartition> partitions,

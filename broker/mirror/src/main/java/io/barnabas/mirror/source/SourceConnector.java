@@ -68,7 +68,7 @@ public final class SourceConnector {
             () -> new InvalidConfigurationException("The source must be a list of HOST:PORT."));
   }
 
-  /** Empty if no broker can have this address. */
+  /** Returns an unresolved address, or empty if the host or the port is invalid. */
   static Optional<InetSocketAddress> address(String host, int port) {
     return HOST.matcher(host).matches() && port > 0 && port <= MAX_PORT
         ? Optional.of(InetSocketAddress.createUnresolved(host, port))

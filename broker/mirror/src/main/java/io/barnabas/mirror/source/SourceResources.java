@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * provided. Thread-safe.
  */
 public final class SourceResources {
-  /** A changed secret is noticed after this time. */
+  /** How long resolved secrets are cached, and so how soon a changed secret is noticed. */
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;
@@ -26,31 +26,40 @@ public final class SourceResources {
   private final ResponseMemory memory = ResponseMemory.ofNode();
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // Guarded by lock.
   private final Map<MirrorSource, Supplier<MirrorSource>> recent = new HashMap<>();
   private long clearedNanos;
 
-  /** The settings are those of the node's start, which no request changes. */
+  /**
+   * Creates the shared resources from the settings at the node's start, which no request can
+   * change.
+   */
   public SourceResources(World world, NodeSettings node) {
     this.world = world;
     this.node = node;
     clearedNanos = world.clock().nanoTime();
   }
 
-  /** As {@link SourceConnector#of}, for a source whose references are {@link #resolved}. */
+  /**
+   * Validates a source's settings and creates a connector for it, without connecting yet. The
+   * source's references to config providers must already be {@link #resolved}.
+   */
   public SourceConnector open(MirrorSource resolved) {
     return SourceConnector.of(
         world, resolved.bootstrapServers(), resolved.settings(), memory.ofSource());
   }
 
-  /** Fails as {@link #resolved} and {@link #open} would now. */
+  /**
+   * Checks that a source's references to config providers can be resolved and that its settings are
+   * valid, and throws otherwise. Opens no connection.
+   */
   public void check(MirrorSource stored) {
     var _ = open(resolve(stored));
   }
 
   /**
-   * The source with recent values in place of its references. The result must not be stored.
-   *
+   * Returns the source with its references to config providers replaced by their recently read
+   * values. The result contains secrets and must not be stored.
    * @throws InvalidConfigurationException with a sentence that has no secret
    */
   public MirrorSource resolved(MirrorSource stored) {
@@ -69,7 +78,10 @@ public final class SourceResources {
     }
   }
 
-  /** Failures are kept too, because a provider logs each. */
+  /**
+   * Resolves a source's references, and returns a cacheable supplier of the result or the failure.
+   * Failures are cached too, because a provider logs each.
+   */
   private Supplier<MirrorSource> outcome(MirrorSource stored) {
     try {
       MirrorSource resolved = resolve(stored);
@@ -93,7 +105,10 @@ public final class SourceResources {
     return new MirrorSource(stored.bootstrapServers(), settings);
   }
 
-  /** A request chooses the reference and the address, so the operator must have allowed both. */
+  /**
+   * Throws unless the node's settings allow both the config provider and the source's addresses. A
+   * request chooses these, so it could otherwise send a secret anywhere.
+   */
   private void checkAllowed(MirrorSource stored, String name, String provider) {
     if (name.equals(SourceSettings.USERNAME)) {
       throw new InvalidConfigurationException(

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a restored cluster comes from. It is stored when all segments are committed.
- *
+ * Records from which namespace (another cluster's folder in the bucket) a cluster was restored. It
+ * is stored in the bucket once all segments are committed.
  * @param adopted the namespaces whose objects the cluster may delete, the source's first
  * @param adoptable present if the restore is known to have all records of the source's backup
  * @param missing sentences on what the restore has left out
@@ -26,12 +26,13 @@ public record Ancestry(
   private static final int MISSED_BACKUPS = 3;
 
   /**
-   * The namespace of a cluster that an operator has declared dead.
-   *
-   * @param metadataKey its last copy of the metadata. A newer one shows that it lives after all
-   * @param partitionCounts the restored tiered topics by id. Other partitions' objects stay
-   * @param endOffsets of their restored partitions. Later segments stay. Earlier releases wrote
-   *     none
+   * The bucket folder of a cluster that an operator has declared dead, whose objects the restored
+   * cluster may therefore delete.
+   * @param metadataKey the key of that cluster's last metadata backup. A newer one shows that it is
+   * still running
+   * @param partitionCounts the restored tiered topics by ID. Other partitions' objects stay
+   * @param endOffsets the end offsets of their restored partitions. Later segments stay. Earlier
+   * releases wrote none
    */
   public record Adopted(
       String namespace,
@@ -63,7 +64,11 @@ public record Ancestry(
     return of(backups, namespace).map(Ancestry::adopted).orElse(List.of());
   }
 
-  /** Stores it at the end of a restore. A late adoption that it inherits stays a late one. */
+  /**
+   * Writes this ancestry to the bucket at the end of a restore. If the source had adopted objects
+   * after its own restore, the adoptions are stored under the name that earlier releases do not
+   * read.
+   */
   void store(Backups backups, String namespace) throws IOException {
     boolean isLate = backups.newest(source, Backups.LATE_ANCESTRY).isPresent();
     Ancestry forAll = isLate ? new Ancestry(source, List.of(), adoptable, missing) : this;
@@ -77,12 +82,18 @@ public record Ancestry(
     backups.write(namespace, Backups.LATE_ANCESTRY, 0, Json.bytesOf(this));
   }
 
-  /** Whether the restore is complete, and has adopted nothing. */
+  /**
+   * Returns whether the restore has all of the source's records but has not adopted the source's
+   * objects, which would allow deleting them.
+   */
   boolean awaitsAdoption() {
     return adopted.isEmpty() && adoptable.isPresent() && missing.isEmpty();
   }
 
-  /** Adopts the source as of one of its backups, and all that the source had adopted. */
+  /**
+   * Returns an ancestry that may delete the source's objects as of one of its backups, and those of
+   * all namespaces that the source had adopted.
+   */
   Ancestry adopting(Backups backups, String metadataKey) throws IOException {
     List<Adopted> all = new ArrayList<>(List.of(adoptable.orElseThrow().asOf(metadataKey)));
     all.addAll(adoptedBy(backups, source));
@@ -90,8 +101,8 @@ public record Ancestry(
   }
 
   /**
-   * Adopts the source after the restore has ended.
-   *
+   * Returns an ancestry that adopts the source's objects, for a request that comes after the
+   * restore has ended.
    * @throws InvalidRequestException with a sentence for the operator
    */
   Ancestry adoptingLater(Backups backups) throws IOException {
@@ -127,7 +138,10 @@ public record Ancestry(
     return adopted.getFirst().isVoid(backups) ? Adoption.VOID : Adoption.VALID;
   }
 
-  /** The adopted namespaces whose clusters have missed several backups, and shown no life since. */
+  /**
+   * Returns the adopted namespaces in which the sweep may delete objects: those whose clusters have
+   * written no backup since the adoption, and none for several intervals.
+   */
   public static List<Adopted> sweepable(Backups backups, String namespace, long backupIntervalMs)
       throws IOException {
     List<Adopted> found = new ArrayList<>();

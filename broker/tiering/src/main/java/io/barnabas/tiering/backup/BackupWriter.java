@@ -21,9 +21,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Copies the states that this node coordinates, and the schemas if it leads their topic, to the
- * bucket when they have changed. The first coordinator of remote segments also copies the metadata,
- * changed or not, as a sign of life. For one thread.
+ * Writes backups to the bucket when their content has changed: the group offsets and segment lists
+ * that this node coordinates, and the schemas if it leads their topic. The leader of the first
+ * partition of {@code __remote_segments} also writes the metadata in every interval, which shows
+ * that the cluster is running. Not thread-safe.
  */
 public final class BackupWriter {
   private record Written(Object state, long atNanos) {}
@@ -36,9 +37,8 @@ public final class BackupWriter {
   private long comparedNanos;
 
   /**
-   * A value that this node is to copy.
-   *
-   * @param source the partition whose leader copies it
+   * A piece of state that this node may have to back up.
+   * @param source the partition whose leader backs it up
    */
   private record Value(TopicPartition source, Object state, Encoder encoder) {}
 
@@ -46,7 +46,10 @@ public final class BackupWriter {
     byte[] encode() throws IOException;
   }
 
-  /** The state of a topic whose records are copied. */
+  /**
+   * Identifies the contents of a topic whose records are backed up, so that a change can be
+   * detected.
+   */
   private record Replicated(int leaderEpoch, long endOffset) {}
 
   public BackupWriter(
@@ -58,10 +61,13 @@ public final class BackupWriter {
     comparedNanos = backups.clock().nanoTime();
   }
 
-  /** Tries all values that are due, and then fails if one has. False if none was due. */
+  /**
+   * Attempts all backups that are due, and afterwards throws if any failed. Returns false if none
+   * was due.
+   */
   public boolean writeDue() throws IOException {
     if (!access.allowsDeletions()) {
-      // A claim deletes all backups, so they are all due afterwards.
+      // Claiming the bucket's folder deletes all backups, so all are due afterwards.
       written.clear();
       backups.forgetFailedDeletions();
       return false;
@@ -75,7 +81,8 @@ public final class BackupWriter {
     Map<String, Value> values = values(image);
     written.keySet().retainAll(values.keySet());
     if (!values.containsKey(Backups.METADATA)) {
-      // Only the metadata is written in each interval. Its writer goes on reporting.
+      // Only the metadata is written in every interval, so only its writer keeps reporting failed
+      // deletions.
       backups.forgetFailedDeletions();
     }
     Optional<IOException> failure = Optional.empty();
@@ -105,7 +112,10 @@ public final class BackupWriter {
     return hasWritten;
   }
 
-  /** A value that no longer changes would never be written again if the store lost it. */
+  /**
+   * Once per sweep interval, marks backups that have vanished from the bucket as unwritten. A value
+   * that no longer changes would otherwise never be written again.
+   */
   private void forgetLost(String namespace) throws IOException {
     long nowNanos = backups.clock().nanoTime();
     if (!written.isEmpty()
@@ -115,7 +125,10 @@ public final class BackupWriter {
     }
   }
 
-  /** The metadata is last, because it makes the cluster a source for restores. */
+  /**
+   * Returns the values to back up, by name. The metadata comes last, because its backup makes the
+   * cluster available as a source for restores.
+   */
   private Map<String, Value> values(ClusterImage image) {
     Map<String, Value> values = new LinkedHashMap<>();
     node.offsets()
@@ -169,7 +182,10 @@ public final class BackupWriter {
     }
   }
 
-  /** A coordinator's states are large and immutable, so an unchanged one is the same object. */
+  /**
+   * Returns whether a backed-up state is unchanged. A coordinator's states are large and immutable,
+   * so they are compared by identity.
+   */
   @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(Object state, Object other) {
     return state instanceof Replicated ? state.equals(other) : state == other;

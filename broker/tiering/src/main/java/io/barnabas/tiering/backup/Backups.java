@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Named values in the folder {@code _meta} of a namespace. Each version is an object of its own,
- * because stores may serve an overwritten one for long. The greatest key is the newest. Calls
- * block.
+ * Reads and writes named backups in the folder {@code _meta} of a cluster's namespace in the
+ * bucket. Each version is a separate object, because stores may keep serving an overwritten one for
+ * a long time. The greatest key is the newest version. Calls block.
  */
 public final class Backups {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
@@ -45,13 +45,19 @@ public final class Backups {
   static final String ANCESTRY = "ancestry";
   static final String OUTCOME = "outcome";
 
-  /** The outcome of the restore itself. It is stored before the ancestry, and not reported yet. */
+  /**
+   * The name under which a restore's own outcome is stored before its ancestry, when it has not
+   * been reported yet.
+   */
   static final String FIRST_OUTCOME = "first-outcome";
 
-  /** An ancestry with a late adoption. Earlier releases would delete beyond its end offsets. */
+  /**
+   * The name of an ancestry whose adoption came after the restore. It has its own name because
+   * earlier releases would delete objects beyond its end offsets.
+   */
   static final String LATE_ANCESTRY = "late-ancestry";
 
-  /** Exists once the request that has restored the cluster has ended. */
+  /** The name of the marker that exists once the request that restored the cluster has ended. */
   static final String RESTORED = "restored";
 
   private static final String OLD_BACKUPS = "old backups";
@@ -86,9 +92,9 @@ public final class Backups {
   }
 
   /**
-   * Stores a new version, and deletes the older ones.
-   *
-   * @param epoch of the writer's leadership. A deposed writer's versions never count
+   * Stores a new version of a named backup, and deletes the older versions.
+   * @param epoch the writer's leader epoch, which sorts first, so that a deposed writer's versions
+   * never count
    */
   void write(String namespace, String name, int epoch, byte[] value) throws IOException {
     List<String> versions = keys(namespace, name + "/");
@@ -101,12 +107,18 @@ public final class Backups {
     deleteAll(versions.stream().filter(version -> version.compareTo(key) < 0).toList());
   }
 
-  /** For a node that may never write again, and so would never repeat a failed deletion. */
+  /**
+   * Clears the report of failed deletions of old backups. Called on a node that may never write
+   * again, and so would never retry them.
+   */
   void forgetFailedDeletions() {
     deletions.isNotDue(OLD_BACKUPS);
   }
 
-  /** A version that stays does no harm, and the next write tries again. */
+  /**
+   * Deletes old versions of backups. A failure is only reported, because a leftover version does no
+   * harm and the next write retries.
+   */
   void deleteAll(List<String> versions) {
     int failures = 0;
     for (int i = 0; i < versions.size() && failures < MAX_FAILED_DELETIONS; i++) {
@@ -123,7 +135,10 @@ public final class Backups {
     }
   }
 
-  /** Deletes the copies of a cluster's state, and keeps what describes its restore. */
+  /**
+   * Deletes a namespace's backups of metadata, offsets, segment lists and schemas, but keeps the
+   * objects that describe its restore.
+   */
   void deleteStates(String namespace) throws IOException {
     // The metadata is first, because it makes the cluster a source for restores.
     for (String prefix : List.of(METADATA + "/", OFFSETS, SEGMENTS, SCHEMAS)) {
@@ -149,7 +164,7 @@ public final class Backups {
     return byName.values();
   }
 
-  /** The names of the values that have a version. */
+  /** Returns the names of all backups that exist in a namespace. */
   Set<String> names(String namespace) throws IOException {
     return keys(namespace, "").stream().map(Backups::nameIn).collect(Collectors.toSet());
   }
@@ -199,7 +214,7 @@ public final class Backups {
           .map(key -> key.split("/", 2)[0])
           .filter(Namespaces::isValid)
           .forEach(found::add);
-      // '0' follows '/', so the next page begins behind the last key's folder.
+      // '0' follows '/', so the next page begins after the last key's folder.
       String after = page.getLast().replaceFirst("(?s)/.*", "0");
       if (!passed.add(after)) {
         throw new IOException(

@@ -17,7 +17,10 @@ record FoundUpload(boolean hasIndex, boolean hasLog, boolean hasManifest) {
     return hasIndex && hasLog && hasManifest;
   }
 
-  /** The manifest is written last and deleted first, so no interruption leaves this behind. */
+  /**
+   * Returns whether the upload has lost objects. The manifest is written last and deleted first, so
+   * no interruption leaves a manifest without the other objects.
+   */
   boolean isBroken() {
     return hasManifest && !isComplete();
   }

@@ -25,10 +25,16 @@ import org.apache.kafka.common.internals.Topic;
 
 /** A cluster's topics, settings, ACLs and quotas, as a metadata image. It has no credentials. */
 record MetadataBackup(ClusterImage image) {
-  /** Holds the topic defaults, which may come from a file. No topic has this name. */
+  /**
+   * The pseudo-topic under which the backup stores the topic defaults, which may come from a file.
+   * No real topic has its empty name.
+   */
   private static final ConfigResource DEFAULTS = topic("");
 
-  /** Under another default for these, the restored cluster would delete records. */
+  /**
+   * The topic defaults that are backed up, because with other values the restored cluster might
+   * delete records.
+   */
   private static final List<String> RETENTION =
       List.of("cleanup.policy", "retention.ms", "retention.bytes");
 
@@ -80,7 +86,9 @@ record MetadataBackup(ClusterImage image) {
     return ImageCodec.encode(ClusterImage.empty(image.clusterId()).apply(records));
   }
 
-  /** The topics that no feature creates itself, by name. */
+  /**
+   * Returns all topics except the internal ones that features create themselves, sorted by name.
+   */
   static List<TopicImage> usersTopics(TieringNode node, ClusterImage image) {
     return image.topics().values().stream()
         .filter(topic -> node.internalTopics().apply(topic.name()).isEmpty())
@@ -88,7 +96,10 @@ record MetadataBackup(ClusterImage image) {
         .toList();
   }
 
-  /** The settings that belong neither to a topic nor to one node, the ACLs and the quotas. */
+  /**
+   * Returns the metadata records for the cluster-wide and group settings, the ACLs and the quotas.
+   * Settings of topics, of single nodes, and of TLS, SASL and storage locations are left out.
+   */
   List<MetadataRecord> settingsAndRules() {
     List<MetadataRecord> records = new ArrayList<>();
     Map<String, String> ofCluster = new TreeMap<>(image.configsOf(SegmentSettings.CLUSTER));
@@ -114,13 +125,19 @@ record MetadataBackup(ClusterImage image) {
         .map(Boolean::parseBoolean);
   }
 
-  /** How many backups list the segments. Empty if an earlier release wrote the backup. */
+  /**
+   * Returns how many backups of segment lists the source should have. Empty if an earlier release
+   * wrote this backup.
+   */
   Optional<Integer> listCount() {
     return Optional.ofNullable(image.configsOf(RemoteSegmentsTopic.RESOURCE).get(LIST_COUNT))
         .map(Integer::parseInt);
   }
 
-  /** How many backups have the groups' offsets. Empty if an earlier release wrote the backup. */
+  /**
+   * Returns how many backups of group offsets the source should have. Empty if an earlier release
+   * wrote this backup.
+   */
   Optional<Integer> offsetsCount() {
     return Optional.ofNullable(image.configsOf(RemoteSegmentsTopic.RESOURCE).get(OFFSETS_COUNT))
         .map(Integer::parseInt);
@@ -130,7 +147,10 @@ record MetadataBackup(ClusterImage image) {
     return TieredTopicSettings.isTiered(image.configsOf(topic(topic.name())));
   }
 
-  /** A topic's settings for a cluster with these defaults. It keeps the retention that it had. */
+  /**
+   * Returns the settings with which to restore a topic in a cluster that has these defaults, so
+   * that it keeps the retention that it had.
+   */
   Map<String, String> settingsOf(TopicImage topic, Map<String, String> defaults) {
     Map<String, String> settings = new TreeMap<>(image.configsOf(DEFAULTS));
     settings.entrySet().removeAll(retention(defaults).entrySet());
@@ -147,7 +167,10 @@ record MetadataBackup(ClusterImage image) {
     return setting.endsWith(".throttled.replicas");
   }
 
-  /** Later changes of the source's defaults may have led to settings that no new topic may have. */
+  /**
+   * Adjusts a tiered topic's settings so that they pass the validation of a new topic. Later
+   * changes of the source's defaults may have made them inconsistent.
+   */
   private static void resolveConflicts(Map<String, String> settings, Map<String, String> defaults) {
     String policy = TopicSettings.valueOf("cleanup.policy", settings, defaults);
     if (policy.contains("compact")) {

@@ -20,7 +20,10 @@ import org.apache.kafka.common.TopicPartition;
  */
 record MissingSegments(
     LogKey key, TieredLog copied, Map<SegmentId, FoundUpload> found, Chain chain) {
-  /** Retention by size also counted records that were not uploaded: about so many segments. */
+  /**
+   * The approximate number of local segments that were not uploaded, which the source's retention
+   * by size also counted.
+   */
   private static final int UNKNOWN_SEGMENTS = 2;
 
   /** Whether the bucket has neither an entry nor a complete upload of the partition. */
@@ -28,7 +31,10 @@ record MissingSegments(
     return copied.head().leaderEpoch() < 0 && chain.segments().isEmpty();
   }
 
-  /** What is missing, for the operator. */
+  /**
+   * Returns sentences for the operator on which of a partition's records could not be restored, or
+   * none if it is complete.
+   */
   List<String> sentences(TopicPartition partition, TotalRetention retention, long nowMs) {
     List<String> sentences = new ArrayList<>();
     long start = chain.startOffset();
@@ -52,7 +58,8 @@ record MissingSegments(
   }
 
   /**
-   * Retention accounts for a segment that may have expired. If its records are still there, as
+   * Returns whether segments before the restored ones are missing that retention does not explain.
+   * A segment that may have expired is not missing. If its records are still in the bucket, as
    * after an interrupted deletion, it must have expired for certain.
    */
   private boolean lacksOlder(TotalRetention retention, long nowMs) {

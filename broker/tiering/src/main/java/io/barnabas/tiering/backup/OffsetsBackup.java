@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 
-/** The committed offsets in one partition of {@code __consumer_offsets}. */
+/**
+ * Encodes and decodes the backup of the committed offsets in one partition of {@code
+ * __consumer_offsets}.
+ */
 final class OffsetsBackup {
   private OffsetsBackup() {}
 

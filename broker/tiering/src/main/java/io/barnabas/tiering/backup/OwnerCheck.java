@@ -51,10 +51,16 @@ public final class OwnerCheck {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerCheck.class);
   private static final int QUORUM_TIMEOUT_MS = 5_000;
 
-  /** A running cluster writes a token within so many intervals. */
+  /**
+   * The number of backup intervals that a newly started node watches for a foreign token. A running
+   * cluster writes a token within that time.
+   */
   private static final int WATCHED_INTERVALS = 2;
 
-  /** A cluster that has written none for so many intervals may be gone. */
+  /**
+   * The number of backup intervals without a new token after which another cluster may be gone, and
+   * its folder can be claimed.
+   */
   private static final int MISSED_INTERVALS = 3;
 
   /** The metadata's tokens at the end of this process's first check, which may have been slow. */
@@ -70,7 +76,7 @@ public final class OwnerCheck {
   /** The foreign token whose cluster an operator has declared gone. */
   private volatile Optional<OwnerToken> claimed = Optional.empty();
 
-  // Only for the checking thread.
+  // Used only by the checking thread.
   private Optional<FirstCheck> first = Optional.empty();
   private OptionalLong dueNanos = OptionalLong.empty();
 
@@ -87,7 +93,10 @@ public final class OwnerCheck {
             node.nanosOf(SegmentSettings.TASK_INTERVAL_MS));
   }
 
-  /** Fails while another cluster owns the namespace. Returns false if no check was due. */
+  /**
+   * Checks which cluster owns the bucket's folder, and renews the token if this one does. Throws
+   * while another cluster owns it. Returns false if no check was due.
+   */
   public boolean check() throws IOException {
     Optional<String> namespace = Namespaces.of(node.image());
     long nowNanos = clock.nanoTime();
@@ -107,7 +116,10 @@ public final class OwnerCheck {
     return true;
   }
 
-  /** Sets the verdict, and returns the tokens in the bucket, the newest last. */
+  /**
+   * Determines and records which cluster owns the namespace. Returns the owner tokens in the
+   * bucket, the newest last.
+   */
   private List<OwnerToken> judge(String namespace, long nowNanos) throws IOException {
     try {
       List<OwnerToken> stored = list(namespace);
@@ -133,8 +145,9 @@ public final class OwnerCheck {
   }
 
   /**
-   * A copy that starts right after it was made still knows the newest token. So a node that has
-   * just started waits until its own cluster draws a token, or an original has had the time to do
+   * Decides from the tokens whether this cluster owns the namespace. A cluster started from a fresh
+   * copy of the disks still knows the newest token. So on a node that has just started, ownership
+   * is unconfirmed until its own cluster generates a token, or the original has had the time to do
    * so.
    */
   private BucketOwnership.Verdict verdict(
@@ -152,7 +165,10 @@ public final class OwnerCheck {
     return isConfirmed ? new Owned() : new Unconfirmed();
   }
 
-  /** On the active controller, writes the token that the bucket lacks, or else a new one. */
+  /**
+   * On the active controller, writes the metadata's newest owner token to the bucket if it is
+   * missing there, or else generates and writes a new one.
+   */
   private void renew(String namespace, List<OwnerToken> stored) throws IOException {
     if (!node.controller().isActive() || !ReleaseLevels.hasBucketFacts(node.image())) {
       return;
@@ -162,7 +178,10 @@ public final class OwnerCheck {
     write(namespace, isWritten ? draw(known, stored) : known.getLast(), stored);
   }
 
-  /** Commits a successor of the newest stored token, unless the known tokens have changed. */
+  /**
+   * Generates the successor of the bucket's newest owner token and commits it to the metadata.
+   * Throws if the metadata's tokens have changed meanwhile.
+   */
   private OwnerToken draw(List<OwnerToken> known, List<OwnerToken> stored) throws IOException {
     List<OwnerToken> tokens = new ArrayList<>(stored.reversed().stream().limit(1).toList());
     long number = tokens.isEmpty() ? 0 : tokens.getFirst().number() + 1;
@@ -212,7 +231,10 @@ public final class OwnerCheck {
     return tokens;
   }
 
-  /** What serves an operator, on the active controller. */
+  /**
+   * Returns the handlers of an operator's requests to show the bucket's owner and to claim it. They
+   * run on the active controller.
+   */
   public List<Operation> operations() {
     OperationAcl acl = OperationAcl.onCluster(AclOperation.ALTER);
     Auditor auditor =
@@ -239,7 +261,10 @@ public final class OwnerCheck {
     };
   }
 
-  /** The claim names the newest token, so it is void if the other cluster writes another one. */
+  /**
+   * Accepts an operator's claim of the bucket's folder, unless the other cluster has used it
+   * recently. The claim names the newest token, so it is void if that cluster writes another.
+   */
   private BucketOwnerReport claim() {
     if (ownership.verdict() instanceof Foreign(OwnerToken token, _)) {
       long silenceMs = MISSED_INTERVALS * TimeUnit.NANOSECONDS.toMillis(intervalNanos);

@@ -47,7 +47,10 @@ import org.apache.kafka.common.protocol.Errors;
  * controller.
  */
 final class Restore {
-  /** The source may have given out more epochs since its last backup. */
+  /**
+   * The number of leader epochs to skip, because the source may have used more since its last
+   * backup.
+   */
   private static final int SKIPPED_EPOCHS = 10_000;
 
   private static final int RECORDS_PER_CHANGE = 50;
@@ -119,7 +122,10 @@ final class Restore {
         "A restore needs an empty cluster, and this one has the topic %s.".formatted(topic));
   }
 
-  /** Whether an earlier attempt has created a topic. A mirror's copy has the source's id too. */
+  /**
+   * Returns whether an earlier attempt of the restore has created a topic. A mirror's copy also has
+   * the source's topic ID, and does not count.
+   */
   private static boolean isRestored(TopicImage topic, ClusterImage source, ClusterImage here) {
     return source.topicById(topic.id()).isPresent()
         && !here.mirrors().usedIds().contains(topic.id());
@@ -244,12 +250,18 @@ final class Restore {
     }
   }
 
-  /** In a new era a log forgets the source's producers, whose ids clients here may have. */
+  /**
+   * Returns a restored partition's first leader epoch, in an era above the source's epochs. In a
+   * new era a log forgets the source's producers, whose IDs this cluster's clients may have.
+   */
   private static int nextEra(int sourceEpoch) {
     return LeaderEpoch.firstOfNextEra(sourceEpoch + SKIPPED_EPOCHS);
   }
 
-  /** Creates a topic, unless an earlier attempt has done so. Returns the controller's refusal. */
+  /**
+   * Creates a restored topic, unless an earlier attempt has done so. Returns the reason if the
+   * controller refuses it.
+   */
   private Optional<String> create(
       PresetTopic topic, int sourceReplicas, Map<String, String> settings) throws IOException {
     int replicas = replicationFactor(sourceReplicas);
@@ -271,7 +283,10 @@ final class Restore {
     return Math.min(wanted, brokers.size());
   }
 
-  /** Returns the epoch of the last uploader. */
+  /**
+   * Commits a partition's remote segments from the source to this cluster's list, and notes missing
+   * ones. Returns the leader epoch of the last upload, or 0.
+   */
   private int restoreSegments(TopicImage topic, int number) throws IOException {
     LogKey key = LogKey.in(metadata.image(), topic.id(), number);
     TopicPartition partition = new TopicPartition(topic.name(), number);
@@ -303,7 +318,11 @@ final class Restore {
     return chain.last().map(last -> last.id().leaderEpoch()).orElse(0);
   }
 
-  /** A list that exists lacks a partition only if that was tiered after the list's backup. */
+  /**
+   * Reports a tiered partition of which the bucket has no trace. That is a loss if the backup of
+   * its segment list is missing. An existing list lacks a partition only if that was tiered after
+   * the list's backup.
+   */
   private void noteEmpty(LogKey key, TopicPartition partition) {
     if (segments.lacksListOf(key, metadata.listCount())) {
       hasAllSegments = false;
@@ -319,7 +338,10 @@ final class Restore {
     }
   }
 
-  /** Returns the number of groups. */
+  /**
+   * Commits the groups' offsets from the source's backups, and returns the number of restored
+   * groups.
+   */
   private int restoreOffsets() throws IOException {
     Backups backups = segments.backups();
     Set<String> groups = new HashSet<>();

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads reports from the bucket. Concurrent queries share one report and one thread. */
+/**
+ * Builds the report on restorable clusters and past restores by reading the bucket. Concurrent
+ * queries share one report and one thread.
+ */
 public final class RestoreReports {
   private record Listing(String key, int maxBytes) {}
 
@@ -26,10 +29,10 @@ public final class RestoreReports {
   private final Backups backups;
   private final Monitor lock;
 
-  /** Guarded by the lock. */
+  /** The running or most recent report. Guarded by lock. */
   private @Nullable CompletableFuture<RestoreReport> last;
 
-  /** The readable sources of the last report. A backup never changes. */
+  /** The readable sources of the last report, cached because a backup object never changes. */
   private volatile Map<Listing, RestoreReport.Source> cached = Map.of();
 
   public RestoreReports(TieringNode node, Backups backups) {
@@ -71,7 +74,10 @@ public final class RestoreReports {
     return new RestoreReport.Source(name, Backups.timeMs(listing.key()), listed, note, hasSchemas);
   }
 
-  /** One cluster's unreadable metadata must not prevent the restore of another. */
+  /**
+   * Lists the other clusters in the bucket from which a restore is possible. One with unreadable
+   * metadata is listed with a note, so that it does not prevent the restore of another.
+   */
   private List<RestoreReport.Source> sources(Optional<String> own) throws IOException {
     List<RestoreReport.Source> sources = new ArrayList<>();
     Map<Listing, RestoreReport.Source> readable = new HashMap<>();

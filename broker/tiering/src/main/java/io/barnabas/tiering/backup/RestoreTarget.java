@@ -57,7 +57,10 @@ final class RestoreTarget implements AutoCloseable {
     creator = node.client().newTopicCreator();
   }
 
-  /** Begins to create those that are missing. */
+  /**
+   * Returns whether the internal topics for remote segments and group offsets exist, and starts
+   * creating those that do not.
+   */
   boolean hasInternalTopics() {
     List<String> missing =
         Stream.of(RemoteSegmentsTopic.NAME, Topic.GROUP_METADATA_TOPIC_NAME)
@@ -67,7 +70,10 @@ final class RestoreTarget implements AutoCloseable {
     return missing.isEmpty();
   }
 
-  /** Commits the records that a function derives from the image; or returns its refusal. */
+  /**
+   * Commits the metadata records that a function derives from the current image. If the function
+   * throws an ApiException, returns its message instead.
+   */
   Optional<String> change(Function<ClusterImage, List<MetadataRecord>> records) throws IOException {
     Command<Optional<String>> command =
         (image, _) -> {
@@ -80,7 +86,10 @@ final class RestoreTarget implements AutoCloseable {
     return StoreFailures.await(node.controller().submit(command));
   }
 
-  /** Commits the part of a chain that the log lacks. The partition's first leader fences this. */
+  /**
+   * Adds those restored segments to a partition's list of remote segments that it still lacks, and
+   * returns the resulting range. This is fenced once the partition has its first leader.
+   */
   TieredRange commit(LogKey key, SegmentsBackup.Chain chain) throws IOException {
     StoreFailures.await(segments.submit(new SegmentCommand.Claim(key, 0, 0, -1)));
     LogSummary log =
@@ -99,7 +108,9 @@ final class RestoreTarget implements AutoCloseable {
     return log.range();
   }
 
-  /** Commits a group's offsets. Returns an error that a repetition would not change, or none. */
+  /**
+   * Commits a group's offsets. Returns NONE or a permanent error, and throws for a retriable one.
+   */
   Errors commit(OffsetCommitRequestData request) throws IOException {
     int coordinator =
         Coordinator.nodeOf(node.image(), Topic.GROUP_METADATA_TOPIC_NAME, request.groupId());

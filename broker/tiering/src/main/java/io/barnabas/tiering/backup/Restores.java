@@ -30,7 +30,7 @@ public final class Restores implements AutoCloseable {
   private final RestoreTarget target;
   private final StoreAccess store;
 
-  /** Keeps its progress from one attempt to the next. */
+  /** The restore in progress, which keeps its state from one attempt to the next. */
   private Optional<Restore> running = Optional.empty();
 
   public Restores(TieringNode node, Backups backups, SegmentClient segments, StoreAccess store) {
@@ -40,7 +40,10 @@ public final class Restores implements AutoCloseable {
     target = new RestoreTarget(node, segments);
   }
 
-  /** Does what is left of a restore, if one is asked for. Safe to repeat after a failure. */
+  /**
+   * Starts or continues a restore from the bucket, if the cluster's settings request one. Safe to
+   * repeat after a failure.
+   */
   public void advance() throws IOException {
     Optional<String> asked =
         SegmentSettings.restoreSource(node.image()).filter(_ -> node.controller().isActive());

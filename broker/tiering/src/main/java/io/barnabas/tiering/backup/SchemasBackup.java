@@ -48,10 +48,16 @@ record SchemasBackup(
     List<Bytes> batches) {
   static final String TOPIC = SchemasProtection.TOPIC;
 
-  /** Well below the largest batch that a topic takes by default. */
+  /**
+   * The size of the records that are joined into one batch, well below the largest batch that a
+   * topic accepts by default.
+   */
   private static final int BATCH_BYTES = 256 << 10;
 
-  /** The topic, if it is backed up. A registry uses only a topic with one partition. */
+  /**
+   * Returns the topic {@code _schemas} if it is to be backed up: it exists, is not tiered, and has
+   * one partition, as a registry requires.
+   */
   static Optional<TopicImage> topicIn(ClusterImage image) {
     return image
         .topicByName(TOPIC)
@@ -59,7 +65,10 @@ record SchemasBackup(
         .filter(topic -> RemoteSegmentsTopic.generation(image, topic.id()).isEmpty());
   }
 
-  /** A topic that is created again begins with a low leader epoch, so each has its own backups. */
+  /**
+   * Returns the name of the backup of {@code _schemas}. It includes the topic ID, because a
+   * re-created topic begins with a low leader epoch and must not compete with older backups.
+   */
   static String nameOf(TopicImage topic) {
     return Backups.SCHEMAS + topic.id();
   }
@@ -109,7 +118,10 @@ record SchemasBackup(
       this.out = out;
     }
 
-    /** Returns the offset after the last batch. */
+    /**
+     * Adds the records with keys from an offset on to the backup, and returns the offset after the
+     * last batch read.
+     */
     long addFrom(long offset, MemoryRecords records) throws IOException {
       long nextOffset = offset;
       for (RecordBatch batch : records.batches()) {

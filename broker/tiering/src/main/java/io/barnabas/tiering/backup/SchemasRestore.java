@@ -20,8 +20,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  */
 final class SchemasRestore {
   /**
-   * More IDs than a cluster uses between two backups, even if it has left out 10,000 after the
-   * promotion of a mirror.
+   * The number of schema IDs that the restored registry skips. It is more than a cluster uses
+   * between two backups, even if it has skipped 10,000 after the promotion of a mirror.
    */
   private static final int SKIPPED_IDS = 20_000;
 
@@ -29,7 +29,10 @@ final class SchemasRestore {
   private final RestoreTarget target;
   private final Optional<SchemasBackup> backup;
 
-  /** Includes those of the source's own restore, whose IDs it may have begun to give out. */
+  /**
+   * The total number of schema IDs to skip. It includes those skipped by the source's own restore,
+   * after which the source may have begun to assign IDs.
+   */
   private final int skippedIds;
 
   private int producedBatches;
@@ -58,8 +61,8 @@ final class SchemasRestore {
   }
 
   /**
-   * Checks the cluster before anything is restored.
-   *
+   * Checks before anything is restored that this cluster can take the schemas: its feature level
+   * suffices, and it has no other {@code _schemas}.
    * @throws InvalidRequestException with a sentence for the operator
    */
   void checkCluster() {
@@ -78,7 +81,10 @@ final class SchemasRestore {
     }
   }
 
-  /** Makes the registry leave out IDs. The source may have had schemas that no backup has. */
+  /**
+   * Makes the registry skip a range of schema IDs, because the source may have registered schemas
+   * that no backup has.
+   */
   void skipIds() throws IOException {
     target.change(image ->
         ReleaseLevels.hasBucketFacts(image)
@@ -86,7 +92,10 @@ final class SchemasRestore {
             : List.of());
   }
 
-  /** Produces the records that are left, once the topic exists. Returns a lasting refusal. */
+  /**
+   * Produces the backup's remaining records to {@code _schemas}, which must exist. Returns the
+   * reason if they are refused permanently.
+   */
   Optional<String> produce() throws IOException {
     List<Bytes> batches = backup.orElseThrow().batches();
     for (; producedBatches < batches.size(); producedBatches++) {

@@ -29,11 +29,10 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A cluster's list of remote segments as it was last copied. Segments were uploaded and deleted
- * since, so the objects in the bucket decide. The copy adds the log starts and the segments in
- * other namespaces, and saves reading most manifests.
- *
- * @param lists the partitions of {@code __remote_segments} whose copies the bucket has
+ * A cluster's list of remote segments as it was last backed up. Segments may have been uploaded and
+ * deleted since, so the objects in the bucket decide. The backup adds the log start offsets and the
+ * segments in other namespaces, and saves reading most manifests.
+ * @param lists the partitions of {@code __remote_segments} whose backups the bucket has
  */
 record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<Integer> lists) {
 
@@ -90,7 +89,10 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
         .orElseGet(() -> lists.isEmpty() || Collections.max(lists) >= lists.size());
   }
 
-  /** What the bucket has of a partition, and what it lacks. */
+  /**
+   * Lists a partition's uploads in the bucket and chains them into a log. The result also tells
+   * which segments are missing.
+   */
   MissingSegments inspect(LogKey key) throws IOException {
     TieredLog log = copied.newest(key.topicId(), key.partition());
     Map<SegmentId, FoundUpload> found = uploads(log, key.topicId(), key.partition());
@@ -113,8 +115,9 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
   }
 
   /**
-   * Walks back from the newest upload. Each upload began at the committed end, and of the uploads
-   * that end there, the committed one has the highest leader epoch.
+   * Builds a partition's gapless sequence of segments by walking back from the newest upload. Each
+   * upload began at the committed end offset, and of the uploads that end there, the committed one
+   * has the highest leader epoch.
    */
   private Chain chain(LogKey key, TieredLog log, List<SegmentId> complete) throws IOException {
     long startOffset = log.range().startOffset();
@@ -134,7 +137,8 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
           && log.head().mayHaveSkipped(id.baseOffset())
           && UploadIds.mayBelongTo(key, id)
           && log.head().firstOffset() == log.head().startOffset()) {
-        // The list has lost entries, and began anew at a local start, perhaps inside this segment.
+        // The list has lost entries, and restarted at a local log start, perhaps inside this
+        // segment.
         startOffset = Math.min(startOffset, id.baseOffset());
         segment = chain.isEmpty() ? segment : segment.below(chain.getFirst().baseOffset());
       }
@@ -148,7 +152,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
         }
       }
     }
-    // If the list lost entries after this copy, uploads may have begun anew inside a segment.
+    // If the list lost entries after this backup, uploads may have restarted inside a segment.
     for (RemoteSegment segment : older) {
       long next = chain.getFirst().baseOffset();
       if (Math.max(startOffset, segment.baseOffset()) < next && segment.endOffset() >= next) {
@@ -163,7 +167,10 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
         !chain.isEmpty() && lowestEnd < chain.getFirst().baseOffset());
   }
 
-  /** The list has other segments for these offsets, and perhaps other records. */
+  /**
+   * Returns whether the backed-up list already covers a segment's offsets, with other segments and
+   * perhaps other records.
+   */
   private static boolean isWithin(RemoteSegment segment, TieredLog log) {
     return segment.baseOffset() >= log.range().startOffset()
         && segment.endOffset() <= log.range().endOffset();

@@ -20,7 +20,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's own uploads, and those that it has got by a restore. */
+/**
+ * Finds a partition's uploads in the bucket: the cluster's own, and those that it has inherited
+ * through a restore.
+ */
 public record StoredUploads(TieringNode node, Backups backups) implements UploadFinder {
   private static final Logger LOG = LoggerFactory.getLogger(StoredUploads.class);
 
@@ -46,7 +49,10 @@ public record StoredUploads(TieringNode node, Backups backups) implements Upload
     return found;
   }
 
-  /** Only a complete restore has noted where it ended. The source may have uploaded more since. */
+  /**
+   * Returns the segments that a partition has inherited through a restore. Only a complete restore
+   * has recorded where it ended, which is needed because the source may have uploaded more since.
+   */
   private List<RemoteSegment> restored(String own, LogKey key) throws IOException {
     Optional<Ancestry.Adopted> source = Ancestry.of(backups, own).flatMap(Ancestry::adoptable);
     if (source.isEmpty() || key.generation() > 0) {

@@ -8,7 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 
-/** Frames a small object: a format version, the content, and a CRC-32C of key and both. */
+/**
+ * Frames a small object with a format version before its content, and a CRC-32C of the key, version
+ * and content after it.
+ */
 public final class ChecksumFrame {
   private static final byte VERSION = 1;
   private static final int OVERHEAD_BYTES = 1 + Integer.BYTES;

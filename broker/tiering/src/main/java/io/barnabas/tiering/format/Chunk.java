@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  */
 public record Chunk(
     long position, int sizeBytes, long lastOffset, long maxTimestampMs, int checksum) {
-  /** Only a single batch makes a chunk longer. */
+  /** The maximum size of a chunk, unless it consists of a single larger batch. */
   public static final int MAX_BYTES = 4 << 20;
 
   private static final int READ_BYTES = 256 << 10;

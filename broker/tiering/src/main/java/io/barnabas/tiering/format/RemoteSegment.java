@@ -20,7 +20,10 @@ public record RemoteSegment(
     return id.baseOffset();
   }
 
-  /** The same objects without the records from an offset on, which the next segment has too. */
+  /**
+   * Returns this segment with its end offset lowered to an offset, from which the next segment has
+   * the records too. The objects stay the same.
+   */
   public RemoteSegment below(long offset) {
     return new RemoteSegment(
         id, Math.min(endOffset, offset), lastEpoch, sizeBytes, indexBytes, maxTimestampMs);

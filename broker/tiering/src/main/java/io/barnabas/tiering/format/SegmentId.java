@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The name of one attempt to upload a segment. The keys of a partition sort by base offset.
- *
+ * Identifies one attempt to upload a segment, and determines the keys of its objects. The keys of a
+ * partition sort by base offset.
  * @param namespace the folder of the cluster that uploaded it
- * @param leaderEpoch of the leader that uploaded it
+ * @param leaderEpoch the epoch of the leader that uploaded it
  * @param uploadId distinguishes the attempts of one leader
  */
 public record SegmentId(
@@ -45,7 +45,7 @@ public record SegmentId(
     }
   }
 
-  /** How all keys of a partition begin. */
+  /** Returns the common prefix of the keys of all of a partition's objects. */
   public static String prefix(String namespace, Uuid topicId, int partition) {
     return namespace + "/" + topicId + "/" + partition + "/";
   }

@@ -23,7 +23,10 @@ public final class SegmentObjects {
     this.store = store;
   }
 
-  /** After a failure, any of the objects may exist, and the id must not be used again. */
+  /**
+   * Uploads a segment's index, batches and manifest. After a failure, any of the objects may exist,
+   * and the ID must not be used again.
+   */
   public RemoteSegment write(SegmentId id, Upload upload) throws IOException {
     LogSlice batches = upload.batches();
     SegmentIndex index =
@@ -47,7 +50,7 @@ public final class SegmentObjects {
   }
 
   public Manifest manifest(SegmentId id) throws IOException {
-    // The producers of a longer one would not fit into this node.
+    // The producers in a larger manifest would not fit into this node's heap.
     int maxBytes = Math.clamp(LogDeclarations.PRODUCERS.bytes(), 0, 1 << 30);
     String key = id.manifestKey();
     return ChecksumFrame.read(key, store.get(key, maxBytes), in -> Manifest.readFrom(id, in));
@@ -58,7 +61,10 @@ public final class SegmentObjects {
     return ChecksumFrame.read(key, store.get(key, segment.indexBytes()), SegmentIndex::readFrom);
   }
 
-  /** Downloads a chunk into buffers that have exactly its size left. Their positions stay. */
+  /**
+   * Downloads a chunk and verifies its checksum. The buffers must have exactly the chunk's size
+   * remaining, and their positions are not changed.
+   */
   public void read(SegmentId id, Chunk chunk, List<ByteBuffer> targets) throws IOException {
     ByteBuffer[] views = targets.stream().map(ByteBuffer::slice).toArray(ByteBuffer[]::new);
     store.read(id.logKey(), chunk.position(), views);

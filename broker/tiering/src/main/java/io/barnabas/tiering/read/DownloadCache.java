@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class DownloadCache<V> {
   private static final long RESERVED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A failed load is not repeated sooner. */
+  /** How long a failed load is remembered before it may be retried. */
   private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A position in an object, or an offset in a partition. */
@@ -61,7 +61,10 @@ final class DownloadCache<V> {
       return Objects.requireNonNull(entry.value);
     }
 
-    /** Ends the value's reservation: this reader does not come back for it. */
+    /**
+     * Ends the value's reservation, so that it can be evicted once all leases are closed. Called
+     * when this reader will not need the value again.
+     */
     void finish() {
       monitor.runLocked(() -> entry.reservedUntilNanos = clock.nanoTime());
     }
@@ -95,7 +98,7 @@ final class DownloadCache<V> {
   private final long maxBytes;
   private final Consumer<V> discard;
 
-  // Under the monitor.
+  // Guarded by monitor.
   private final NavigableMap<CacheKey, Entry> entries =
       new TreeMap<>(Comparator.comparing(CacheKey::name).thenComparingLong(CacheKey::position));
   private final LinkedHashSet<Entry> leastRecentFirst = new LinkedHashSet<>();
@@ -103,7 +106,9 @@ final class DownloadCache<V> {
   private long usedBytes;
   private boolean isClosed;
 
-  /** A single value may exceed the limit, and is then the only one. */
+  /**
+   * Creates an empty cache. A single value may exceed the limit of bytes, and is then the only one.
+   */
   DownloadCache(World world, BoundedExecutor tasks, long maxBytes, Consumer<V> discard) {
     this.tasks = tasks;
     this.maxBytes = maxBytes;
@@ -113,9 +118,8 @@ final class DownloadCache<V> {
   }
 
   /**
-   * The value if it is here; otherwise begins its load.
-   *
-   * @param arrived runs when another call may succeed, unless too many loads wait
+   * Returns a lease on the value if it is cached. Otherwise starts loading it and returns empty.
+   * @param arrived runs when another call may succeed, unless too many loads are queued
    * @throws IOException once for a failed load, so that readers do not retry in a tight loop
    */
   Optional<Lease> lease(Download<V> download, Runnable arrived) throws IOException {
@@ -140,7 +144,10 @@ final class DownloadCache<V> {
     }
   }
 
-  /** As {@link #lease}, for a value that stays valid after its eviction. */
+  /**
+   * Returns the value if it is cached, or else starts loading it and returns empty. Unlike {@link
+   * #lease} it does not pin the value, which must stay valid after its eviction.
+   */
   Optional<V> get(Download<V> download, Runnable arrived) throws IOException {
     Optional<Lease> lease = lease(download, arrived);
     lease.ifPresent(Lease::finish);
@@ -148,7 +155,10 @@ final class DownloadCache<V> {
     return lease.map(Lease::value);
   }
 
-  /** The value if it is here; otherwise begins its load, unless half of the cache is needed. */
+  /**
+   * Returns the value if it is cached. Otherwise starts loading it in advance, unless more than
+   * half of the cache would then be unevictable.
+   */
   Optional<V> prefetch(Download<V> download) {
     return monitor.locked(() -> {
       Entry entry = entries.get(download.key());
@@ -169,7 +179,10 @@ final class DownloadCache<V> {
             .filter(found -> found.name().equals(key.name())));
   }
 
-  /** Makes all values of a name load again. The old ones are evicted as usual. */
+  /**
+   * Invalidates all values whose keys have this name, so that they are loaded again. The old values
+   * are evicted as usual.
+   */
   void forget(String name) {
     monitor.runLocked(
         () -> entries.subMap(new CacheKey(name, 0), new CacheKey(name, Long.MAX_VALUE)).clear());
@@ -184,7 +197,7 @@ final class DownloadCache<V> {
     return monitor.locked(() -> usedBytes);
   }
 
-  /** No further load begins. */
+  /** Closes the cache, so that no further load starts. */
   void close() {
     monitor.update(() -> isClosed = true);
   }
@@ -241,7 +254,10 @@ final class DownloadCache<V> {
     waiters.forEach(Runnable::run);
   }
 
-  /** Loads get their space in turn, so that small ones cannot starve a large one. */
+  /**
+   * Waits until the cache has space for an entry and reserves it, or returns false if the cache is
+   * closed. Loads are served in order, so that small ones cannot starve a large one.
+   */
   private boolean awaitSpace(Entry entry) {
     long bytes = entry.download.bytes();
     waitingForSpace.add(entry);

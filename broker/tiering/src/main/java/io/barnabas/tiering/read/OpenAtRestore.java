@@ -19,7 +19,10 @@ import org.apache.kafka.common.TopicIdPartition;
  * Calls block.
  */
 record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
-  /** A segment's index, in which such transactions are aborted. */
+  /**
+   * Returns a segment's index with abort entries added for its transactions that were still open at
+   * the end of a restore. The index of a segment that was not restored is returned unchanged.
+   */
   SegmentIndex addTo(SegmentIndex index, RemoteSegment segment) throws IOException {
     if (!lookup.isRestored(segment)) {
       return index;
@@ -49,7 +52,10 @@ record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
         .filter(next -> next.id().namespace().equals(id.namespace()));
   }
 
-  /** The first offsets of the open transactions by their producers. */
+  /**
+   * Returns the transactions that are open at the end of a segment, as first offsets by producer
+   * ID.
+   */
   private Map<Long, Long> openAfter(RemoteSegment segment) throws IOException {
     return Upload.openTransactionsOf(objects.manifest(segment.id()).producers())
         .orElseThrow(() -> new IOException(segment.id().manifestKey() + " has corrupt producers"));

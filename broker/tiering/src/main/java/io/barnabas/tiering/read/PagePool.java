@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
 
-/** Reuses pages of direct memory. Its user bounds how many it takes. Thread-safe. */
+/**
+ * A pool of reusable pages of direct memory. The caller must limit how many it takes. Thread-safe.
+ */
 final class PagePool {
   private static final int PAGE_BYTES = 64 << 10;
 

@@ -17,7 +17,10 @@ final class ReadFailures {
   private static final int MAX_REASON_LENGTH = 500;
   private static final long REPORTED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** Ends a run whose readers have left. A download that hangs must time out sooner. */
+  /**
+   * The time without a further failure after which a partition's read failures are no longer
+   * reported. A hanging download must time out sooner.
+   */
   private static final long FORGOTTEN_AFTER_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** A run of failed reads, with the offset and the reason of the last. */
@@ -55,7 +58,10 @@ final class ReadFailures {
     runs.merge(id, latest, (earlier, _) -> latest.after(earlier));
   }
 
-  /** A read of other offsets proves nothing: it may come from the cache, or another object. */
+  /**
+   * Clears a partition's read failure if a successful read covers the failed offset. A read of
+   * other offsets proves nothing, because it may come from the cache or from another object.
+   */
   void succeeded(TopicIdPartition id, long firstOffset, long lastOffset) {
     runs.computeIfPresent(
         id, (_, run) -> firstOffset <= run.offset && run.offset <= lastOffset ? null : run);

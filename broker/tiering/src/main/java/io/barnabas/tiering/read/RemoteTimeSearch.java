@@ -20,7 +20,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** One search by timestamp. It usually needs one index and one chunk. Blocks its thread. */
 final class RemoteTimeSearch {
-  /** How often a search asks again if the cache has too many loads waiting. */
+  /** The interval at which a search retries while the cache has too many queued loads. */
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SegmentCache cache;
@@ -30,7 +30,10 @@ final class RemoteTimeSearch {
   private final Signal signal;
   private final Runnable arrived;
 
-  /** Closing the signal ends the search. */
+  /**
+   * Creates a search among a partition's remote records from an offset on. Closing the signal
+   * aborts it.
+   */
   RemoteTimeSearch(
       SegmentCache cache,
       SegmentLookup lookup,
@@ -86,7 +89,10 @@ final class RemoteTimeSearch {
     return await(() -> cache.index(segment, arrived)).chunksFrom(fromOffset);
   }
 
-  /** The record with the greatest timestamp from a minimum on, or the first that is late enough. */
+  /**
+   * Scans a chunk for the record with the greatest timestamp that is at least {@code minMs}. Stops
+   * early at the first such record whose timestamp reaches {@code enoughMs}.
+   */
   private Optional<OffsetAndTimestamp> scan(
       RemoteSegment segment, Chunk chunk, long minMs, long enoughMs) throws IOException {
     Optional<OffsetAndTimestamp> found = Optional.empty();

@@ -29,8 +29,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Caches the three steps to a remote record: its segment's entry, that segment's index, and a
- * chunk. They behave as {@link DownloadCache#lease}. Nothing is cached on disk. Thread-safe.
+ * Caches the three things needed to read a remote record: its segment's list entry, that segment's
+ * index, and a chunk of its batches. A miss starts a background load and returns empty, as in
+ * {@link DownloadCache#lease}. Nothing is cached on disk. Thread-safe.
  */
 final class SegmentCache {
   /** The heap for an entry of a cache, with its key and a {@link RemoteSegment}. */
@@ -89,7 +90,10 @@ final class SegmentCache {
     return new BoundedExecutor(world, threadName, limits);
   }
 
-  /** The first segment that ends above an offset. */
+  /**
+   * Returns the first remote segment that ends above an offset if that is cached, or else starts
+   * looking it up and returns empty.
+   */
   Optional<RemoteSegment> segment(TopicIdPartition id, long offset, Runnable arrived)
       throws IOException {
     return segments.get(segmentAt(id, offset), arrived);
@@ -104,7 +108,10 @@ final class SegmentCache {
     return chunks.lease(bytesOf(id, chunk), arrived);
   }
 
-  /** Takes the next step toward each of the chunks from an offset on, across segments. */
+  /**
+   * Prefetches the next few chunks from an offset on, across segments. Where a segment's entry or
+   * index is not cached yet, it prefetches that instead.
+   */
   void readAhead(TopicIdPartition id, long fromOffset) {
     long offset = fromOffset;
     long left = READ_AHEAD_CHUNKS;
@@ -140,7 +147,10 @@ final class SegmentCache {
     closed.close();
   }
 
-  /** The result of a lookup holds for all offsets from the one asked for to the segment's end. */
+  /**
+   * Returns the download that looks up the segment with an offset. It reuses the cache key of a
+   * lower offset in the same segment, since a result holds up to the segment's end.
+   */
   private Download<RemoteSegment> segmentAt(TopicIdPartition id, long offset) {
     CacheKey exact = new CacheKey(id.toString(), offset);
     CacheKey key = segments.floor(exact, known -> known.endOffset() > offset).orElse(exact);

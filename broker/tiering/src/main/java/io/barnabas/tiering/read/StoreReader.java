@@ -38,7 +38,10 @@ import org.slf4j.LoggerFactory;
 public final class StoreReader implements RemoteReader, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreReader.class);
 
-  /** For searches, and again for manifests. Each holds a batch or a manifest in the heap. */
+  /**
+   * The number of threads for searches by timestamp, and separately for reading manifests. Each
+   * holds a batch or a manifest in the heap.
+   */
   private static final int THREADS = 4;
 
   /** The downloads since the node started, and the memory of the cached records. */
@@ -46,7 +49,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
 
   @FunctionalInterface
   private interface Task<T> {
-    /** The signal is closed once the result is no longer wanted. */
+    /** Runs the task. The signal is closed once the result is no longer needed. */
     T run(Signal signal) throws IOException;
   }
 
@@ -92,12 +95,16 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
 
   private record Wanted(long offset, int maxBytes, boolean atLeastOneBatch) {}
 
-  /** Behind a gap, the wanted offset is above the one that was asked for. */
+  /**
+   * Reads batches from the cache, or starts the missing download and returns empty. After a gap
+   * between segments, the wanted offset is above the one that the consumer asked for.
+   */
   private Optional<LogSlice> cached(
       TopicIdPartition id, long askedOffset, Wanted wanted, Runnable arrived) throws IOException {
     RemoteSegment segment = cache.segment(id, wanted.offset, arrived).orElse(null);
     if (segment != null && segment.baseOffset() > wanted.offset) {
-      // The leader has yet to learn of a new log start. No consumer may skip records unawares.
+      // The leader has yet to learn of a new log start. No consumer may skip records without
+      // noticing.
       throw new IOException("the remote segments now begin above offset " + wanted.offset);
     }
     SegmentIndex index = segment == null ? null : cache.index(segment, arrived).orElse(null);
@@ -116,14 +123,17 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     }
     LogSlice slice = slice(lease.orElseThrow(), index, wanted);
     failures.succeeded(id, askedOffset, chunk.lastOffset());
-    // A look at a few records is not worth further downloads.
+    // A read of only a few records is not worth further downloads.
     if (slice.sizeBytes() > chunk.sizeBytes() / 32) {
       cache.readAhead(id, chunk.lastOffset() + 1);
     }
     return Optional.of(slice);
   }
 
-  /** The result takes the lease over. */
+  /**
+   * Returns the wanted batches of a cached chunk. The returned slice owns the lease, and releases
+   * it when it is closed.
+   */
   private static LogSlice slice(DownloadCache<Pages>.Lease lease, SegmentIndex index, Wanted wanted)
       throws IOException {
     MemoryFile file = lease.value().file();
@@ -230,12 +240,18 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     cache.forget(id);
   }
 
-  /** For a new leadership: another leader may have served the reads that failed here. */
+  /**
+   * Clears a partition's recorded read failures when this node becomes its leader, because another
+   * leader may have served those reads meanwhile.
+   */
   public void forgetFailures(TopicIdPartition id) {
     failures.forget(id);
   }
 
-  /** Present once reads of records that the log still has have failed for a few seconds. */
+  /**
+   * Returns the failure to report if reads of a partition's remote records, at or above its log
+   * start, have been failing for a few seconds.
+   */
   public Optional<Failure> failure(TopicIdPartition id, long logStartOffset) {
     return failures.lasting(id, logStartOffset);
   }
@@ -244,7 +260,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     return cache.stats();
   }
 
-  /** Does not wait for running downloads, which touch only memory. */
+  /** Closes the caches without waiting for running downloads, which touch only memory. */
   @Override
   public void close() {
     cache.close();

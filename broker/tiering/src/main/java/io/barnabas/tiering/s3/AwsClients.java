@@ -32,7 +32,10 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
 final class AwsClients {
   private AwsClients() {}
 
-  /** Sends plain bodies without the SDK's checksums, which several compatible stores refuse. */
+  /**
+   * Builds the S3 client. It sends plain bodies without the SDK's checksums, which several
+   * compatible stores refuse.
+   */
   static S3Client s3(S3Options options, SdkHttpClient http) {
     S3ClientBuilder builder =
         explicit(S3Client.builder(), options, credentials(options, http))
@@ -75,8 +78,9 @@ final class AwsClients {
   }
 
   /**
-   * Reads the files for each request, so rotated keys take effect. The SDK's provider is not used,
-   * because it follows a profile to other sources, and runs programs.
+   * Reads the access keys from the AWS profile files. It runs for each request, so rotated keys
+   * take effect. The SDK's provider is not used, because it follows a profile to other sources and
+   * runs programs.
    */
   private static AwsCredentials keysOfProfile() {
     String name = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();

@@ -42,7 +42,9 @@ final class S3Store implements ObjectStore {
   private final WatchedHttpClient http;
   private final S3Client s3;
 
-  /** A request fails once it has made no progress for the timeout. */
+  /**
+   * Creates a client for the bucket. A request fails once it has made no progress for the timeout.
+   */
   S3Store(World world, S3Options options, Duration timeout) {
     bucket = options.bucket();
     root = options.prefix();
@@ -114,7 +116,10 @@ final class S3Store implements ObjectStore {
         });
   }
 
-  /** The body is read at once, so it needs no timer of the SDK's that would close it. */
+  /**
+   * Sends a GetObject request and returns the body's stream. The caller reads it at once, so the
+   * SDK's timer that closes unread bodies is disabled.
+   */
   private ResponseInputStream<GetObjectResponse> download(
       String key, Consumer<GetObjectRequest.Builder> details) {
     return s3.getObject(

@@ -105,7 +105,7 @@ public final class StoreSettings {
     topicDefault("remote.copy.lag.bytes", -1, -1);
   }
 
-  /** For the node's catalog. */
+  /** The declarations of all the object store's settings, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build(StoreSettings::check);
 
   private StoreSettings() {}
@@ -117,7 +117,7 @@ public final class StoreSettings {
         : world.objectStore(() -> S3Store.open(world, settings.part(S3Options.class)));
   }
 
-  /** The store's name for people. */
+  /** Returns the store's location for messages: an s3:// URL or a directory. */
   public static String describe(NodeSettings settings) {
     return settings.get(BUCKET).isEmpty()
         ? settings.get(DIRECTORY)

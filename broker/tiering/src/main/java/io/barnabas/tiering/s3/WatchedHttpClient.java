@@ -17,9 +17,10 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /**
- * Gives up requests that make no progress, and all requests when it is closed. The JDK has no
- * timeout for writes. The SDK's timeouts interrupt the thread, which would close the segment file
- * that it reads. So another thread sends each request, and the caller watches it.
+ * An HTTP client for the AWS SDK that aborts requests that make no progress, and all requests when
+ * it is closed. The JDK has no timeout for writes. The SDK's timeouts interrupt the thread, which
+ * would close the segment file that it reads. So another thread sends each request, and the caller
+ * monitors it.
  */
 final class WatchedHttpClient implements SdkHttpClient {
   private final World world;
@@ -111,8 +112,8 @@ final class WatchedHttpClient implements SdkHttpClient {
     }
 
     /**
-     * Closing a TLS socket waits for a blocked write. It can also fail in a race with the sender,
-     * whose request has then ended anyway.
+     * Aborts the request on another thread, because closing a TLS socket waits for a blocked write.
+     * The abort can fail in a race with the sender, whose request has then ended anyway.
      */
     @Override
     public void abort() {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 public final class BucketOwnership {
-  /** The result of a check. */
+  /** The result of a check of which cluster owns the namespace in the bucket. */
   public sealed interface Verdict {}
 
   /**
@@ -25,7 +25,10 @@ public final class BucketOwnership {
    */
   public record Unchecked(Optional<String> failure) implements Verdict {}
 
-  /** The newest token is this cluster's, but an original that still runs may write the next. */
+  /**
+   * The newest token is this cluster's, but this cluster may be a copy of another that still runs
+   * and will write the next token.
+   */
   public record Unconfirmed() implements Verdict {}
 
   /** No other cluster uses the namespace. */
@@ -65,7 +68,10 @@ public final class BucketOwnership {
     return verdict instanceof Owned;
   }
 
-  /** Whether this node may add objects. Fails if a check has found a reason against it. */
+  /**
+   * Returns whether this node may upload objects, which is false until the first check. Throws if
+   * that check failed, or if another cluster owns the namespace.
+   */
   public boolean allowsUploads() throws IOException {
     return switch (verdict) {
       case Owned _, Unconfirmed _ -> true;
@@ -79,7 +85,10 @@ public final class BucketOwnership {
     };
   }
 
-  /** A node reports another owner even if it has nothing to upload. */
+  /**
+   * Returns a failure report if another cluster owns the namespace, so that this shows even on a
+   * node with nothing to upload.
+   */
   public Optional<TieredPartition> report() {
     if (!(verdict instanceof Foreign foreign)) {
       return Optional.empty();

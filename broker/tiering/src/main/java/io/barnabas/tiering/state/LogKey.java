@@ -7,8 +7,7 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Names a tiered partition.
- *
+ * Identifies a tiered partition's list of remote segments.
  * @param generation how often tiered storage was switched off for its topic before
  */
 public record LogKey(Uuid topicId, int partition, int generation) implements Comparable<LogKey> {
@@ -18,20 +17,29 @@ public record LogKey(Uuid topicId, int partition, int generation) implements Com
           .thenComparingInt(LogKey::partition)
           .thenComparingInt(LogKey::generation);
 
-  /** A partition's key in an image. That of a partition that is not tiered is never live. */
+  /**
+   * Returns a partition's key according to a metadata image. If the partition is not tiered, no
+   * segments can be committed under that key.
+   */
   public static LogKey in(ClusterImage image, Uuid topicId, int partition) {
     return new LogKey(
         topicId, partition, RemoteSegmentsTopic.generation(image, topicId).orElse(NOT_TIERED));
   }
 
-  /** Whether the key may have segments. A restore commits them before it creates their topic. */
+  /**
+   * Returns whether this key may have segments: its partition is tiered in this generation, or does
+   * not exist while a restore runs. A restore commits segments before it creates their topic.
+   */
   public boolean isLiveIn(ClusterImage image) {
     return image.partition(topicId, partition).isPresent()
         ? RemoteSegmentsTopic.generation(image, topicId).equals(OptionalInt.of(generation))
         : SegmentSettings.restoreSource(image).isPresent();
   }
 
-  /** Chooses the coordinator, which is the same for all generations. */
+  /**
+   * Returns the string that selects the partition's coordinator, which is the same for all
+   * generations.
+   */
   public String coordinatorKey() {
     return topicId + ":" + partition;
   }

@@ -5,9 +5,9 @@ import io.barnabas.tiering.format.RemoteSegment;
 import java.util.Optional;
 
 /**
- * What other nodes know of a {@link TieredLog}. Its size does not depend on the log's.
- *
- * @param segment the one that a search has found; after a change, the oldest
+ * A fixed-size summary of a partition's remote segments ({@link TieredLog}), which the coordinator
+ * sends to other nodes.
+ * @param segment the segment that a search has found; after a change, the oldest one
  * @param mayLackOlder whether entries below the log start may be lost, rather than deleted
  */
 public record LogSummary(
@@ -17,7 +17,10 @@ public record LogSummary(
     long sizeBytes,
     Optional<RemoteSegment> segment,
     boolean mayLackOlder) {
-  /** Sessions and offsets only grow, unless the list loses entries or gets them back. */
+  /**
+   * Returns whether this summary has a lower session, start offset or end offset than another.
+   * These only grow, unless the list loses entries or gets them back.
+   */
   public boolean isOlderThan(LogSummary other) {
     return session < other.session()
         || range.startOffset() < other.range().startOffset()

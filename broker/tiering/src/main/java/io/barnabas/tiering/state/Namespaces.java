@@ -6,15 +6,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A namespace is a cluster's folder in the bucket. Its name has the id of the topic that lists its
- * segments, so a cluster without that list never takes them for orphans, whatever its cluster id.
+ * Names namespaces, which are the clusters' folders in the bucket. A name includes the ID of the
+ * topic that lists the segments, so a cluster without that list never mistakes them for orphans,
+ * whatever its cluster ID.
  */
 public final class Namespaces {
   private static final Pattern NAME = Pattern.compile("[\\w-]{1,200}\\.[\\w-]{22}");
 
   private Namespaces() {}
 
-  /** Empty until the cluster first uses tiered storage. */
+  /**
+   * Returns the name of this cluster's folder in the bucket, or empty until the cluster first uses
+   * tiered storage.
+   */
   public static Optional<String> of(ClusterImage image) {
     return image
         .topicByName(RemoteSegmentsTopic.NAME)

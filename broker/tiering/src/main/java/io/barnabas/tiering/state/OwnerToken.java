@@ -12,18 +12,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A value that a cluster first stores in its metadata, and then writes to the bucket. A copy of the
- * cluster's disks knows no token that is newer than the copy. Tokens sort as their texts do.
- *
+ * A token that proves which cluster owns a folder in the bucket. A cluster first stores it in its
+ * metadata, and then writes it to the bucket, so a copy of the cluster's disks knows no token that
+ * is newer than the copy. Tokens sort as their texts do.
  * @param number grows with each token of a namespace
- * @param timeMs when it was drawn
- * @param random tells apart the tokens that two clusters draw at the same time
+ * @param timeMs when it was generated
+ * @param random distinguishes tokens that two clusters generate at the same time
  */
 public record OwnerToken(long number, long timeMs, long random) implements Comparable<OwnerToken> {
   private static final Pattern TEXT =
       Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})");
 
-  /** Empty for any other text than that of a token. */
+  /** Parses a token's text. Returns empty if the text is not a token. */
   public static Optional<OwnerToken> parse(String text) {
     Matcher parts = TEXT.matcher(text);
     return parts.matches()
@@ -35,7 +35,10 @@ public record OwnerToken(long number, long timeMs, long random) implements Compa
         : Optional.empty();
   }
 
-  /** The last token that the cluster has seen in the bucket, if any, and then its successor. */
+  /**
+   * Returns the owner tokens stored in the metadata: the last one that the cluster has seen in the
+   * bucket, if any, and then its successor.
+   */
   public static List<OwnerToken> knownIn(ClusterImage image) {
     String stored =
         image

@@ -46,7 +46,10 @@ public final class SegmentClient implements AutoCloseable {
   private final int timeoutMs;
   private final Monitor lock;
 
-  /** Has an entry for each node with a batch under way. Guarded by the lock. */
+  /**
+   * The waiting requests by node ID. A node has an entry exactly while a batch to it is in flight.
+   * Guarded by lock.
+   */
   private final Map<Integer, List<Waiting>> queues = new HashMap<>();
 
   public SegmentClient(
@@ -60,9 +63,9 @@ public final class SegmentClient implements AutoCloseable {
   }
 
   /**
-   * Sends a claim, segments or a new log start.
-   *
-   * @return completes in bounded time. After an {@link ApiException} the command may still count
+   * Sends a command that changes a partition's list of remote segments to its coordinator.
+   * @return completes in bounded time. After an {@link ApiException} the command may still have
+   * taken effect
    */
   public CompletableFuture<LogSummary> submit(SegmentCommand command) {
     return send(command.key(), Request.of(command));
@@ -149,7 +152,10 @@ public final class SegmentClient implements AutoCloseable {
     }
   }
 
-  /** The requests that wait fail too, because their coordinator has probably moved. */
+  /**
+   * Fails a batch and all other requests that wait for the same node, because their coordinator has
+   * probably moved.
+   */
   private void failAll(int node, List<Waiting> batch, Throwable cause) {
     List<Waiting> all = new ArrayList<>(batch);
     lock.runLocked(() -> all.addAll(Objects.requireNonNull(queues.remove(node))));

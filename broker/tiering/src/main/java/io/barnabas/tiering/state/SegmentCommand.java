@@ -3,7 +3,7 @@ package io.barnabas.tiering.state;
 import io.barnabas.tiering.format.RemoteSegment;
 import java.util.List;
 
-/** A change of one {@link TieredLog}. */
+/** A command that changes one partition's list of remote segments, its {@link TieredLog}. */
 public sealed interface SegmentCommand {
   LogKey key();
 
@@ -15,10 +15,16 @@ public sealed interface SegmentCommand {
   record Claim(LogKey key, int leaderEpoch, long localStart, long knownEnd)
       implements SegmentCommand {}
 
-  /** Commits segments whose objects are complete. The first must begin at the log's end. */
+  /**
+   * Adds completely uploaded segments to a partition's list. The first must begin at the list's end
+   * offset.
+   */
   record Append(LogKey key, long session, List<RemoteSegment> segments) implements SegmentCommand {}
 
-  /** Deletes the records below an offset, which may lie above the log's end. */
+  /**
+   * Raises a tiered partition's log start, which deletes the records below the offset. It may lie
+   * above the end of the remote segments.
+   */
   record RaiseStart(LogKey key, int leaderEpoch, long offset) implements SegmentCommand {}
 
   /**
@@ -28,12 +34,18 @@ public sealed interface SegmentCommand {
   record Relist(LogKey key, int leaderEpoch, List<RemoteSegment> segments)
       implements SegmentCommand {}
 
-  /** Ends the session of the partition's present generation, and leaves its leader. */
+  /**
+   * Ends the current upload session of the partition's present generation, so that no upload begun
+   * earlier can be committed. The leader epoch stays the same.
+   */
   record Fence(LogKey key) implements SegmentCommand {}
 
   /** Records that a topic, which the metadata lacks, was seen to be deleted. */
   record MarkDeleted(LogKey key) implements SegmentCommand {}
 
-  /** Writes some of the tombstones for expired segments, or for a key that is not live. */
+  /**
+   * Writes a limited number of tombstones for a partition's expired segments, or for all its
+   * entries if it is deleted or no longer tiered.
+   */
   record Purge(LogKey key) implements SegmentCommand {}
 }

@@ -26,7 +26,7 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
   private static final int SEGMENT_BYTES = 16 << 20;
   private static final int MAX_QUEUED = 10_000;
 
-  /** Coordinates nothing until its runtime gets an image. */
+  /** Creates the coordinator, which coordinates nothing until its runtime gets a metadata image. */
   public static SegmentCoordinator of(World world, NodeSettings settings, Replicas replicas) {
     StateMemory memory =
         new StateMemory(world.clock(), world.heap(), TieringDeclarations.REMOTE_SEGMENTS);
@@ -60,7 +60,10 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
             Integer.toString(SEGMENT_BYTES)));
   }
 
-  /** The log after a command, once that is replicated. Fails with an {@link ApiException}. */
+  /**
+   * Submits a command, and completes with the partition's list of segments once the change is
+   * replicated. Fails with an {@link ApiException}.
+   */
   public CompletableFuture<TieredLog> submit(SegmentCommand command) {
     return runtime
         .submit(command.key().coordinatorKey(), command)
@@ -72,7 +75,7 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
         });
   }
 
-  /** Serves the other nodes. */
+  /** Returns the handler of the other nodes' requests to this coordinator. */
   public Operation operation() {
     return Operation.async(
         SegmentRequests.class,
@@ -85,7 +88,10 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
         });
   }
 
-  /** Never fails: the response has the error. */
+  /**
+   * Executes a command or a search. The future never fails, because an error is returned in the
+   * response.
+   */
   CompletableFuture<Response> serve(Request request) {
     return CompletableFuture.completedFuture(request)
         .thenCompose(this::summary)

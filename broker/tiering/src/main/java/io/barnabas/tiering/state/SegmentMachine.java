@@ -26,12 +26,13 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides which uploads count. The response to a command is the {@link TieredLog} after it, or an
- * {@link ApiException}. Claims and fences always append a record, whose replication proves that
- * this node still coordinates. There are no timers.
+ * The state machine of the coordinator of remote segments, which decides which uploads are
+ * committed. The response to a command is the {@link TieredLog} after it, or an {@link
+ * ApiException}. Claims and fences always append a record, whose replication proves that this node
+ * is still the coordinator. There are no timers.
  */
 final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, Object> {
-  /** Keeps a decision within one batch. */
+  /** The maximum number of tombstones that one command writes, so that they fit into one batch. */
   private static final int MAX_TOMBSTONES = 2_000;
 
   @Override
@@ -206,7 +207,10 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     return SegmentRecords.replay(logs, record);
   }
 
-  /** The topic takes no part in transactions. */
+  /**
+   * Ignores a transactional record, because {@code __remote_segments} takes no part in
+   * transactions.
+   */
   @Override
   public TieredLogs replay(TieredLogs logs, CoordinatorRecord record, Producer producer) {
     return logs;
@@ -223,7 +227,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     return CoordinatorDecision.nothing(logs);
   }
 
-  /** The next sweep purges deleted topics. */
+  /** Does nothing when topics are deleted, because the next sweep purges their entries. */
   @Override
   public CoordinatorDecision<TieredLogs, Object> deleted(
       TieredLogs logs, Set<NamedTopic> topics, long nowMs) {
@@ -241,7 +245,11 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     return logs.heapBytes();
   }
 
-  /** Only new entries are refused. A leader without its claim would serve no client. */
+  /**
+   * Returns how much heap a command adds, and whether it may be refused for that. Only commands
+   * that add segments may be refused, because a leader whose claim is refused would serve no
+   * client.
+   */
   @Override
   public HeapGrowth growth(SegmentCommand command, TieredLogs before, TieredLogs after) {
     return new HeapGrowth(

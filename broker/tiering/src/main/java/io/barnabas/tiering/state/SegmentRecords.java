@@ -67,7 +67,7 @@ public final class SegmentRecords {
         key(SEGMENT, key).int64(segment.endOffset()).written(), Optional.empty());
   }
 
-  /** Passes on the records that lead to a state. None is a tombstone. */
+  /** Passes to a consumer the records whose replay reproduces a state. None is a tombstone. */
   public static void forEach(TieredLogs logs, Consumer<CoordinatorRecord> target) {
     logs.byKey()
         .forEach((key, log) -> {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 @OperationRequest.Named("SegmentsQuery")
 record SegmentRequests(List<Request> requests)
     implements OperationRequest<SegmentRequests.Responses> {
-  /** One of the components is present. */
+  /** One command or search for a coordinator. Exactly one of the components is present. */
   record Request(
       Optional<Claim> claim,
       Optional<Append> append,
@@ -45,7 +45,10 @@ record SegmentRequests(List<Request> requests)
     }
   }
 
-  /** A summary, or else an error. */
+  /**
+   * A coordinator's response to one request: a summary of the partition's segments, or else an
+   * error.
+   */
   record Response(Optional<LogSummary> summary, int errorCode, String message) {
     static Response of(LogSummary summary) {
       return new Response(Optional.of(summary), 0, "");
@@ -63,6 +66,6 @@ record SegmentRequests(List<Request> requests)
     }
   }
 
-  /** In the order of the requests. */
+  /** The coordinator's responses, in the order of the requests. */
   record Responses(List<Response> responses) {}
 }

@@ -6,7 +6,7 @@ import java.util.Comparator;
 /** Looks for one of the segments that end above an offset. */
 record SegmentSearch(LogKey key, Goal goal, long offset, long timestampMs) {
   enum Goal {
-    /** The first whose greatest timestamp is at least the given one. */
+    /** The first segment whose greatest timestamp is at least the given one. */
     FIRST,
     GREATEST_TIMESTAMP,
     LAST

@@ -14,7 +14,11 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class SegmentSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-  /** Kafka waits 30 s. A segment that waits is missing from a restore, and new replicas copy it. */
+  /**
+   * The interval between checks for segments to upload or expire. It is much shorter than Kafka's
+   * 30 s, because a segment that is not yet uploaded is missing from a restore, and new replicas
+   * must copy it.
+   */
   public static final Setting<Long> TASK_INTERVAL_MS =
       DECLARE
           .ofLong("remote.log.manager.task.interval.ms", 1_000, atLeast(1))
@@ -60,7 +64,7 @@ public final class SegmentSettings {
           .live()
           .doc("Set by the same command if the cluster may delete its predecessor's objects.");
 
-  /** For the node's catalog. */
+  /** The declarations of all settings of this class, for the node's catalog of settings. */
   public static final Declarations ALL = DECLARE.build();
 
   /** Holds the cluster-wide settings. */
@@ -73,7 +77,10 @@ public final class SegmentSettings {
     return Optional.ofNullable(image.configsOf(CLUSTER).get(RESTORE_FROM.name()));
   }
 
-  /** Whether the restore that is asked for is to adopt its source. */
+  /**
+   * Returns whether the requested restore is to adopt its source's objects, which lets this cluster
+   * delete them.
+   */
   public static boolean restoreAdopts(ClusterImage image) {
     return Boolean.parseBoolean(image.configsOf(CLUSTER).get(RESTORE_ADOPT.name()));
   }

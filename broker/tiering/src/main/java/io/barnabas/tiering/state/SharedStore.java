@@ -55,7 +55,7 @@ public final class SharedStore implements AutoCloseable {
   private volatile boolean isShared;
   private volatile Optional<Refusal> refusal = Optional.empty();
 
-  // Only for the checking thread.
+  // Used only by the checking thread.
   private final StoreVotes votes = new StoreVotes();
   private long probe;
   private boolean hasFailed;
@@ -68,12 +68,18 @@ public final class SharedStore implements AutoCloseable {
     probe = node.world().randomness().nextLong();
   }
 
-  /** Whether this node may change the store. False until the first check. */
+  /**
+   * Returns whether this node is taken to share its object store with the other brokers, and so may
+   * change it. False until the first check.
+   */
   public boolean isShared() {
     return isShared;
   }
 
-  /** As {@link #isShared}, but fails if a check has found a reason against it. */
+  /**
+   * Returns whether this node may upload, which is false until the first check. Throws if a check
+   * has found that the store is not shared, or could not confirm it.
+   */
   public boolean allowsUploads() throws IOException {
     Optional<Refusal> found = refusal;
     if (found.isPresent()) {
@@ -82,7 +88,10 @@ public final class SharedStore implements AutoCloseable {
     return isShared;
   }
 
-  /** A node with another store says so even if it leads no tiered partition. */
+  /**
+   * Returns a failure report if this node's store differs from the other brokers', so that this
+   * shows even if it leads no tiered partition.
+   */
   public Optional<TieredPartition> report() {
     long nowNanos = node.world().clock().nanoTime();
     return refusal
@@ -99,7 +108,10 @@ public final class SharedStore implements AutoCloseable {
         * (hasFailed ? INTERVALS_AFTER_FAILURE : 1);
   }
 
-  /** Asks the brokers that have not confirmed the store since they started. */
+  /**
+   * Writes a probe object and asks the brokers that have not confirmed the store since they started
+   * whether they can read it. Throws if this node may not upload as a result.
+   */
   public void check() throws IOException {
     ClusterImage image = node.image();
     Optional<String> namespace = Namespaces.of(image);
@@ -135,7 +147,10 @@ public final class SharedStore implements AutoCloseable {
     isShared = refusal.isEmpty();
   }
 
-  /** Returns why a broker has given no vote, if one has not. */
+  /**
+   * Writes the probe object, asks the given brokers to read it, and counts their responses. Returns
+   * the reason if any response is missing.
+   */
   private Optional<String> askAll(List<BrokerImage> asked, StoreProbeQuery query) {
     try {
       store.put(query.key(), ByteBuffer.allocate(1));
@@ -176,7 +191,7 @@ public final class SharedStore implements AutoCloseable {
         .orElse(Vote.ABSTAINS);
   }
 
-  /** Serves the other nodes. */
+  /** Returns the handler of other nodes' requests to read their probe objects. */
   public Operation operation() {
     return Operation.async(
         StoreProbeQuery.class,

@@ -2,9 +2,15 @@ package io.barnabas.tiering.state;
 
 import java.io.IOException;
 
-/** What a node may do in the store: it must share that, and its cluster must own the namespace. */
+/**
+ * Decides what a node may do in the object store. It must share the store with the other brokers,
+ * and its cluster must own the namespace.
+ */
 public record StoreAccess(SharedStore shared, BucketOwnership ownership) {
-  /** False until the first checks. Fails if one has found a reason against uploads. */
+  /**
+   * Returns whether this node may upload segments, which is false until the first checks. Throws if
+   * a check has found a reason against uploads.
+   */
   public boolean allowsUploads() throws IOException {
     return shared.allowsUploads() && ownership.allowsUploads();
   }

@@ -13,7 +13,10 @@ public final class StoreFailures {
 
   private StoreFailures() {}
 
-  /** A failure on one line. The message of a file system's exception may be only a path. */
+  /**
+   * Describes a failure in one printable line. It includes the exception's type where the message
+   * alone says too little, such as a file system's, which may be only a path.
+   */
   public static String reason(Throwable failure) {
     String message = failure.getMessage();
     return Printable.line(

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the other brokers have said of this node's object store. For one thread. */
+/**
+ * Counts the other brokers' responses on whether they share this node's object store. Not
+ * thread-safe.
+ */
 final class StoreVotes {
   enum Vote {
     SAME,
@@ -19,8 +22,9 @@ final class StoreVotes {
   private final Map<Integer, Cast> byBroker = new TreeMap<>();
 
   /**
-   * The running brokers whose vote is missing or may have changed. Forgets unregistered ones. The
-   * confirmation of a broker that is down stands, but not its dissent: stopping it is a remedy.
+   * Returns the active brokers whose vote is missing or may have changed, and drops the votes of
+   * unregistered ones. A stopped broker's confirmation is kept, but not its dissent, since stopping
+   * it is a remedy.
    */
   List<BrokerImage> toAsk(List<BrokerImage> registered) {
     byBroker.keySet().retainAll(registered.stream().map(BrokerImage::id).toList());
@@ -30,7 +34,11 @@ final class StoreVotes {
     return registered.stream().filter(it -> it.isActive() && !isSettled(it)).toList();
   }
 
-  /** A store may be mounted, or become consistent, while its broker runs. */
+  /**
+   * Returns whether a broker need not be asked again, because it has confirmed or abstained since
+   * it last started. A dissenter is asked again, since a store may be mounted or become consistent
+   * while its broker runs.
+   */
   private boolean isSettled(BrokerImage broker) {
     Cast cast = byBroker.get(broker.id());
     return cast != null && cast.brokerEpoch() == broker.epoch() && cast.vote() != Vote.OTHER;

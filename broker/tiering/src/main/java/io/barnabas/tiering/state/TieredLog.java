@@ -22,12 +22,12 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
       new TieredLog(new Head(Long.MAX_VALUE, -1, 0, 0), TreePMap.empty(), 0);
 
   /**
-   * The leader that may change the log, and the log start offset.
-   *
-   * @param firstOffset the last local start that a leader had beyond the log's end. Uploads below
-   *     it may be missing from this log. -1 once the topic is deleted
-   * @param session grows with each claim and fence. An upload counts only in the session in which
-   *     it began
+   * The head record of a partition's list of remote segments: the leader that may change the list,
+   * and the log start offset.
+   * @param firstOffset the last local log start that a leader had beyond the list's end. Uploads
+   * below it may be missing from the list. -1 once the topic is deleted
+   * @param session grows with each claim and fence. An upload can be committed only in the session
+   * in which it began
    */
   public record Head(long firstOffset, int leaderEpoch, long session, long startOffset) {
     Head inNextSession(int epoch) {
@@ -47,13 +47,16 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
       return firstOffset < 0;
     }
 
-    /** Whether the log start proves nothing about an offset, because no deletion has passed it. */
+    /**
+     * Returns whether the list may have skipped an offset without any deletion having passed it, so
+     * that the log start does not prove that its record was deleted.
+     */
     public boolean mayHaveSkipped(long offset) {
       return offset < firstOffset && startOffset <= firstOffset;
     }
   }
 
-  /** The segments that have records, oldest first. */
+  /** Returns the segments that end above the log start offset, oldest first. */
   public Collection<RemoteSegment> segments() {
     return stored.tailMap(head.startOffset(), false).values();
   }
@@ -63,7 +66,10 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
     return stored.headMap(head.startOffset(), true).values();
   }
 
-  /** Whether some of its records only wait for their tombstones. */
+  /**
+   * Returns whether {@code __remote_segments} has entries of this partition that need tombstones:
+   * expired segments, or anything if the partition is no longer tiered.
+   */
   public boolean needsPurge(boolean isLive) {
     return isLive ? !expired().isEmpty() : !equals(EMPTY);
   }

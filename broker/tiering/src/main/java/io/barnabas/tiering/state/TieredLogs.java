@@ -12,7 +12,10 @@ import org.pcollections.TreePMap;
 public record TieredLogs(PSortedMap<LogKey, TieredLog> byKey, long segmentCount) {
   public static final TieredLogs EMPTY = new TieredLogs(TreePMap.empty(), 0);
 
-  /** A segment, its id and its entry in the tree. Segments share namespace and topic id. */
+  /**
+   * The estimated heap for one segment, its ID and its entry in the tree. Segments share their
+   * namespace and topic ID.
+   */
   private static final int SEGMENT_BYTES = 176;
 
   private static final int LOG_BYTES = 400;
@@ -21,7 +24,7 @@ public record TieredLogs(PSortedMap<LogKey, TieredLog> byKey, long segmentCount)
     return byKey.getOrDefault(key, TieredLog.EMPTY);
   }
 
-  /** The last generation of a partition's log. */
+  /** Returns a partition's list of segments in its latest generation. */
   public TieredLog newest(Uuid topicId, int partition) {
     LogKey last = byKey.floorKey(new LogKey(topicId, partition, Integer.MAX_VALUE));
     return get(new LogKey(topicId, partition, last == null ? 0 : last.generation()));

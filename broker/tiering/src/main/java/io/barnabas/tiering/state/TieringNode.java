@@ -38,7 +38,7 @@ public record TieringNode(
     return live.asOf(image());
   }
 
-  /** A setting in milliseconds that does not change while the node runs. */
+  /** Returns the value at startup of a setting in milliseconds, converted to nanoseconds. */
   public long nanosOf(Setting<Long> setting) {
     return TimeUnit.MILLISECONDS.toNanos(live.atStart().get(setting));
   }

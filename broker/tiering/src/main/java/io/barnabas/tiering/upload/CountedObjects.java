@@ -56,7 +56,10 @@ public final class CountedObjects {
     }
   }
 
-  /** A failure is logged and left to the next sweep. The size of an orphan counts as 0. */
+  /**
+   * Deletes a segment's objects. A failure is logged and left to the next sweep. Callers pass size
+   * 0 for an orphan.
+   */
   void delete(SegmentId id, long sizeBytes) {
     deletions.requests().increment();
     try {
@@ -75,9 +78,8 @@ public final class CountedObjects {
   }
 
   /**
-   * Ends the report of failed deletions if a sweep, which repeats them, had none.
-   *
-   * @param before the deletions when it began
+   * Clears the report of failed deletions if none failed during a sweep, which retries them all.
+   * @param before the counts of deletions when the sweep began
    */
   public void sweepEnded(Traffic before) {
     if (deletions().errors() == before.errors()) {

@@ -16,9 +16,9 @@ import java.util.SequencedSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Marks the logs of topics whose deletion this node has seen. Older metadata lacks topics too, so
- * the sweep needs that mark. Every node takes note, because any may become the coordinator.
- * Thread-safe.
+ * Marks the segment lists of topics whose deletion this node has observed. The sweep needs that
+ * mark, because outdated metadata also lacks topics. Every node tracks deletions, because any may
+ * become the coordinator. Thread-safe.
  */
 public final class DeletedTopics {
   private static final int TOPIC_BYTES = 100;
@@ -28,14 +28,13 @@ public final class DeletedTopics {
   private final long maxTopics = TieringDeclarations.REMOTE_READS.bytes() / 10 / TOPIC_BYTES;
   private final Monitor lock;
 
-  // Guarded by the lock.
+  // Guarded by lock.
   private final SequencedSet<Uuid> seen = new LinkedHashSet<>();
   private Optional<ClusterImage> last = Optional.empty();
 
   /**
-   * Has seen no image yet.
-   *
-   * @param wake asks for a call of {@link #mark}
+   * Creates a tracker that has not seen a metadata image yet.
+   * @param wake requests a call of {@link #mark}
    */
   public DeletedTopics(World world, SegmentCoordinator coordinator, Runnable wake) {
     this.coordinator = coordinator;
@@ -67,7 +66,10 @@ public final class DeletedTopics {
     return hasNew;
   }
 
-  /** Waits for the replication of the marks that are missing. */
+  /**
+   * Marks the lists of deleted topics that this node coordinates and that lack the mark, and waits
+   * until that is replicated.
+   */
   public void mark() throws IOException {
     for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
       for (LogKey key : logs.byKey().keySet()) {

@@ -26,7 +26,9 @@ final class LedPartition {
 
   private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Shorter runs of failures are part of each failover. */
+  /**
+   * How long failures must last before they are reported. Shorter ones are part of every failover.
+   */
   private static final long REPORTED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A run of failed attempts. */
@@ -81,14 +83,18 @@ final class LedPartition {
         summary().map(log -> log.range().endOffset()).orElse(-1L));
   }
 
-  /** The latest committed state; empty before the first claim. */
+  /**
+   * Returns the latest known summary of the partition's remote segments, or empty before its first
+   * claim.
+   */
   Optional<LogSummary> summary() {
     return Objects.requireNonNull(known.get());
   }
 
   /**
-   * Has a command replicated, and returns the latest range. Fails if the list has lost entries.
-   * Only a claim marks those for the sweep, so only its response replaces what is known.
+   * Sends a command to the coordinator, and completes with the latest range of remote offsets.
+   * Fails if the response shows that the list has lost entries. Only a claim marks those for the
+   * sweep, so only a claim's response then replaces the known summary.
    */
   CompletableFuture<TieredRange> submit(SegmentClient client, SegmentCommand command) {
     Optional<LogSummary> before = summary();
@@ -105,13 +111,19 @@ final class LedPartition {
         });
   }
 
-  /** Accepts a state with lower offsets than the known one. The next claim tells the replica. */
+  /**
+   * Replaces the known summary even if the new one has lower offsets. The replica gets the new
+   * range with the next claim.
+   */
   void replaceSummary(LogSummary committed) {
     known.set(Optional.of(committed));
     replica.tiering().requestRangeAgain();
   }
 
-  /** Responses may arrive out of order. */
+  /**
+   * Keeps the newer of the known and a received summary, since responses may arrive out of order,
+   * and returns its range.
+   */
   private TieredRange learn(LogSummary committed) {
     return known
         .updateAndGet(old -> Optional.of(old.filter(committed::isOlderThan).orElse(committed)))
@@ -145,7 +157,10 @@ final class LedPartition {
     return failures.filter(Failures::isLasting).isPresent();
   }
 
-  /** The time until the next attempt. The pause is a quarter of the time of the failures so far. */
+  /**
+   * Returns the time left until the next attempt, or 0 without failures. The pause is a quarter of
+   * how long the failures have lasted, within bounds.
+   */
   long backoffNanos(long maxNanos) {
     return failures
         .map(run ->
@@ -155,7 +170,10 @@ final class LedPartition {
         .orElse(0L);
   }
 
-  /** The lag comes from the log itself, so it also grows while all uploads fail or hang. */
+  /**
+   * Reports the partition's tiering state. The lag is computed from the local log, so it also grows
+   * while all uploads fail or hang.
+   */
   TieredPartition report(StoreReader reader) {
     Optional<LogSummary> log = summary();
     UploadBacklog backlog = replica.tiering().backlog();

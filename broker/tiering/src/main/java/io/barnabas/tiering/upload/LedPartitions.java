@@ -31,14 +31,17 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The tiered partitions that this node leads. Each is claimed at its coordinator, and then goes to
- * the {@link Uploaders}. Clients wait for the claim, so the thread that calls {@link #look} waits
- * neither for the store nor for another node. The other methods are thread-safe.
+ * The tiered partitions that this node leads. Each is claimed at its coordinator, and then handed
+ * to the {@link Uploaders}. Clients wait for the claim, so the one thread that calls {@link #look}
+ * never waits for the store or for another node. The other methods are thread-safe.
  */
 public final class LedPartitions implements RemoteLog {
   private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** What follows a response, on the looking thread. */
+  /**
+   * An action to run on the thread that calls {@link #look}, once a response for the partition has
+   * arrived.
+   */
   private record Step(LedPartition partition, Runnable action) {}
 
   private final TieringNode node;
@@ -49,14 +52,13 @@ public final class LedPartitions implements RemoteLog {
   private final Map<LogKey, LedPartition> partitions = new ConcurrentSkipListMap<>();
   private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
 
-  // Only for the looking thread.
+  // Used only by the thread that processes the led partitions.
   private final Set<LedPartition> waiting = new HashSet<>();
   private long pauseNanos;
 
   /**
-   * Knows no partition yet.
-   *
-   * @param wake asks for a look
+   * Creates the object without any partitions.
+   * @param wake requests a call of {@link #look}
    */
   public LedPartitions(
       TieringNode node,
@@ -91,7 +93,8 @@ public final class LedPartitions implements RemoteLog {
     return partition
         .submit(client, new SegmentCommand.RaiseStart(partition.key(), leaderEpoch, offset))
         .exceptionally(failure -> {
-          // The start may have risen nevertheless. The uploaders find out.
+          // The log start may have risen nevertheless. The uploaders' next claim shows whether it
+          // has.
           throw new NotLeaderOrFollowerException(partition.failed(FutureFailures.cause(failure)));
         });
   }
@@ -104,12 +107,15 @@ public final class LedPartitions implements RemoteLog {
     return partitions.values().stream().filter(LedPartition::isLed).toList();
   }
 
-  /** The time after which the looking thread must look again. */
+  /** Returns the time after which {@link #look} must be called again. */
   public long pauseNanos() {
     return pauseNanos;
   }
 
-  /** Follows changes of leadership, and begins the work that is due. */
+  /**
+   * Updates the set of tiered partitions that this node leads, claims new ones at their
+   * coordinators, and offers claimed ones to the uploaders.
+   */
   public void look() {
     pauseNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
     followLeaderships();

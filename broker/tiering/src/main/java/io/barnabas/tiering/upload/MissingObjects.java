@@ -62,7 +62,10 @@ public final class MissingObjects {
     this.store = store;
   }
 
-  /** Must precede the listing: all objects of a segment exist before it is committed. */
+  /**
+   * Starts counting the objects of the committed segments for one sweep. It must precede the
+   * sweep's listing, because only then do all objects of those segments exist when they are listed.
+   */
   public Census beginCensus() {
     return new Census();
   }
@@ -77,7 +80,10 @@ public final class MissingObjects {
       coordinator.runtime().loadedStates().values().forEach(each -> logs.putAll(each.byKey()));
     }
 
-    /** Each key must come only once. */
+    /**
+     * Counts the keys in a page of the listing that belong to committed segments. Each key must be
+     * passed only once.
+     */
     public void see(List<String> keys) {
       for (SegmentId id : keys.stream().flatMap(key -> SegmentId.parse(key).stream()).toList()) {
         LogKey key = LogKey.in(image, id.topicId(), id.partition());
@@ -87,7 +93,10 @@ public final class MissingObjects {
       }
     }
 
-    /** Replaces the reports. */
+    /**
+     * Searches the partitions with too few counted objects for missing ones, and replaces the
+     * reports with the result.
+     */
     public void end() throws IOException {
       Map<LogKey, Gap> found = new TreeMap<>();
       for (Map.Entry<LogKey, TieredLog> each : logs.entrySet()) {
@@ -102,7 +111,7 @@ public final class MissingObjects {
     }
   }
 
-  /** In the order of a listing. */
+  /** Returns the keys of a segment's three objects, in the order in which a listing has them. */
   private static List<String> keys(RemoteSegment segment) {
     return List.of(segment.id().indexKey(), segment.id().logKey(), segment.id().manifestKey());
   }
@@ -172,7 +181,10 @@ public final class MissingObjects {
     }
   }
 
-  /** Failures without offsets and sizes. One ends as soon as its records are deleted. */
+  /**
+   * Returns a failure report, without offsets and sizes, for each partition with missing objects. A
+   * report ends as soon as the affected records are deleted.
+   */
   public Stream<TieredPartition> reports() {
     return gaps.entrySet().stream()
         .filter(each -> isCommitted(each.getKey(), each.getValue().last()))

@@ -75,7 +75,10 @@ public record RelistHandler(TieringNode node, LedPartitions led) implements Audi
         failure);
   }
 
-  /** A repetition that begins nothing is left out. */
+  /**
+   * Returns the audit entry for a relist request. A repeated request that starts no new work is not
+   * audited.
+   */
   @Override
   public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
     var carrier = (DescribeClusterResponseData) response;

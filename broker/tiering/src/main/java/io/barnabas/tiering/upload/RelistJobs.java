@@ -11,7 +11,10 @@ import java.util.OptionalLong;
 
 /** The {@link RelistRequest}s of one led partition, one at a time. Thread-safe. */
 final class RelistJobs {
-  /** Several operators may be waiting for their outcomes. */
+  /**
+   * The number of finished requests whose outcomes are kept, since several operators may be
+   * waiting.
+   */
   private static final int MAX_OUTCOMES = 4;
 
   interface Job {
@@ -22,7 +25,7 @@ final class RelistJobs {
 
   private final Monitor lock;
 
-  // Guarded by the lock.
+  // Guarded by lock.
   private OptionalLong waiting = OptionalLong.empty();
   private final Deque<Finished> finished = new ArrayDeque<>();
 
@@ -30,7 +33,10 @@ final class RelistJobs {
     lock = world.threads().newMonitor();
   }
 
-  /** Returns false if the request is finished, or if a request is waiting already. */
+  /**
+   * Queues a relist request. Returns false if that request has already finished, or if any request
+   * is already waiting.
+   */
   boolean begin(long id) {
     return lock.locked(() -> {
       boolean isNew = waiting.isEmpty() && find(id).isEmpty();
@@ -40,8 +46,9 @@ final class RelistJobs {
   }
 
   /**
-   * Returns false if no request is waiting. A request that fails is dropped, so that it does not
-   * hold up the uploads; its caller's next repetition begins it again.
+   * Runs the waiting relist request and keeps its outcome, or returns false if none is waiting. A
+   * request that fails is dropped, so that it does not hold up the uploads, and is queued again
+   * when its caller repeats it.
    */
   boolean runWaiting(Job job) throws IOException {
     OptionalLong id = lock.locked(() -> waiting);

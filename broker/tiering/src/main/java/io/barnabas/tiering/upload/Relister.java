@@ -16,9 +16,10 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /**
- * Lists a partition's segments again after {@code __remote_segments} has lost their entries. It
- * only fills offsets below the leader's local log, so it never replaces a record. It runs in the
- * partition's turn, so no upload or expiry comes between its steps, and each step can be repeated.
+ * Adds a partition's segments to {@code __remote_segments} again after that topic has lost their
+ * entries. It only fills offsets below the leader's local log, so it never replaces a record. It
+ * runs on the uploader thread that has the partition, so no upload or expiry comes between its
+ * steps, and each step can be repeated.
  */
 record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder finder) {
   private static final int SEGMENTS_PER_COMMAND = 200;
@@ -53,7 +54,8 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
         log.range().isEmpty()
             ? chain(found, start, last -> continuesInLog(last, start, partition))
             : chain(found, start, _ -> true).stream().map(each -> each.below(start)).toList();
-    // The command also ends the sweep's caution above the log start, so it is sent even if empty.
+    // The command also tells the sweep that no entry is missing above the log start, so it is sent
+    // even if empty.
     for (List<RemoteSegment> some : older.isEmpty() ? List.of(older) : portions(older).reversed()) {
       var command = new SegmentCommand.Relist(partition.key(), partition.leaderEpoch(), some);
       partition.replaceSummary(StoreFailures.await(client.submit(command)));
@@ -64,9 +66,9 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
   }
 
   /**
-   * Walks back from an offset for as long as an upload has the preceding record. Of several, the
-   * one that was written last counts. Returns the oldest first, and only the last may end beyond
-   * its successor's base offset.
+   * Selects a gapless sequence of uploads by walking back from an offset for as long as an upload
+   * has the preceding record. Of several candidates, the one written last is used. Returns the
+   * oldest first, and only the last may end beyond the offset.
    */
   static List<RemoteSegment> chain(
       List<RemoteSegment> uploads, long offset, Predicate<RemoteSegment> mayBeLast) {
@@ -83,7 +85,11 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
     return List.copyOf(chain);
   }
 
-  /** A replica that lacks the last listed batch is truncated fully, so the log must have it. */
+  /**
+   * Returns whether an upload may be the last listed segment: it ends at the given offset, or the
+   * local log has its last batch. A replica that lacks the last listed batch would be truncated
+   * fully.
+   */
   private static boolean continuesInLog(RemoteSegment last, long offset, LedPartition partition) {
     Replica replica = partition.replica();
     return last.endOffset() == offset

@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 record RestoredTransactions(SegmentLookup lookup) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredTransactions.class);
 
-  /** Writes the markers, and does not wait for their replication. */
+  /**
+   * Appends abort markers for a partition's transactions that were open when it was restored,
+   * without waiting for their replication.
+   */
   void abort(LedPartition partition) throws IOException {
     Replica replica = partition.replica();
     // A restore begins a new era, and its open transactions begin below the local log.

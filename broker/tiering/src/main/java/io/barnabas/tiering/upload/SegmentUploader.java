@@ -61,7 +61,10 @@ final class SegmentUploader {
             new TokenBucket.Terms(SECOND_NANOS, TimeUnit.DAYS.toNanos(1)), clock.nanoTime());
   }
 
-  /** Has a command replicated, and tells the replica the result. */
+  /**
+   * Commits a command at the coordinator, and passes the resulting range of remote offsets to the
+   * replica.
+   */
   void commit(LedPartition partition, SegmentCommand command) throws IOException {
     TieredRange range = StoreFailures.await(partition.submit(client, command));
     if (!partition.replica().tiering().applyRange(partition.leaderEpoch(), range)) {
@@ -69,7 +72,10 @@ final class SegmentUploader {
     }
   }
 
-  /** Commits what retention has deleted on disk while no segment was remote, for the sweep. */
+  /**
+   * Raises the committed log start to the local one if retention has deleted local segments while
+   * none was remote, so that the sweep knows those records as deleted.
+   */
   void followLocalStart(LedPartition partition) throws IOException {
     long localStart = partition.replica().log().view().logStartOffset();
     TieredRange range = partition.summary().orElseThrow().range();
@@ -80,7 +86,10 @@ final class SegmentUploader {
     }
   }
 
-  /** Returns whether retention has deleted a segment. */
+  /**
+   * Deletes a partition's oldest remote segment if it is past retention, and returns whether it
+   * did.
+   */
   boolean expireOldest(LedPartition partition) throws IOException {
     Replica replica = partition.replica();
     Optional<RemoteSegment> expired =
@@ -97,14 +106,17 @@ final class SegmentUploader {
         partition,
         new SegmentCommand.RaiseStart(
             partition.key(), partition.leaderEpoch(), oldest.endOffset()));
-    // A restored segment's objects are its first cluster's.
+    // A restored segment's objects belong to the cluster that uploaded them.
     if (oldest.id().namespace().equals(namespace())) {
       objects.delete(oldest.id(), oldest.sizeBytes());
     }
     return true;
   }
 
-  /** A backlog that begins inside a segment may include uploaded bytes, which must count once. */
+  /**
+   * Returns a lower bound on the local bytes that are not uploaded. A backlog that begins inside a
+   * segment may include uploaded bytes, which must not count twice.
+   */
   private static long leastBytesNotUploaded(Replica replica) {
     boolean overlaps =
         replica.log().view().logStartOffset() <= replica.tiering().range().endOffset();
@@ -112,7 +124,10 @@ final class SegmentUploader {
     return Math.max(0, replica.tiering().backlog().totalBytes() - doubtfulBytes);
   }
 
-  /** Returns whether a segment was uploaded. */
+  /**
+   * Uploads and commits a partition's next closed segment if one is due, and returns whether it
+   * did.
+   */
   boolean uploadNext(LedPartition partition) throws IOException {
     Replica replica = partition.replica();
     UploadBacklog backlog = replica.tiering().backlog();
@@ -159,8 +174,8 @@ final class SegmentUploader {
     try {
       commit(partition, new SegmentCommand.Append(partition.key(), session, List.of(segment)));
     } catch (IOException e) {
-      // Left to the sweep, these objects would make it void another upload. Those of a deleted
-      // topic may come too late for it.
+      // If these objects were left to the sweep, its fence would void another upload. Those of a
+      // deleted topic may come too late for the sweep.
       if (e.getCause() instanceof FencedStateEpochException
           || e.getCause() instanceof UnknownTopicOrPartitionException) {
         objects.delete(segment.id(), segment.sizeBytes());
@@ -183,7 +198,10 @@ final class SegmentUploader {
         .orElseThrow(() -> new IOException(RemoteSegmentsTopic.NAME + " was deleted"));
   }
 
-  /** Waits until earlier uploads are paid for, at a rate that may change. False at the stop. */
+  /**
+   * Waits until the upload rate limit, which may change meanwhile, allows another upload, and
+   * reserves the bytes. Returns false if the node is stopping.
+   */
   private boolean awaitRate(long bytes) {
     for (long owedNanos = reserve(bytes); owedNanos > 0; owedNanos = reserve(bytes)) {
       if (!stopped.sleepUnlessClosed(Math.min(owedNanos, SECOND_NANOS))) {
@@ -193,7 +211,10 @@ final class SegmentUploader {
     return true;
   }
 
-  /** Returns the debt, or charges in advance, so that waiting uploads do not all begin at once. */
+  /**
+   * Returns the nanoseconds to wait for the rate limit. If that is 0, charges the bytes in advance,
+   * so that waiting uploads do not all begin at once.
+   */
   private long reserve(long bytes) {
     return reserving.locked(() -> {
       long owedNanos = charge(0);

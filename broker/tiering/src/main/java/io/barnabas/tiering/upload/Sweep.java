@@ -22,9 +22,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Deletes the objects that no committed segment has, for the partitions that this node coordinates.
- * It lists them, fences their partition, and deletes those that are still not committed. Their
- * uploads began before the fence, so they never will be. Clocks only spare recent uploads.
+ * Deletes the objects in the bucket that belong to no committed segment, for the partitions that
+ * this node coordinates. It lists them, fences their partition, and deletes those that are still
+ * not committed. Their uploads began before the fence, so they never will be. Clocks are used only
+ * to spare recent uploads.
  */
 public record Sweep(
     TieringNode node,
@@ -34,14 +35,20 @@ public record Sweep(
     CountedObjects objects,
     UnlistedSegments unlisted) {
 
-  /** False on a node that coordinates nothing or may not delete, and during a restore. */
+  /**
+   * Returns whether this node should sweep. It should not if it coordinates nothing, may not delete
+   * objects, or a restore is running.
+   */
   public boolean hasWork() {
     return access.allowsDeletions()
         && !coordinator.runtime().loadedStates().isEmpty()
         && SegmentSettings.restoreSource(image()).isEmpty();
   }
 
-  /** Also shows each page of the listing to the census. */
+  /**
+   * Deletes the orphaned objects in a namespace that the predicate covers, and passes each page of
+   * the listing to the census of missing objects.
+   */
   public void run(String namespace, Predicate<SegmentId> covered, MissingObjects.Census census)
       throws IOException {
     String prefix = namespace + "/";
@@ -86,9 +93,10 @@ public record Sweep(
   }
 
   /**
-   * Whether this is the leader's last attempt at the next segment. On a slow link an upload
-   * outlasts any number of sweeps, and a fence would void each attempt. A failed one is deleted
-   * once it has been repeated, its records are deleted, or the leader changes.
+   * Returns whether an uncommitted upload may still be running, because it is the current leader's
+   * last attempt at the next segment. On a slow link an upload outlasts any number of sweeps, and a
+   * fence would void each attempt. A failed one is deleted once it has been repeated, its records
+   * are deleted, or the leader changes.
    */
   private boolean mayBeRunning(SegmentId id, LogKey key, TieredLog log, List<SegmentId> listed) {
     return key.isLiveIn(image())
@@ -121,8 +129,9 @@ public record Sweep(
   }
 
   /**
-   * While a partition has objects, its head must be there to take or show the mark of a deletion.
-   * The entries of a topic that is only missing stay too, because it may come back.
+   * Returns whether the entries of a partition that is no longer tiered must stay because it still
+   * has objects. Its head record must then exist to get or show the mark of a deletion. The entries
+   * of a topic that is only missing from the metadata stay too, because it may come back.
    */
   private boolean isStillNeeded(String namespace, LogKey key, TieredLog log) throws IOException {
     ClusterImage image = image();

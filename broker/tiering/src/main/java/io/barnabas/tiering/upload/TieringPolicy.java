@@ -44,7 +44,7 @@ record TieringPolicy(
       return false;
     }
     long ageMs = nowMs - backlog.nextMaxTimestampMs();
-    // The next segment is taken to be of average size.
+    // The next segment is assumed to be of average size.
     long newerBytes = backlog.totalBytes() - backlog.closedBytes() / backlog.closedSegments();
     return (lagMs >= 0 && (ageMs >= lagMs || ageMs < 0))
         || (lagBytes >= 0 && newerBytes >= lagBytes);

@@ -14,7 +14,10 @@ public record TotalRetention(long ms, long bytes) {
         : new TotalRetention(-1, -1);
   }
 
-  /** Whether a segment is beyond a limit, if so many bytes follow it. */
+  /**
+   * Returns whether a segment is past retention by time, or by size given the number of newer bytes
+   * that follow it.
+   */
   public boolean hasExpired(RemoteSegment segment, long newerBytes, long nowMs) {
     return (ms >= 0 && nowMs - TieringPolicy.timeMs(segment) > ms)
         || (bytes >= 0 && newerBytes >= bytes);

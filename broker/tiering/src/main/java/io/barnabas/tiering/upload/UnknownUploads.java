@@ -15,13 +15,16 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Recognizes uploads of a time that the cluster has forgotten, as after a reset of all disks to a
- * snapshot.
+ * Recognizes uploads from a period of which the cluster has no record, as after a reset of all
+ * disks to a snapshot.
  */
 final class UnknownUploads {
   private UnknownUploads() {}
 
-  /** Whether tiering was switched on for an upload, and the metadata does not know that. */
+  /**
+   * Returns whether an upload comes from a period of tiering that the metadata does not record,
+   * because its generation is too new.
+   */
   static boolean isOfUnknownGeneration(ClusterImage image, SegmentId id, TopicImage topic) {
     Map<String, String> settings =
         image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));

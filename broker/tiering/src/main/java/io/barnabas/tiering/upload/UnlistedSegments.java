@@ -28,13 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells orphans from segments whose entries {@code __remote_segments} has lost, and reports the
- * latter. Only the reports are thread-safe.
+ * Distinguishes orphaned uploads from segments whose entries {@code __remote_segments} has lost,
+ * and reports the latter. Only the reports are thread-safe.
  */
 public final class UnlistedSegments {
   private static final Logger LOG = LoggerFactory.getLogger(UnlistedSegments.class);
 
-  /** The lost entries of a partition end at an offset, and include the one at another. */
+  /**
+   * A loss of a partition's entries from the list of remote segments. The lost range includes
+   * {@code lostOffset} and ends at {@code endOffset}.
+   */
   private record Loss(String topic, long lostOffset, long endOffset, long foundNanos) {
     String reason(LogKey key) {
       return ("%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them"
@@ -60,8 +63,9 @@ public final class UnlistedSegments {
   }
 
   /**
-   * Whether an upload without an entry may have records that are neither deleted nor in a listed
-   * segment. An ordinary orphan has them until its repetition is committed.
+   * Returns whether the sweep must keep an unlisted upload, because it may have records that are
+   * neither deleted nor in a listed segment. That also holds for an ordinary orphan until its
+   * repetition is committed.
    */
   boolean mustKeep(ClusterImage image, SegmentId id, LogKey key, TieredLogs logs) {
     boolean isOwn = Namespaces.of(image).equals(Optional.of(id.namespace()));
@@ -131,7 +135,10 @@ public final class UnlistedSegments {
     found.put(key, new Loss(topic.name(), segment.baseOffset(), lostEnd, foundNanos));
   }
 
-  /** Returns true, because the upload stays. */
+  /**
+   * Logs that the sweep keeps an upload that the cluster knows nothing about. Always returns true,
+   * meaning that the upload is kept.
+   */
   private boolean noteUnknown(SegmentId id, String unknown) {
     if (warnings.isDue(unknown)) {
       LOG.warn(
@@ -143,7 +150,10 @@ public final class UnlistedSegments {
     return true;
   }
 
-  /** A loss that was reported stays so. */
+  /**
+   * Logs that an unlisted upload is kept because it cannot be read, and keeps reporting any loss
+   * that was reported for its partition.
+   */
   private void noteUnreadable(LogKey key, IOException failure) {
     Optional.ofNullable(reported.get(key)).ifPresent(loss -> found.putIfAbsent(key, loss));
     if (warnings.isDue("")) {
@@ -164,21 +174,30 @@ public final class UnlistedSegments {
             .hasExpired(segment, newerBytes, node.world().clock().wallTimeMillis());
   }
 
-  /** Reports what a whole sweep has found, until the next one ends. */
+  /**
+   * Publishes the lost entries that the finished sweep has found. They are reported until the next
+   * sweep ends.
+   */
   public void sweepEnded() {
     found.forEach((key, loss) -> LOG.warn("{}", loss.reason(key)));
     reported = new TreeMap<>(found);
     found.clear();
   }
 
-  /** Failures without offsets and sizes, which the leaders report. */
+  /**
+   * Returns a failure report for each partition with lost entries. It has no offsets and sizes,
+   * which the leaders report.
+   */
   public Stream<TieredPartition> reports() {
     return reported.entrySet().stream()
         .filter(each -> !isListedAgain(each.getKey(), each.getValue()))
         .map(each -> report(each.getKey(), each.getValue()));
   }
 
-  /** Ends a report before the next sweep does. */
+  /**
+   * Returns whether a lost segment is in the list again, so that its report can end before the next
+   * sweep.
+   */
   private boolean isListedAgain(LogKey key, Loss loss) {
     return coordinator.runtime().loadedStates().values().stream()
         .map(logs -> logs.get(key))

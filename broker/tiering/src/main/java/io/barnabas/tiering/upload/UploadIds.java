@@ -5,8 +5,8 @@ import io.barnabas.tiering.state.LogKey;
 import io.barnabas.world.World;
 
 /**
- * An upload's id is its time, random bits, and the lowest bits of its topic's generation. The time
- * dates records that have none.
+ * Creates and decodes upload IDs, which consist of the upload's time, random bits, and the lowest
+ * bits of its topic's generation. The time serves for the retention of records without timestamps.
  */
 public final class UploadIds {
   private static final int TIME_SHIFT = 20;
@@ -24,7 +24,10 @@ public final class UploadIds {
     return uploadId >>> TIME_SHIFT;
   }
 
-  /** False if an upload is certainly of another generation. */
+  /**
+   * Returns whether an upload may belong to the key's generation of tiering. An upload ID has only
+   * the generation's lowest bits, so only false is certain.
+   */
   public static boolean mayBelongTo(LogKey key, SegmentId id) {
     return key.generation() == 0 || id.uploadId() % GENERATIONS == key.generation() % GENERATIONS;
   }

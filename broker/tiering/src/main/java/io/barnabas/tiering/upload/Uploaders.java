@@ -35,7 +35,7 @@ public final class Uploaders {
   private final RareLog warnings;
   private final Monitor monitor;
 
-  // Under the monitor.
+  // Guarded by monitor.
   private final Deque<LedPartition> queue = new ArrayDeque<>();
   private final Set<LedPartition> queuedOrRunning = new HashSet<>();
   private int threads;
@@ -55,7 +55,10 @@ public final class Uploaders {
     monitor = node.world().threads().newMonitor();
   }
 
-  /** Gives a partition a turn, unless it has one or has just failed. */
+  /**
+   * Queues a partition for an uploader thread, unless it is already queued or running, or is
+   * backing off after a failure.
+   */
   void offer(LedPartition partition) {
     monitor.runLocked(() -> {
       if (partition.backoffNanos(MAX_BACKOFF_NANOS) <= 0 && queuedOrRunning.add(partition)) {
@@ -84,7 +87,7 @@ public final class Uploaders {
     return stopped.isClosed() ? 0 : node.settings().get(SegmentSettings.COPIER_THREADS);
   }
 
-  /** Empty if the calling thread must end. */
+  /** Waits for the next queued partition. Returns empty if the calling thread must end. */
   private Optional<LedPartition> take() {
     return monitor.locked(() -> {
       while (queue.isEmpty() && !stopped.isClosed()) {

@@ -12,7 +12,10 @@ import org.apache.avro.Schema;
 
 /** The types bytes and fixed, which may hold a decimal or a UUID. */
 final class AvroBytes {
-  /** Printing a number takes more than linear time. A longer decimal is shown in base 64. */
+  /**
+   * The size of the longest decimal that is printed as a number, since that takes more than linear
+   * time. A longer one is shown in base 64.
+   */
   static final int MAX_DECIMAL_BYTES = 128;
 
   private static final int MAX_SCALE = 300;
@@ -20,7 +23,10 @@ final class AvroBytes {
 
   private AvroBytes() {}
 
-  /** Empty unless the type is a decimal. */
+  /**
+   * Returns the scale of a decimal type, or empty if the type is not a decimal or its scale is too
+   * large.
+   */
   static OptionalInt scale(Schema type) {
     return type.getLogicalType() instanceof LogicalTypes.Decimal it && it.getScale() <= MAX_SCALE
         ? OptionalInt.of(it.getScale())
@@ -38,8 +44,8 @@ final class AvroBytes {
   }
 
   /**
-   * The bytes of a value.
-   *
+   * Converts a JSON value to the bytes of an Avro bytes or fixed type, which may be a decimal or a
+   * UUID.
    * @throws MismatchException if the value does not fit the type
    */
   static byte[] of(Schema type, JsonNode json, String path) {

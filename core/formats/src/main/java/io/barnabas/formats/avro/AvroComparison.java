@@ -28,7 +28,7 @@ import org.apache.avro.Schema.Field;
 final class AvroComparison {
   private static final int MAX_STEPS = 2_000_000;
 
-  /** The types that a reader takes besides its own. */
+  /** For each of a reader's types, the other writer's types that can be promoted to it. */
   private static final Map<Schema.Type, Set<Schema.Type>> PROMOTIONS =
       Map.of(
           Schema.Type.LONG, Set.of(Schema.Type.INT),
@@ -74,7 +74,10 @@ final class AvroComparison {
     }
   }
 
-  /** Aliases also apply to the writer's types that the reader skips. */
+  /**
+   * Reports aliases of the reader that are ambiguous or make Avro's Java reader fail. All of the
+   * writer's types are checked, because aliases also apply to those that the reader skips.
+   */
   private void checkRenaming(Schema writer) {
     List<Schema> types = AvroTypes.innermostFirst(writer);
     for (Schema type : types) {
@@ -137,7 +140,10 @@ final class AvroComparison {
     }
   }
 
-  /** Whether the types fit, whatever they contain. */
+  /**
+   * Returns whether a reader's type matches a writer's by kind, promotion, name or alias, without
+   * comparing what they contain.
+   */
   private boolean matches(Schema reader, Schema writer) {
     steps.take(1);
     if (reader.getType() != writer.getType()) {
@@ -207,7 +213,10 @@ final class AvroComparison {
             "Keep %s in the union.".formatted(type), "Put the new type into a new field."));
   }
 
-  /** For a type that the specification matches, but the reader for Java does not. */
+  /**
+   * Reports a named type that matches according to the specification, but that Avro's Java reader
+   * may not match.
+   */
   private void refuseName(Schema written, String path) {
     String type = written.getFullName();
     add(
