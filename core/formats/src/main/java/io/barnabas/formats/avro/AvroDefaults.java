@@ -39,13 +39,17 @@ final class AvroDefaults {
     return new AvroDefaults(true, (_, field) -> field.name(), steps);
   }
 
-  /** Whether the field has a default that is not accepted. */
+  /**
+   * Returns whether a field has a default value that is invalid, or unreadable if this checker
+   * tests for that.
+   */
   boolean isWrong(Field field) {
     return field.hasDefaultValue() && !hasRightDefault(field, 0);
   }
 
   private boolean hasRightDefault(Field field, int depth) {
-    // While it is being checked, a default counts as wrong, because one that needs itself is.
+    // While a default is being checked it counts as wrong, because a default that depends on itself
+    // is wrong.
     Boolean known = verdicts.putIfAbsent(field, false);
     if (known != null) {
       return known;
@@ -92,7 +96,10 @@ final class AvroDefaults {
     return true;
   }
 
-  /** The specification allows any branch, but the reader for Java tries only one. */
+  /**
+   * Returns whether a default value fits a union. The specification allows any branch, but Avro's
+   * Java reader tries only the first candidate.
+   */
   private boolean branchFits(Schema union, JsonNode json, int depth) {
     for (Schema branch : union.getTypes()) {
       steps.take(1);

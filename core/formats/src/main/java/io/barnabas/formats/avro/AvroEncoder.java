@@ -24,13 +24,16 @@ import org.apache.avro.util.internal.Accessor;
  * being rounded. For one use.
  */
 final class AvroEncoder {
-  /** Besides one for each character of the JSON. Trying the branches of unions can take many. */
+  /**
+   * The base limit on the steps of encoding, to which one is added for each character of the JSON.
+   * Trying the branches of unions can take many.
+   */
   private static final int MAX_STEPS = 200_000;
 
   /**
-   * The place of a value.
-   *
-   * @param isDefault whether the value is from the schema, where bytes are written as Latin-1
+   * The path and nesting depth of the value that is being encoded.
+   * @param isDefault whether the value is a default from the schema, where bytes are written as
+   * Latin-1
    */
   private record Place(String path, int depth, boolean isDefault) {
     Place below(String name) {
@@ -38,7 +41,10 @@ final class AvroEncoder {
     }
   }
 
-  /** Bytes whose end can be taken back. */
+  /**
+   * A growable output buffer with a size limit, whose last bytes can be discarded when a union's
+   * branch does not fit.
+   */
   private static final class Bytes {
     private final int maxBytes;
     private byte[] bytes = new byte[64];
@@ -212,7 +218,7 @@ final class AvroEncoder {
             "one of " + type.getTypes().stream().limit(20).map(Schema::getFullName).toList());
   }
 
-  /** The ways to read a union's value, the likeliest first. */
+  /** Returns the branches as which a union's JSON value may be encoded, the likeliest first. */
   private List<Reading> readings(Schema union, JsonNode json, Place place) {
     List<Reading> readings = new ArrayList<>();
     Integer named =
@@ -240,14 +246,17 @@ final class AvroEncoder {
     return readings;
   }
 
-  /** From the best choice for a number to the worst. */
+  /** How much a union's branch would round a number, from the best choice to the worst. */
   private enum Rounding {
     NONE,
     TO_DOUBLE,
     TO_FLOAT
   }
 
-  /** A float or a double keeps a number if it is decoded to the same digits. */
+  /**
+   * Returns how a type would round a number. A float or a double does not round it if it decodes to
+   * the same digits.
+   */
   private static Rounding rounding(Schema type, BigDecimal number) {
     return switch (type.getType()) {
       case FLOAT ->

@@ -18,7 +18,7 @@ sealed interface AvroFlaw {
   /** Says what is wrong, as a sentence for the schema's author. */
   String sentence();
 
-  /** The name of a type, a field or a symbol, or a part of a namespace. */
+  /** An invalid name of a type, a field or a symbol, or an invalid part of a namespace. */
   record InvalidName(String name) implements AvroFlaw {
     @Override
     public String sentence() {
@@ -61,7 +61,10 @@ sealed interface AvroFlaw {
         Accessor.defaultValue(field));
   }
 
-  /** The namespace of an alias may be invalid, so that a type can move out of such a namespace. */
+  /**
+   * Returns the names in a type's declaration that must be valid. The namespace of an alias is left
+   * out, so that a type can move out of an invalid namespace.
+   */
   private static Stream<String> names(Schema type) {
     Stream<String> members =
         switch (type.getType()) {

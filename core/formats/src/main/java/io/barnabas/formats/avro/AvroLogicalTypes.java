@@ -12,7 +12,10 @@ import org.apache.avro.Schema;
 final class AvroLogicalTypes {
   private AvroLogicalTypes() {}
 
-  /** Empty if the type has no logical type, or one that readers ignore because it is invalid. */
+  /**
+   * Returns the name of a type's logical type, or "" if it has none, or one that readers ignore
+   * because it is invalid.
+   */
   static String name(Schema type) {
     LogicalType logical = type.getLogicalType();
     return logical == null ? "" : logical.getName();

@@ -29,7 +29,10 @@ import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema.Field;
 import org.apache.avro.Schema.Parser;
 
-/** An Avro schema. */
+/**
+ * A parsed Avro schema with its references, which can be normalized and compared, and converts
+ * records to and from JSON.
+ */
 public final class AvroSchema implements Schema {
   /** The keys that the specification defines, in the order of the normal form. */
   private static final List<String> KEYS =
@@ -71,7 +74,10 @@ public final class AvroSchema implements Schema {
     this.referencedTexts = referencedTexts;
   }
 
-  /** Accepts invalid names and wrong defaults, because many registered schemas have them. */
+  /**
+   * Parses an Avro schema. It accepts invalid names and wrong defaults, because many registered
+   * schemas have them.
+   */
   @SuppressWarnings("deprecation") // No other method prints referenced types by their names.
   public static AvroSchema parse(String text, List<Referenced> references) {
     List<String> used = references.stream().map(Referenced::text).distinct().toList();
@@ -141,7 +147,10 @@ public final class AvroSchema implements Schema {
     }
   }
 
-  /** Each named type and each alias has a copy of its namespace. */
+  /**
+   * Checks the number and length of the names in a schema's JSON before it is parsed. Both are
+   * limited because each named type and each alias has a copy of its namespace.
+   */
   private static void checkNames(JsonNode tree, Steps names) {
     if (tree.has("type")) {
       boolean isNamed = tree.has("fields") || tree.has("symbols") || tree.has("size");

@@ -12,11 +12,14 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 import org.apache.avro.Schema;
 
-/** The logical types for dates and times, as ISO 8601. */
+/** Converts Avro's logical types for dates and times to and from ISO 8601 text. */
 final class AvroTimes {
   private AvroTimes() {}
 
-  /** Empty if the type is no time, or the number is beyond the calendar. */
+  /**
+   * Formats the number of an Avro date or time as ISO 8601. Returns empty if the type is not a date
+   * or time, or the number is out of range.
+   */
   static Optional<String> text(Schema type, long number) {
     String name = AvroLogicalTypes.name(type);
     try {
@@ -38,9 +41,9 @@ final class AvroTimes {
   }
 
   /**
-   * Empty if the type is no time.
-   *
-   * @throws MismatchException if the text is malformed, or more exact than the type
+   * Parses ISO 8601 text into the number of an Avro date or time. Returns empty if the type is not
+   * a date or time.
+   * @throws MismatchException if the text is malformed, or more precise than the type
    */
   static Optional<Long> number(Schema type, String text, String path) {
     String name = AvroLogicalTypes.name(type);
@@ -66,7 +69,7 @@ final class AvroTimes {
     return Integer.valueOf(Math.toIntExact(date.toEpochDay())).longValue();
   }
 
-  /** The length of a type's unit. */
+  /** Returns the length in nanoseconds of the unit of the logical type with this name. */
   private static long nanos(String name) {
     if (name.endsWith("millis")) {
       return 1_000_000;

@@ -31,7 +31,10 @@ final class AvroTypes extends ParseContext {
   /** The records of the text that is being parsed, whose fields may have placeholders. */
   private final List<Schema> unlinked = new ArrayList<>();
 
-  /** A field's type cannot be changed, so each unlinked record is replaced by a copy. */
+  /**
+   * Maps each record with placeholders to the copy that replaces it, since a field's type cannot be
+   * changed.
+   */
   private final IdentityHashMap<Schema, Schema> copies = new IdentityHashMap<>();
 
   AvroTypes() {
@@ -59,7 +62,10 @@ final class AvroTypes extends ParseContext {
     }
   }
 
-  /** The parser calls this at the end of each text. */
+  /**
+   * Replaces the placeholders in the types just parsed, and returns the linked root type. Avro's
+   * parser calls this at the end of each text.
+   */
   @Override
   public Schema resolve(Schema root) {
     for (Schema type : unlinked) {
@@ -101,7 +107,10 @@ final class AvroTypes extends ParseContext {
     return type;
   }
 
-  /** The library copies the properties, because its way of doing so shapes the canonical form. */
+  /**
+   * Copies a type's properties to its copy and returns that. It uses Avro's own routine, whose
+   * behavior shapes the canonical form.
+   */
   private Schema withPropertiesOf(Schema original, Schema copy) {
     new SchemaResolver.ResolvingVisitor(this::named).copyProperties(original, copy);
     return copy;
@@ -113,7 +122,10 @@ final class AvroTypes extends ParseContext {
         || type.getType() == Schema.Type.FIXED;
   }
 
-  /** Whether a branch of a union is the one that was chosen from that union. */
+  /**
+   * Returns whether a union's branch has the same full name as the chosen branch. False if none was
+   * chosen.
+   */
   static boolean isSame(Schema branch, Optional<Schema> chosen) {
     return chosen.filter(it -> it.getFullName().equals(branch.getFullName())).isPresent();
   }
@@ -122,7 +134,7 @@ final class AvroTypes extends ParseContext {
     return fullName.substring(fullName.lastIndexOf('.') + 1);
   }
 
-  /** Empty unless the type is a record. */
+  /** Returns the fields of a record type, or an empty list for any other type. */
   static List<Field> fields(Schema type) {
     return type.getType() == Schema.Type.RECORD ? type.getFields() : List.of();
   }
@@ -153,7 +165,10 @@ final class AvroTypes extends ParseContext {
     return types;
   }
 
-  /** Uses no recursion, because a chain of named types can be thousands long. */
+  /**
+   * Walks a schema depth first, reporting each use of a type and the end of each declaration. It
+   * uses no recursion, because a chain of named types can be thousands long.
+   */
   private static void walk(Schema root, Consumer<Schema> onUse, Consumer<Schema> onEnd) {
     record Step(Schema type, boolean isEnd) {}
     Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -35,10 +35,16 @@ final class JavaResolution {
   private final AvroDefaults defaults;
   private final boolean hasUnreadableDefault;
 
-  /** The full name of the reader's type that has an alias. Of several, the last one used counts. */
+  /**
+   * Maps each alias to the full name of the reader's type that has it. If several have it, the last
+   * one used counts.
+   */
   private final Map<String, String> typeByAlias = new HashMap<>();
 
-  /** For the full name of each of the reader's records, the field that has an alias. */
+  /**
+   * Maps the full name of each of the reader's records to its fields' aliases, each with the name
+   * of the field that has it.
+   */
   private final Map<String, Map<String, String>> fieldByAlias = new HashMap<>();
 
   private final Set<List<String>> triedRecords = new HashSet<>();
@@ -133,7 +139,10 @@ final class JavaResolution {
     return List.copyOf(failing);
   }
 
-  /** Whether the names of two types of one kind match. Those of records are not compared. */
+  /**
+   * Returns whether Avro's Java reader accepts the names of two types of the same kind as matching.
+   * It does not compare the names of records.
+   */
   boolean namesMatch(Schema reader, Schema writer) {
     return reader.getType() == Schema.Type.RECORD || hasNameOf(reader, writer);
   }
@@ -181,9 +190,10 @@ final class JavaResolution {
   }
 
   /**
-   * Whether each branch of the writer's union is read as the reader's branch at the same position.
-   * The reader does so if the unions have the same structure, apart from namespaces. That is
-   * expensive to find out, so the answer is also false where it makes no difference.
+   * Returns whether Avro's Java reader reads each branch of the writer's union as the reader's
+   * branch at the same position. It does so if the unions have the same structure, apart from
+   * namespaces. That is expensive to determine, so the result is also false where it makes no
+   * difference.
    */
   boolean readsByPosition(Schema reader, Schema writer) {
     List<Schema> read = reader.getTypes();
@@ -234,8 +244,9 @@ final class JavaResolution {
   }
 
   /**
-   * A field whose unreadable default ends the search for a record's branch. The reader tries to
-   * resolve the record against each earlier branch, which builds that branch's defaults.
+   * Returns a field whose unreadable default makes Avro's Java reader fail while it searches a
+   * union for a record's branch. It tries to resolve the record against each earlier branch, which
+   * builds that branch's defaults.
    */
   Optional<Member> defaultThatFailsSearch(Schema union, Schema written) {
     Deque<Pair> due = new ArrayDeque<>();

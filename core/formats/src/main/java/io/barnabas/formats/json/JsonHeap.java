@@ -15,12 +15,17 @@ public final class JsonHeap {
   private static final int BYTES_PER_OBJECT = 700;
   private static final int BYTES_PER_VALUE = 250;
 
-  /** Each type, alias and subschema may have copies of a namespace or of an address. */
+  /**
+   * The JSON keys whose values count as names. Each type, alias and subschema may have copies of a
+   * namespace or an address.
+   */
   private static final Set<String> NAMES = Set.of("name", "namespace", "$id", "id");
 
   private static final int COPIES_OF_NAME = 4;
 
-  /** A JSON Schema gets a copy of each draft's meta-schema that it refers to. */
+  /**
+   * The heap for one draft's meta-schema. A JSON Schema gets a copy of each one that it refers to.
+   */
   private static final int BYTES_PER_META_SCHEMA = 300 << 10;
 
   private static final int META_SCHEMAS = 5;
@@ -42,7 +47,10 @@ public final class JsonHeap {
 
   private JsonHeap() {}
 
-  /** Without the characters themselves. */
+  /**
+   * Estimates the heap in bytes that parsing these JSON texts takes, not counting the characters
+   * themselves.
+   */
   public static long bytes(List<String> texts) {
     JsonHeap heap = new JsonHeap();
     for (String text : texts) {
@@ -58,7 +66,10 @@ public final class JsonHeap {
             * Math.min(heap.longestName, SchemaLimits.MAX_NAME_CHARACTERS);
   }
 
-  /** Returns false where a parser will stop too, and say why. */
+  /**
+   * Adds a text's values to the counts. Returns false if it is malformed, which the real parser
+   * will report.
+   */
   private boolean count(String text) {
     try (JsonParser parser = FACTORY.createParser(text)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {

@@ -35,9 +35,8 @@ public final class JsonOutput {
   private JsonOutput() {}
 
   /**
-   * Returns the JSON.
-   *
-   * @throws MismatchException if it is too long, or the content cannot be read
+   * Runs the content's writer and returns the JSON that it produced.
+   * @throws MismatchException if the JSON is too long, or the content cannot be read
    */
   public static String write(int maxCharacters, Content content) {
     LimitedText text = new LimitedText(maxCharacters);
@@ -98,7 +97,10 @@ public final class JsonOutput {
     out.writeBinary(copy);
   }
 
-  /** The parser's own messages name its classes and options. */
+  /**
+   * Converts a JSON parser's failure into an exception for users. The parser's own messages are not
+   * used, because they name its classes and options.
+   */
   static MismatchException malformed(IOException failure) {
     if (failure instanceof StreamConstraintsException) {
       return new MismatchException(

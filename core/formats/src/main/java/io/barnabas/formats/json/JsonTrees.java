@@ -29,7 +29,10 @@ import java.util.Set;
 
 /** Reads and writes JSON as trees. */
 public final class JsonTrees {
-  /** Arithmetic on a number such as 1e999999999 would take hours. */
+  /**
+   * The largest exponent that a JSON number may have. Arithmetic on a number such as 1e999999999
+   * would take hours.
+   */
   private static final int MAX_EXPONENT = 1_000;
 
   private static final ObjectMapper MAPPER =
@@ -60,7 +63,9 @@ public final class JsonTrees {
     return read(text, false, newBudget());
   }
 
-  /** The values that one schema and its references may have. */
+  /**
+   * Returns a new budget for the number of JSON values that one schema and its references may have.
+   */
   public static Steps newBudget() {
     return new Steps(SchemaLimits.MAX_JSON_VALUES);
   }
@@ -113,7 +118,10 @@ public final class JsonTrees {
     return new MismatchException("it has a number with an exponent beyond " + MAX_EXPONENT);
   }
 
-  /** A number, or a text that is one: programs quote the numbers that JavaScript would round. */
+  /**
+   * Returns the value of a JSON number, or of a string that contains one, or else empty. Programs
+   * quote the numbers that JavaScript would round.
+   */
   public static Optional<BigDecimal> number(JsonNode json) {
     if (json.isNumber()) {
       return Optional.of(json.decimalValue());
@@ -128,9 +136,8 @@ public final class JsonTrees {
   }
 
   /**
-   * Reads an integer of 32 or 64 bits.
-   *
-   * @throws MismatchException if it is none, or out of range
+   * Reads a JSON value as an integer of 32 or 64 bits.
+   * @throws MismatchException if it is not an integer, or out of range
    */
   public static long integer(JsonNode json, String path, int bits, boolean isSigned) {
     return number(json)
@@ -144,9 +151,8 @@ public final class JsonTrees {
   }
 
   /**
-   * Reads a float or a double.
-   *
-   * @throws MismatchException if it is none, or out of range
+   * Reads a JSON value as a float or a double.
+   * @throws MismatchException if it is not a number, or out of range
    */
   public static double real(JsonNode json, String path, int bits) {
     if (json.isTextual() && Set.of("NaN", "Infinity", "-Infinity").contains(json.textValue())) {
@@ -159,9 +165,8 @@ public final class JsonTrees {
   }
 
   /**
-   * Reads a boolean.
-   *
-   * @throws MismatchException if it is none
+   * Reads a JSON value as a boolean.
+   * @throws MismatchException if it is not a boolean
    */
   public static boolean bool(JsonNode json, String path) {
     if (!json.isBoolean()) {
@@ -171,9 +176,8 @@ public final class JsonTrees {
   }
 
   /**
-   * Reads a string as UTF-8.
-   *
-   * @throws MismatchException if it is none
+   * Returns the UTF-8 bytes of a JSON string.
+   * @throws MismatchException if the value is not a valid string
    */
   public static byte[] utf8(JsonNode json, String path) {
     if (!json.isTextual() || !UTF_8.newEncoder().canEncode(json.textValue())) {
@@ -183,9 +187,8 @@ public final class JsonTrees {
   }
 
   /**
-   * Reads bytes in base 64.
-   *
-   * @throws MismatchException if they are none
+   * Decodes a JSON string that has bytes in base 64.
+   * @throws MismatchException if the value is not such a string
    */
   public static byte[] bytes(JsonNode json, String path) {
     try {
@@ -215,7 +218,10 @@ public final class JsonTrees {
     return copy;
   }
 
-  /** A schema on many lines; on one if the indentation would make it huge. */
+  /**
+   * Pretty-prints a schema's JSON. Returns it unchanged if it is malformed, or if the indentation
+   * would make it too large.
+   */
   public static String indented(String json) {
     Separators separators =
         Separators.createDefaultInstance()

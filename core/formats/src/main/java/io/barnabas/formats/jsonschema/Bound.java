@@ -19,7 +19,10 @@ record Bound(String keyword, BigDecimal value, boolean isExclusive) {
         .reduce((one, other) -> one.implies(other) ? one : other);
   }
 
-  /** In draft 4 the exclusive keyword is a boolean. */
+  /**
+   * Returns the bounds that a schema sets with a keyword and with its exclusive form. In draft 4
+   * the exclusive keyword is a boolean.
+   */
   private static Stream<Bound> of(JsonNode schema, String keyword) {
     String exclusive = exclusiveForm(keyword).orElse(keyword);
     return Stream.of(keyword, exclusive)

@@ -30,14 +30,17 @@ final class Bundle {
   private final ObjectNode document = JsonNodeFactory.instance.objectNode();
   private final Optional<String> ambiguousRef;
 
-  /** By the node of the rewritten {@code $ref}. */
+  /**
+   * The target schema of each {@code $ref}, keyed by the identity of the rewritten {@code $ref}'s
+   * node.
+   */
   private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
 
   /**
-   * Takes the tree for itself.
-   *
-   * @param values that the references may have
-   * @param isStrict whether a {@code $ref} without a target is refused, or takes any value
+   * Resolves a schema's references, and rewrites its tree in place.
+   * @param values the budget for the JSON values of the references
+   * @param isStrict whether a {@code $ref} without a target is refused, rather than accepting any
+   * value
    */
   Bundle(JsonNode root, List<Referenced> references, Steps values, boolean isStrict) {
     this.draft = Draft.of(root);
@@ -95,7 +98,10 @@ final class Bundle {
     }
   }
 
-  /** The validator uses the root's draft throughout, also for a reference that is of draft 4. */
+  /**
+   * Rewrites draft 4's boolean exclusive bound to the numeric form of later drafts. The validator
+   * uses the root's draft throughout, even for a referenced schema of draft 4.
+   */
   private static void useNumericExclusive(ObjectNode schema, String inclusive, String exclusive) {
     if (schema.path(exclusive).isBoolean()
         && schema.remove(exclusive).booleanValue()
@@ -116,12 +122,18 @@ final class Bundle {
     return document;
   }
 
-  /** Empty if the {@code $ref} is of another bundle. */
+  /**
+   * Returns the schema to which a {@code $ref} node points, or empty if the node belongs to another
+   * bundle.
+   */
   Optional<JsonNode> target(JsonNode ref) {
     return Optional.ofNullable(targets.get(ref));
   }
 
-  /** A reference for which one static target may be wrong or incomplete. */
+  /**
+   * Returns a reference that does not have exactly one static target, such as some dynamic
+   * references, if the bundle has any.
+   */
   Optional<String> ambiguousRef() {
     return ambiguousRef;
   }

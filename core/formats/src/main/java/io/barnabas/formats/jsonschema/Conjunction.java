@@ -42,10 +42,16 @@ final class Conjunction {
    */
   private record Chosen(JsonNode alternatives, int index, Map<Integer, Long> counts) {}
 
-  /** The limit for the sizes of all conjunctions that are in use at once. It is about 1 MiB. */
+  /**
+   * The limit on the total size of all conjunctions that are in use at once, which corresponds to
+   * about 1 MiB.
+   */
   static final int MAX_SIZE = 30_000;
 
-  /** Finding a name in a set or among properties compares all of its characters. */
+  /**
+   * The number of a name's characters that count as one step, because finding a name in a set or
+   * among properties compares all of them.
+   */
   private static final int NAME_CHARACTERS_PER_STEP = 256;
 
   private static final Set<JsonType> ALL_TYPES = Set.of(JsonType.values());
@@ -54,10 +60,16 @@ final class Conjunction {
   private final Patterns patterns;
   private final Steps steps;
 
-  /** The classes of the schemas that accept the value. */
+  /**
+   * The equivalence classes, in the {@link SchemaGraph}, of the schemas that are known to accept
+   * the value.
+   */
   private final Set<Integer> classes = new HashSet<>();
 
-  /** The schemas whose plain keywords hold. */
+  /**
+   * The schemas whose plain keywords, which check the value directly instead of combining other
+   * schemas, are known to hold.
+   */
   private final List<JsonNode> parts = new ArrayList<>();
 
   private final List<Choice> choices = new ArrayList<>();
@@ -65,10 +77,13 @@ final class Conjunction {
   private final List<Chosen> chosen = new ArrayList<>();
   private final Set<JsonType> types = EnumSet.allOf(JsonType.class);
 
-  /** The entries of the parts that this instance has made itself. Its copies share them. */
+  /**
+   * The number of entries in the implied schemas that this instance has created itself, counted for
+   * its size. Its copies share them.
+   */
   private int impliedNames;
 
-  /** Has no condition. */
+  /** Creates a conjunction without conditions, which every value meets. */
   Conjunction(SchemaGraph graph, Patterns patterns, Steps steps) {
     this.graph = graph;
     this.patterns = patterns;
@@ -92,7 +107,10 @@ final class Conjunction {
     return classes.size() + parts.size() + impliedNames;
   }
 
-  /** The conditions of these schemas alone, for a property or an item of this value. */
+  /**
+   * Returns a new conjunction of only these schemas' conditions, to describe a property or an item
+   * of this value.
+   */
   Conjunction of(List<JsonNode> schemas) {
     return new Conjunction(graph, patterns, steps).add(schemas);
   }
@@ -111,7 +129,10 @@ final class Conjunction {
     return copy;
   }
 
-  /** Decides an {@code if}, and with it each of the known conditionals that has an equal one. */
+  /**
+   * Returns a copy that assumes that an {@code if} condition holds or fails, with the matching
+   * {@code then} or {@code else} of each known conditional that has an equal condition.
+   */
   Conjunction assuming(JsonNode condition, boolean holds) {
     Conjunction copy = copy();
     List<JsonNode> consequences = new ArrayList<>(List.of(holds ? condition : not(condition)));
@@ -145,7 +166,10 @@ final class Conjunction {
     return schema;
   }
 
-  /** The conditions for the objects that have a property, with its dependencies. */
+  /**
+   * Returns a copy restricted to the objects that have a property, including the conditions that
+   * depend on that property.
+   */
   Conjunction having(String name) {
     List<JsonNode> schemas = new ArrayList<>(List.of(requiring(name)));
     for (String keyword : Keywords.DEPENDENCIES) {
@@ -226,7 +250,10 @@ final class Conjunction {
     return copy;
   }
 
-  /** Each value that meets these conditions and the choice is in one of these cases. */
+  /**
+   * Splits this conjunction into one case for each way in which a choice can hold. Every value that
+   * meets the conditions and the choice is in one of the cases.
+   */
   Stream<Conjunction> cases(Choice choice) {
     return switch (choice) {
       case AnyOf(JsonNode alternatives) -> alternatives.valueStream().map(this::and);
@@ -296,7 +323,7 @@ final class Conjunction {
     return Collections.unmodifiableList(parts);
   }
 
-  /** The values that the parts have for a keyword. */
+  /** Returns all values that the known schemas have for a keyword. */
   List<JsonNode> all(String keyword) {
     return parts().stream().filter(it -> it.has(keyword)).map(it -> it.get(keyword)).toList();
   }
@@ -321,7 +348,9 @@ final class Conjunction {
     return names;
   }
 
-  /** The number of first items that have a schema of their own. */
+  /**
+   * Returns the number of leading array items for which any known schema has a positional schema.
+   */
   int tupleSize() {
     return parts().stream().mapToInt(part -> Keywords.tuple(part).size()).max().orElse(0);
   }
@@ -330,7 +359,10 @@ final class Conjunction {
     return parts().stream().map(part -> Keywords.item(part, index)).toList();
   }
 
-  /** The schemas that certainly apply to a property. A pattern that cannot be run might not. */
+  /**
+   * Returns the schemas that certainly apply to a property of this name. Those of patterns that
+   * cannot be evaluated are left out.
+   */
   List<JsonNode> property(String name) {
     List<JsonNode> schemas = new ArrayList<>();
     for (JsonNode part : parts()) {

@@ -22,7 +22,10 @@ final class Contradictions {
     this.patterns = patterns;
   }
 
-  /** Whether the conditions contradict each other, or imply one of these refusing schemas. */
+  /**
+   * Returns whether no value can exist, because the conditions contradict each other or imply one
+   * of the schemas that are known to refuse the value.
+   */
   boolean existIn(Conjunction written, Stream<JsonNode> refusing) {
     Set<JsonType> possible =
         written.types().stream()
@@ -60,7 +63,10 @@ final class Contradictions {
         .anyMatch(i -> patterns.areDisjoint(regexes.get(i - 1).asText(), regexes.get(i).asText()));
   }
 
-  /** Whether an item that each array must have can have no value. */
+  /**
+   * Returns whether no array is possible, because an item that every array must have can have no
+   * value.
+   */
   private boolean lacksItem(Conjunction written) {
     int positions = written.tupleSize() + 1;
     BigDecimal minItems = written.bound("minItems").map(Bound::value).orElse(BigDecimal.ZERO);
@@ -80,7 +86,10 @@ final class Contradictions {
                 }));
   }
 
-  /** Whether a required property can have no value, or the required ones are too many. */
+  /**
+   * Returns whether no object is possible, because a required property can have no value or the
+   * required properties exceed maxProperties.
+   */
   private boolean lacksProperty(Conjunction written) {
     Set<String> required = written.required();
     BigDecimal count = BigDecimal.valueOf(required.size());

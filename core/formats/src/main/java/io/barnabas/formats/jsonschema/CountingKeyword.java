@@ -12,15 +12,19 @@ import com.networknt.schema.path.NodePath;
 import io.barnabas.formats.schema.Steps;
 
 /**
- * Takes steps by the size of the value that a subschema is about to check. {@link Bundle} puts it
- * before the other keywords, because only a keyword gets to see that value.
+ * A validator keyword that charges the work budget by the size of the value that a subschema is
+ * about to check. {@link Bundle} puts it before the other keywords, because only a keyword has
+ * access to that value.
  */
 record CountingKeyword(Steps steps) implements Keyword {
   static final String NAME = "x-steps";
 
   private static final int CHARACTERS_PER_STEP = 256;
 
-  /** Elements with equal hash codes are compared pair by pair. */
+  /**
+   * The number of comparisons for uniqueItems that count as one step. Elements with equal hash
+   * codes are compared pair by pair.
+   */
   private static final int PAIRS_PER_STEP = 256;
 
   @Override

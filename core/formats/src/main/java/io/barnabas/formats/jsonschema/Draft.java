@@ -18,7 +18,10 @@ enum Draft {
     this.inAddress = inAddress;
   }
 
-  /** A schema that names none, or an unknown one, is of draft 7, as in other registries. */
+  /**
+   * Returns the draft that a schema names in {@code $schema}. A missing or unknown one means draft
+   * 7, as in other registries.
+   */
   static Draft of(JsonNode schema) {
     return of(schema, DRAFT_7);
   }

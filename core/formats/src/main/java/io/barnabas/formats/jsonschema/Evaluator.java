@@ -25,7 +25,10 @@ record Evaluator(JsonNode schema, List<JsonNode> guards, boolean isOwner) {
   static final String PROPERTIES = "unevaluatedProperties";
   static final String ITEMS = "unevaluatedItems";
 
-  /** These two bound the heap for one owner, and end a cycle of references. */
+  /**
+   * The maximum number of evaluators of one schema. With MAX_GUARDS it bounds the heap, and ends a
+   * cycle of references.
+   */
   private static final int MAX_COUNT = 4_000;
 
   private static final int MAX_GUARDS = 32;
@@ -79,7 +82,10 @@ record Evaluator(JsonNode schema, List<JsonNode> guards, boolean isOwner) {
     return new Evaluator(graph.resolve(subschema), all, false);
   }
 
-  /** Whether this leaves nothing to the owner's unevaluated keyword. */
+  /**
+   * Returns whether this subschema evaluates all properties or items, which leaves none to the
+   * owning schema's unevaluated keyword.
+   */
   boolean evaluatesAll(String keyword) {
     return (!isOwner && schema.has(keyword))
         || (keyword.equals(PROPERTIES)
@@ -94,7 +100,10 @@ record Evaluator(JsonNode schema, List<JsonNode> guards, boolean isOwner) {
     }
   }
 
-  /** What this evaluates of the properties, or of the items. */
+  /**
+   * Returns the properties or the items that this subschema evaluates, depending on which
+   * unevaluated keyword is given.
+   */
   Stream<Place> places(String keyword) {
     if (evaluatesAll(keyword)) {
       return Stream.of(new Place(keyword, ""));

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** The rules for the reader's {@code anyOf} and {@code oneOf}. */
 final class JsonAlternatives {
-  /** So many comparisons of small outlines count as one step. */
+  /** The number of comparisons of small outlines that count as one step. */
   private static final int OUTLINES_PER_STEP = 64;
 
   private static final int OUTLINE_ENTRY_BYTES = 120;
@@ -24,7 +24,10 @@ final class JsonAlternatives {
   private final Steps heapBytes;
   private final IdentityHashMap<JsonNode, List<Outline>> knownOutlines = new IdentityHashMap<>();
 
-  /** The alternative that fitted last. Versions mostly keep their order, so the next is likely. */
+  /**
+   * The index of the alternative that fitted last, for each list. Versions mostly keep their order,
+   * so the search starts there.
+   */
   private final IdentityHashMap<JsonNode, Integer> lastFitting = new IdentityHashMap<>();
 
   JsonAlternatives(Subschemas subschemas, Direction direction, Steps steps, Steps heapBytes) {
@@ -35,9 +38,9 @@ final class JsonAlternatives {
   }
 
   /**
-   * For each of the writer's types, one alternative must accept all values.
-   *
-   * @param isExclusive whether all other alternatives must also refuse these values
+   * Checks that for each of the writer's types one of the reader's alternatives accepts all values,
+   * and returns the problems otherwise.
+   * @param isExclusive whether all other alternatives must also refuse these values, as for oneOf
    */
   List<Incompatibility> compare(
       JsonNode read, boolean isExclusive, Conjunction written, String path) {
@@ -83,7 +86,10 @@ final class JsonAlternatives {
     return outlines;
   }
 
-  /** Tries the unchanged alternatives first, because they need no proof. */
+  /**
+   * Returns the index of a candidate alternative that accepts all the values, if any. It tries
+   * unchanged alternatives first, because they need no proof.
+   */
   private Optional<Integer> findFitting(
       JsonNode read, List<Integer> candidates, Conjunction values) {
     steps.take(candidates.size() / 8);
@@ -101,7 +107,10 @@ final class JsonAlternatives {
     return fitting;
   }
 
-  /** If only one alternative can be meant for the values, its problems are the most precise. */
+  /**
+   * Returns the problems to report when no alternative accepts the values. If only one can be meant
+   * for them, its own problems are the most precise.
+   */
   private List<Incompatibility> explain(
       JsonNode read, List<Integer> meant, Conjunction values, String path) {
     List<Incompatibility> problems =

@@ -30,10 +30,16 @@ final class JsonComparison implements Subschemas {
   private static final int PAIR_STEPS = 4;
   private static final int MAX_DEPTH = 200;
 
-  /** The cases of several choices multiply, so more than these are only tried one at a time. */
+  /**
+   * The maximum number of the writer's choices whose cases are combined in a proof. Cases multiply,
+   * so more choices are tried only one at a time.
+   */
   private static final int MAX_COMBINED_CHOICES = 3;
 
-  /** A failed proof costs more than a successful one, and further ones only add to the report. */
+  /**
+   * The number of failed subschemas after which a comparison stops. A failed proof costs more than
+   * a successful one, and further ones only add to the report.
+   */
   private static final int MAX_FAILED_PARTS = 3;
 
   /** The result of a failed proof that no value exists. It is never shown. */
@@ -115,7 +121,8 @@ final class JsonComparison implements Subschemas {
   }
 
   /**
-   * A result is remembered with relative paths, because references can lead to it from anywhere.
+   * Returns a problem with its relative path placed under a parent path. Results are cached with
+   * relative paths, because references can lead to them from anywhere.
    */
   private static Incompatibility movedTo(String parent, Incompatibility problem) {
     String path =
@@ -150,7 +157,10 @@ final class JsonComparison implements Subschemas {
     return problems.list();
   }
 
-  /** Bounds the stack and the heap that nested proofs take. */
+  /**
+   * Accounts for entering a nested proof, and throws if nested proofs would take too much stack or
+   * heap.
+   */
   private void enter(Conjunction written) {
     depth++;
     openConditions += written.size();
@@ -228,7 +238,10 @@ final class JsonComparison implements Subschemas {
         : proveByCases(written, check);
   }
 
-  /** The writer's alternatives mostly match the reader's one by one, and rarely all match one. */
+  /**
+   * Proves a check by splitting the writer's alternatives into cases before trying it directly.
+   * They mostly match the reader's alternatives one by one, and rarely all match the same.
+   */
   private List<Incompatibility> proveCasesFirst(Conjunction written, Check check) {
     if (written.choices().isEmpty()) {
       return check.apply(written);
@@ -241,7 +254,11 @@ final class JsonComparison implements Subschemas {
         : problems;
   }
 
-  /** The attempt with the fewest problems is reported, because its choice is the relevant one. */
+  /**
+   * Tries to prove a check separately for each case of one of the writer's choices, and then of
+   * several combined. Of the single attempts it prefers the one with the fewest problems, because
+   * its choice is the relevant one.
+   */
   private List<Incompatibility> proveByCases(Conjunction written, Check check) {
     List<Choice> choices = written.choices();
     Conjunction decided = written.withChoices(List.of());

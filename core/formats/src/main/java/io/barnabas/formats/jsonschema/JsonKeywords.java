@@ -218,7 +218,10 @@ final class JsonKeywords {
       }
     }
 
-    /** The reader must count each item that the writer counts. */
+    /**
+     * Checks the reader's minContains against one of the writer's schemas: it must not be higher,
+     * and the reader's {@code contains} must match each item that the writer's matches.
+     */
     private List<Incompatibility> compareMinContains(JsonNode part) {
       if (Keywords.minContains(part).compareTo(Keywords.minContains(read)) < 0) {
         return List.of(problem("minContains", part.has("minContains") ? "_INCREASED" : "_ADDED"));
@@ -227,7 +230,10 @@ final class JsonKeywords {
           read.get("contains"), List.of(part.get("contains")), at("contains"));
     }
 
-    /** The reader must count only items that the writer counts. */
+    /**
+     * Checks the reader's maxContains against one of the writer's schemas: it must not be lower,
+     * and the reader's {@code contains} must match only items that the writer's matches.
+     */
     private List<Incompatibility> compareMaxContains(JsonNode part) {
       if (!part.path("maxContains").isNumber()) {
         return List.of(problem("maxContains", "_ADDED"));

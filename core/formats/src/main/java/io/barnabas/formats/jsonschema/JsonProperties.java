@@ -65,7 +65,10 @@ final class JsonProperties {
     return problems.list();
   }
 
-  /** Each of the reader's schemas that may apply to a name must accept the written values. */
+  /**
+   * Checks that each of the reader's schemas that may apply to a property of this name accepts all
+   * values that the writer allows for it.
+   */
   private List<Incompatibility> compareNamed(
       JsonNode read, Conjunction written, String name, String parent) {
     String path = SchemaLimits.path(parent, "/properties/", name);
@@ -177,7 +180,11 @@ final class JsonProperties {
     return options;
   }
 
-  /** The certain schemas must suffice, alone or together with each option of one part. */
+  /**
+   * Checks that a reader's schema accepts the values of properties that the writer does not name.
+   * The writer's schemas that certainly apply must suffice, alone or together with each possible
+   * schema of one part.
+   */
   private List<Incompatibility> compareUnnamed(
       JsonNode read, List<List<JsonNode>> optionsByPart, String path) {
     List<JsonNode> certain =
@@ -196,7 +203,10 @@ final class JsonProperties {
     return problems;
   }
 
-  /** A default does not make up for a missing property, because most validators do not apply it. */
+  /**
+   * Reports each property that the reader requires and the writer may omit. A default does not
+   * help, because most validators do not apply it.
+   */
   private void compareRequired(JsonNode read, Conjunction written, String path, Problems problems) {
     if (!read.has("required")) {
       return;

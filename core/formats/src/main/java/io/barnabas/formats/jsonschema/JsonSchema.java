@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A JSON Schema. */
+/**
+ * A parsed JSON Schema with its references, which can be normalized and compared, and validates the
+ * records that it encodes.
+ */
 public final class JsonSchema implements Schema {
   private final String canonical;
   private final List<Referenced> references;
@@ -92,7 +95,10 @@ public final class JsonSchema implements Schema {
     return JsonComparison.problems(bundle, other.bundle, direction, characters);
   }
 
-  /** Does not validate: a record that breaks its schema is one that people want to see. */
+  /**
+   * Returns a record's JSON without validating it, because people need to see records that break
+   * their schema.
+   */
   @Override
   public String decode(ByteBuffer afterId, ByteBuffer payload, int maxCharacters) {
     return JsonOutput.write(

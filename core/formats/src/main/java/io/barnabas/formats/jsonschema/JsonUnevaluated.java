@@ -35,8 +35,9 @@ final class JsonUnevaluated {
   }
 
   /**
-   * First tries with only the subschemas that always apply. If that fails, the writer must have the
-   * keyword too, and the reader must evaluate all that the writer evaluates.
+   * Checks the reader's unevaluatedProperties or unevaluatedItems against the writer, first with
+   * only the subschemas that always apply. If that fails, the writer must have the keyword too, and
+   * the reader must evaluate everything that the writer evaluates.
    */
   private List<Incompatibility> compare(
       JsonNode read, String keyword, Conjunction written, String path) {
@@ -66,14 +67,20 @@ final class JsonUnevaluated {
     return problems;
   }
 
-  /** Versions mostly keep their order, so the reader's evaluator at the same index is likely. */
+  /**
+   * Iterates over all evaluators, starting at an index and wrapping around. Versions mostly keep
+   * their order, so the reader's evaluator at the writer's index is the likeliest match.
+   */
   private static Iterator<Evaluator> startingAt(int first, List<Evaluator> all) {
     return IntStream.range(0, all.size())
         .mapToObj(offset -> all.get((first + offset) % all.size()))
         .iterator();
   }
 
-  /** The first of a writer's places that the reader may leave unevaluated in the same values. */
+  /**
+   * Returns the first property or item that a writer's subschema evaluates and that the reader may
+   * leave unevaluated in the same values.
+   */
   private Optional<Place> firstLost(
       String keyword, Evaluator writer, Iterator<Evaluator> readers, Conjunction written) {
     Conjunction values = written.withChoices(List.of()).and(writer.guards());

@@ -24,10 +24,15 @@ final class JsonValidator {
   private static final int STEPS_PER_CHARACTER = 4;
   private static final int MAX_META_STEPS = 5_000_000;
 
-  /** An error is kept until the end, unless a later alternative fits. */
+  /**
+   * The steps charged for each validation error, which stays in the heap until the end unless a
+   * later alternative fits.
+   */
   private static final int ERROR_STEPS = 20;
 
-  /** The meta-schemas are in the library's jar. This loads each when it is first needed. */
+  /**
+   * The drafts' meta-schemas, which are loaded from the validator library's jar when first needed.
+   */
   private static final SchemaRegistry META_SCHEMAS =
       SchemaRegistry.withDefaultDialect(
           SpecificationVersion.DRAFT_7, it -> it.schemaRegistryConfig(config().build()));
@@ -91,7 +96,10 @@ final class JsonValidator {
     }
   }
 
-  /** The library compiles only the parts that a value reaches. */
+  /**
+   * Builds a validator that counts its work in the given steps and can fetch nothing. The library
+   * compiles only the parts that a value reaches.
+   */
   private Schema compile(Steps steps) {
     Patterns patterns = new Patterns(steps);
     RegularExpressionFactory expressions =
@@ -128,7 +136,10 @@ final class JsonValidator {
       this.steps = steps;
     }
 
-    /** The library calls this before each keyword. */
+    /**
+     * Charges steps for a keyword. The validator library calls this before it evaluates each
+     * keyword.
+     */
     @Override
     public void evaluationPathAddLast(String token) {
       Schema current = getEvaluationSchema().peekLast();

@@ -9,13 +9,19 @@ import java.util.stream.Stream;
 
 /** The keywords that decide which values a schema accepts. All others are annotations. */
 final class Keywords {
-  /** {@link Bundle} sets this in draft 4, where 1.0 is not an integer. */
+  /** The internal keyword that {@link Bundle} adds in draft 4, where 1.0 is not an integer. */
   static final String STRICT_INTEGERS = "x-strict-integers";
 
-  /** {@link Bundle} sets this from 2020-12 on, where {@code contains} evaluates items. */
+  /**
+   * The internal keyword that {@link Bundle} adds from draft 2020-12 on, where {@code contains}
+   * evaluates items.
+   */
   static final String CONTAINS_EVALUATES = "x-contains-evaluates";
 
-  /** {@link Bundle} puts the address of a missing schema here. Its constraints are unknown. */
+  /**
+   * The internal keyword in which {@link Bundle} stores the address of a missing schema, whose
+   * constraints are unknown.
+   */
   static final String UNRESOLVED = "x-unresolved";
 
   static final List<String> INTERNAL = List.of(STRICT_INTEGERS, CONTAINS_EVALUATES, UNRESOLVED);
@@ -100,7 +106,10 @@ final class Keywords {
     return hasAny(schema, COMBINING);
   }
 
-  /** Iterates over the smaller side, because a schema may have any number of annotations. */
+  /**
+   * Returns whether a schema has any of these keywords. It iterates over the smaller side, because
+   * a schema may have any number of annotations.
+   */
   private static boolean hasAny(JsonNode schema, Set<String> keywords) {
     return schema.size() < keywords.size()
         ? schema.propertyStream().anyMatch(entry -> keywords.contains(entry.getKey()))

@@ -12,8 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Divides the nodes of a graph, which may have cycles, into classes. Two nodes end up in one class
- * if they start in one, and their children are pairwise in one class too. For one use.
+ * Divides the nodes of a graph, which may have cycles, into equivalence classes by partition
+ * refinement. Two nodes end up in the same class if they start in the same one, and their children
+ * are pairwise in the same class too. An instance is used once.
  */
 final class Partition {
   private final Steps steps;
@@ -37,7 +38,10 @@ final class Partition {
     children.add(List.copyOf(itsChildren));
   }
 
-  /** Returns each node's class. A round only visits the parents of the nodes that last moved. */
+  /**
+   * Splits the classes until they are stable, and returns each node's class. A round visits only
+   * the parents of the nodes that moved in the round before.
+   */
   int[] refine() {
     List<List<Integer>> parents = new ArrayList<>();
     classes.forEach(_ -> parents.add(new ArrayList<>(1)));

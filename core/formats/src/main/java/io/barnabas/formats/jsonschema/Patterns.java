@@ -10,12 +10,15 @@ import java.util.Optional;
 
 /** The regular expressions of schemas. RE2 matches in linear time, and has no look-around. */
 final class Patterns {
-  /** Matching takes a step for each character and instruction; this many count as one. */
+  /** The units of matching work (characters times instructions) that count as one step. */
   private static final int MATCH_STEPS = 256;
 
   private static final int COMPILE_STEPS = 4;
 
-  /** About 1 MiB. */
+  /**
+   * The total size of compiled patterns at which the cache is cleared, which corresponds to about 1
+   * MiB.
+   */
   private static final int MAX_KEPT_INSTRUCTIONS = 20_000;
 
   private static final java.util.regex.Pattern START =
@@ -25,7 +28,7 @@ final class Patterns {
   private final Map<String, Optional<Pattern>> compiled = new HashMap<>();
   private long keptInstructions;
 
-  /** Counts its work in these steps. Not thread-safe. */
+  /** Creates a matcher that charges its work to the given steps. Not thread-safe. */
   Patterns(Steps steps) {
     this.steps = steps;
   }

@@ -26,7 +26,7 @@ final class Resolver {
 
   private static final URI BASE = URI.create("schema://registry/");
 
-  /** Draft 2019-09 has one dynamic anchor, which has no name. */
+  /** The name used for the only dynamic anchor of draft 2019-09, which has no name of its own. */
   private static final String RECURSIVE_ANCHOR = "";
 
   /**
@@ -44,7 +44,10 @@ final class Resolver {
     VOCABULARY
   }
 
-  /** A subschema, the schema to which its pointers refer, and the address of that. */
+  /**
+   * A subschema with the resource to which its JSON pointers refer, and that resource's base
+   * address.
+   */
   private record Place(JsonNode schema, JsonNode resource, URI base, Draft draft, Origin origin) {
     Place at(JsonNode other) {
       return new Place(other, resource, base, draft, origin);
@@ -57,13 +60,16 @@ final class Resolver {
   private final Map<String, Place> builtIn = new HashMap<>();
   private final IdentityHashMap<JsonNode, Map<String, Place>> anchors = new IdentityHashMap<>();
 
-  /** By their names, and then by their resources. */
+  /** The subschemas that declare dynamic anchors, by anchor name and then by enclosing resource. */
   private final Map<String, IdentityHashMap<JsonNode, JsonNode>> dynamicAnchors = new HashMap<>();
 
   private final IdentityHashMap<JsonNode, Place> seen = new IdentityHashMap<>();
   private final List<Place> places = new ArrayList<>();
 
-  /** A reference that names no draft has the root's, as in validators. */
+  /**
+   * Indexes a schema and its references. A referenced schema that names no draft gets the root's,
+   * as in validators.
+   */
   Resolver(JsonNode root, List<Referenced> references, Steps values) {
     this.root = root;
     Draft draft = Draft.of(root);
@@ -86,7 +92,10 @@ final class Resolver {
     }
   }
 
-  /** Returns the place with the base that its own identifier gives it. */
+  /**
+   * Indexes a subschema and all those within it. Returns its place with the base address that its
+   * own identifier gives it.
+   */
   private Place visit(Place given) {
     JsonNode schema = given.schema();
     if (!schema.isObject() || seen.containsKey(schema)) {
@@ -141,7 +150,10 @@ final class Resolver {
         : Optional.ofNullable(schema.path("$dynamicAnchor").textValue());
   }
 
-  /** Each schema that has a reference, with its target. A target may bring more of them. */
+  /**
+   * Resolves every reference, and returns each schema that has one with its target. References
+   * found within targets are included.
+   */
   List<Link> links() {
     List<Link> links = new ArrayList<>();
     for (int i = 0; i < places.size(); i++) {
@@ -161,8 +173,9 @@ final class Resolver {
   }
 
   /**
-   * A dynamic reference leads to the outermost resource on the validator's path that has the
-   * anchor. That is the same for all paths if the root has the anchor, or if only one resource has.
+   * Returns a link with the static target of its dynamic reference, or marked as ambiguous. Such a
+   * reference leads to the outermost resource on the validator's path that has the anchor. That is
+   * the same for all paths if the root has the anchor, or if only one resource has it.
    */
   private Link withDynamicTarget(Link link) {
     Optional<IdentityHashMap<JsonNode, JsonNode>> byResource =
@@ -190,7 +203,10 @@ final class Resolver {
         .filter(it -> it.schema().isObject() || it.schema().isBoolean());
   }
 
-  /** A registered schema takes precedence over the meta-schema that has the same address. */
+  /**
+   * Finds the schema resource with a name or address. A registered schema takes precedence over the
+   * meta-schema with the same address.
+   */
   private Optional<Place> findResource(Place from, String name) {
     Optional<String> address = resolve(from.base(), name).map(URI::toString);
     if (from.origin() != Origin.REGISTERED) {

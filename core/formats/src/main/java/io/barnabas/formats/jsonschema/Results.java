@@ -34,7 +34,10 @@ final class Results {
   /** The comparisons without problems, in the order in which they ended. */
   private final List<Key> successes = new ArrayList<>();
 
-  /** Once the bytes are spent, no more results are kept, which only costs steps. */
+  /**
+   * Creates a cache with separate heap budgets for successes and failures. Once a budget is spent,
+   * no more such results are kept, which only costs steps.
+   */
   Results(Steps successBytes, Steps failureBytes) {
     this.successBytes = successBytes;
     this.failureBytes = failureBytes;

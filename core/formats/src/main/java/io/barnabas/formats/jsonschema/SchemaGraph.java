@@ -28,13 +28,19 @@ final class SchemaGraph {
   /** The subschemas, and the arrays of {@code anyOf} and {@code oneOf}. */
   private final List<JsonNode> nodes = new ArrayList<>();
 
-  /** The position in {@link #nodes}. A mere reference has the position of its target. */
+  /**
+   * The index of each subschema in {@link #nodes}. A schema that is only a reference has the index
+   * of its target.
+   */
   private final IdentityHashMap<JsonNode, Integer> indexes = new IdentityHashMap<>();
 
   private final Set<JsonNode> oneOfs = Collections.newSetFromMap(new IdentityHashMap<>());
   private final int[] classes;
 
-  /** Throws {@link Steps.ExhaustedException} if the schemas are too complex. */
+  /**
+   * Divides the subschemas of two bundles into classes of equal ones. Throws {@link
+   * Steps.ExhaustedException} if the schemas are too complex.
+   */
   SchemaGraph(Bundle one, Bundle other) {
     this.one = one;
     this.other = other;
@@ -55,7 +61,10 @@ final class SchemaGraph {
     return one.target(ref).or(() -> other.target(ref));
   }
 
-  /** Follows mere references. Returns {@code true} for a schema that has no constraint. */
+  /**
+   * Follows schemas that are only a reference to their target. Returns the schema {@code true} for
+   * one without constraints.
+   */
   JsonNode resolve(JsonNode schema) {
     Integer index = indexes.get(schema);
     if (index != null) {
@@ -72,12 +81,15 @@ final class SchemaGraph {
     return Keywords.isFalse(resolve(schema));
   }
 
-  /** The class of a subschema of one of the bundles. */
+  /** Returns the number of the equivalence class of a subschema in one of the bundles. */
   int idOf(JsonNode schema) {
     return classOf(resolve(schema)).orElseThrow();
   }
 
-  /** The class of a subschema or of alternatives. Empty for one that the comparison has made. */
+  /**
+   * Returns the equivalence class of a subschema or a list of alternatives. Empty for a node that
+   * the comparison has created.
+   */
   Optional<Integer> classOf(JsonNode node) {
     return Optional.ofNullable(indexes.get(node)).map(index -> classes[index]);
   }
@@ -100,7 +112,10 @@ final class SchemaGraph {
     return index;
   }
 
-  /** A schema without constraints counts as a reference to {@code true}. */
+  /**
+   * Returns whether a schema has no constraint apart from a possible {@code $ref}. One without any
+   * counts as a reference to {@code true}.
+   */
   private static boolean isMereReference(JsonNode schema) {
     return !schema.isBoolean() && !Keywords.hasPlain(schema) && !Keywords.hasCombining(schema);
   }

@@ -19,7 +19,10 @@ interface Subschemas {
    */
   List<Incompatibility> compare(JsonNode read, List<JsonNode> written, String path);
 
-  /** The same for a subschema that applies to the value that is being compared. */
+  /**
+   * Checks that a reader's subschema, which applies to the compared value itself, accepts every
+   * value that meets the writer's conditions. Returns the problems otherwise.
+   */
   List<Incompatibility> compareInPlace(JsonNode read, Conjunction written, String path);
 
   /** Whether a subschema that applies to the value itself accepts none of the written values. */

@@ -106,7 +106,10 @@ final class BuiltInImports {
 
   private BuiltInImports() {}
 
-  /** Protobuf's own files. A reference cannot replace them. */
+  /**
+   * Returns the compiled descriptor if the import is one of Protobuf's own files, which a reference
+   * cannot replace.
+   */
   static Optional<FileDescriptor> compiled(String name) {
     return Optional.ofNullable(
         switch (name) {

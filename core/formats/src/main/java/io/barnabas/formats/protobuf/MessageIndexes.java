@@ -21,15 +21,18 @@ import java.util.stream.Stream;
  * each level of nesting, all as zigzag varints. A count of 0 stands for the file's first message.
  */
 final class MessageIndexes {
-  /** A message begins with a field's tag, so bytes that begin with less must be a path. */
+  /**
+   * The lowest valid field tag. A message begins with a tag, so a lower first byte must belong to
+   * the message indexes.
+   */
   private static final int LOWEST_TAG = 8;
 
   private MessageIndexes() {}
 
   /**
-   * Reads the path, and moves the buffer's position behind it.
-   *
-   * @param outermost the type of a record without a path, which some clients write
+   * Reads the message indexes at the start of a record, advances the buffer past them, and returns
+   * the message type that they name.
+   * @param outermost the type of a record without indexes, which some clients write
    */
   static Descriptor read(FileDescriptor file, Optional<Descriptor> outermost, ByteBuffer bytes) {
     try {
@@ -43,7 +46,10 @@ final class MessageIndexes {
     }
   }
 
-  /** The one message at the top of the file that is not the type of another message's field. */
+  /**
+   * Returns the file's top-level message that is not the type of another message's field, if there
+   * is exactly one.
+   */
   static Optional<Descriptor> onlyOutermost(FileDescriptor file) {
     Set<Descriptor> outermost = new HashSet<>(file.getMessageTypes());
     for (Descriptor top : file.getMessageTypes()) {
@@ -76,7 +82,10 @@ final class MessageIndexes {
     }
   }
 
-  /** Some clients do not count the entries of maps. An index that hits one is of such a client. */
+  /**
+   * Returns the message type at an index. Some clients do not count the entry types of maps, so an
+   * index that hits one is applied to the list without them.
+   */
   private static Descriptor at(List<Descriptor> types, int index) {
     if (index < 0 || index >= types.size()) {
       throw new MismatchException("it names a message type that the schema does not have");
@@ -123,7 +132,7 @@ final class MessageIndexes {
         || type.getFullName().equals(type.getFile().getPackage() + "." + name);
   }
 
-  /** Without the entries of maps. */
+  /** Returns these message types and all those nested in them, except the entry types of maps. */
   static Stream<Descriptor> withNested(List<Descriptor> types) {
     return types.stream()
         .filter(type -> !isEntry(type))

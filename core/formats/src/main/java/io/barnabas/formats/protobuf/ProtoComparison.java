@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 /** Compares messages by the numbers of their fields, also in imports. For one use. */
 final class ProtoComparison {
   /**
-   * Counts messages and their fields. A message is compared more than once only if its namesakes in
-   * several packages take its place.
+   * The limit on a comparison's work, counted in messages and their fields. A message is compared
+   * more than once only if messages of the same name in several packages take its place.
    */
   private static final int MAX_STEPS = 5 * ProtoSource.MAX_DECLARATIONS;
 
@@ -152,7 +152,10 @@ final class ProtoComparison {
     return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
   }
 
-  /** The types of one encoding can read each other. */
+  /**
+   * Returns a name for a field's wire encoding. Types with the same name can read each other's
+   * values.
+   */
   private static String encoding(FieldDescriptor field) {
     return switch (field.getType()) {
       case INT32, INT64, UINT32, UINT64, BOOL, ENUM -> "varint";
@@ -165,7 +168,10 @@ final class ProtoComparison {
     };
   }
 
-  /** An imported message may move to another package, since no record has the package's name. */
+  /**
+   * Returns a message's name without its package. An imported message may move to another package,
+   * since no record contains the package's name.
+   */
   private static String withoutPackage(Descriptor message) {
     String scope = message.getFile().getPackage();
     return message.getFullName().substring(scope.isEmpty() ? 0 : scope.length() + 1);
@@ -181,8 +187,9 @@ final class ProtoComparison {
   }
 
   /**
-   * A oneof may be removed as a whole, and a field may leave it. But if only some of its fields are
-   * removed, a reader cannot tell a record that has one of them from a record that has none.
+   * Reports fields of a writer's oneof that the reader lacks. A oneof may be removed as a whole,
+   * and a field may leave it. But if only some of its fields are removed, a reader cannot tell a
+   * record that has one of them from a record that has none.
    */
   private void findRemovedFields(OneofDescriptor written, boolean hasNamesake, Descriptor reader) {
     List<FieldDescriptor> removed =

@@ -31,7 +31,9 @@ import java.util.TreeMap;
  * library's own messages are not used, because their memory cannot be bounded. For one use.
  */
 final class ProtoDecoder {
-  /** A value takes this many steps, which bounds the memory for the values of one record. */
+  /**
+   * The steps charged for each decoded value, which bounds the memory for the values of one record.
+   */
   private static final int VALUE_STEPS = 8;
 
   private static final int NANOS = 1_000_000_000;
@@ -125,7 +127,10 @@ final class ProtoDecoder {
     }
   }
 
-  /** Empty unless the message is a valid timestamp or duration. */
+  /**
+   * Formats a Timestamp or Duration message as its JSON string. Returns empty for other messages
+   * and for invalid values.
+   */
   private static Optional<String> time(ProtoValues.Shape shape, Map<Integer, List<Raw>> fields) {
     long seconds = last(fields.getOrDefault(1, List.of())).bits();
     long nanos = last(fields.getOrDefault(2, List.of())).bits();
@@ -221,7 +226,10 @@ final class ProtoDecoder {
     }
   }
 
-  /** For the types that a map's key can have. */
+  /**
+   * Formats a value as text. Only for the types that a map's key can have: integers, booleans and
+   * strings.
+   */
   private static String text(FieldDescriptor field, Raw value) {
     long bits = value.bits();
     return switch (field.getType()) {

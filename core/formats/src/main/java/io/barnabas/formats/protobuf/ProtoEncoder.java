@@ -33,7 +33,9 @@ import java.util.stream.IntStream;
  * one use.
  */
 final class ProtoEncoder {
-  /** Besides one for each character of the JSON. */
+  /**
+   * The base limit on the steps of encoding, to which one is added for each character of the JSON.
+   */
   private static final int MAX_STEPS = 200_000;
 
   private static final int BUFFER_BYTES = 64;
@@ -201,7 +203,10 @@ final class ProtoEncoder {
     }
   }
 
-  /** The default of each type is encoded as zeros. */
+  /**
+   * Returns whether an encoded value consists only of zero bytes, which is how each type's default
+   * is encoded.
+   */
   private static boolean isZero(ByteString value) {
     return value.size() <= Long.BYTES
         && IntStream.range(0, value.size()).allMatch(i -> value.byteAt(i) == 0);
@@ -253,7 +258,7 @@ final class ProtoEncoder {
     out.writeRawBytes(single(field, json, path));
   }
 
-  /** One value without its tag. */
+  /** Encodes one value of a field, without its tag. */
   private ByteString single(FieldDescriptor field, JsonNode json, String path) {
     return written(out -> {
       switch (field.getType()) {

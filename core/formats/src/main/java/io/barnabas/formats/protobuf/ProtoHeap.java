@@ -9,7 +9,10 @@ public final class ProtoHeap {
   private static final int BYTES_PER_PART = 2_000;
   private static final int BYTES_PER_BLOCK = 3_000;
 
-  /** Two bytes of a descriptor can be a message, which is parsed before any is counted. */
+  /**
+   * The estimated heap per character of a descriptor in base 64. Two of its bytes can be a message,
+   * which is parsed before any limit is checked.
+   */
   private static final int BYTES_PER_DESCRIPTOR_CHARACTER = 50;
 
   /** Each declaration of a descriptor has its name after this byte. */
@@ -17,7 +20,10 @@ public final class ProtoHeap {
 
   private ProtoHeap() {}
 
-  /** Without the characters themselves. */
+  /**
+   * Estimates the heap in bytes that parsing these Protobuf files takes, not counting the
+   * characters themselves.
+   */
   public static long bytes(List<String> texts) {
     return texts.stream().mapToLong(ProtoHeap::bytes).sum();
   }

@@ -11,14 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** The names and literals that Protobuf derives. */
+/**
+ * Derives Protobuf's names, such as full names, JSON names and map entry types, and converts its
+ * string literals.
+ */
 final class ProtoNames {
   private ProtoNames() {}
 
   /**
-   * A full name.
-   *
-   * @throws InvalidSchemaException if it is too long
+   * Joins a scope and a name into a full name.
+   * @throws InvalidSchemaException if the full name is too long
    */
   static String within(String scope, String name) {
     return SchemaLimits.name(scope.isEmpty() ? name : scope + "." + name);

@@ -26,7 +26,7 @@ final class ProtoOptions {
 
   private final ExtensionRegistry extensions;
 
-  /** Knows the custom options of this registry. */
+  /** Creates a converter that knows the custom options in the given extension registry. */
   ProtoOptions(ExtensionRegistry extensions) {
     this.extensions = extensions;
   }
@@ -104,7 +104,7 @@ final class ProtoOptions {
     return name;
   }
 
-  /** Each option as {@code name = value}. */
+  /** Returns each option in an options message as the text {@code name = value}. */
   List<String> texts(Message options) {
     List<String> texts = new ArrayList<>();
     if (options.getSerializedSize() == 0) {

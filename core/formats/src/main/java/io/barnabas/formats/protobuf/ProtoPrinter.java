@@ -54,12 +54,18 @@ final class ProtoPrinter {
     return new ProtoPrinter(file, extensions, Form.CANONICAL).file(file);
   }
 
-  /** Also sorts imports, options, fields, constants, and what is reserved. */
+  /**
+   * Prints a file's normalized form, in which imports, options, fields, enum constants and reserved
+   * ranges are sorted.
+   */
   static String printSorted(FileDescriptorProto file, ExtensionRegistry extensions) {
     return new ProtoPrinter(file, extensions, Form.NORMALIZED).file(file);
   }
 
-  /** Also prints each map as a map, even if that changes the indexes of nested messages. */
+  /**
+   * Prints a file's form for lookups. It is the normalized form with every map printed as a map,
+   * even if that changes the indexes of nested messages.
+   */
   static String printForLookUp(FileDescriptorProto file, ExtensionRegistry extensions) {
     return new ProtoPrinter(file, extensions, Form.LOOK_UP).file(file);
   }
@@ -130,9 +136,10 @@ final class ProtoPrinter {
   }
 
   /**
-   * The entry types that are printed as maps, by name. An entry before another nested message stays
-   * a message, so that the other one keeps the index by which a client's records name it. The
-   * normal form gives that up only for a single nested message, which cannot be taken for another.
+   * Returns the entry types that are printed as maps, by name. An entry before another nested
+   * message is printed as a message, so that the other one keeps the index by which clients'
+   * records name it. The normalized form waives that only for a single nested message, which cannot
+   * be mistaken for another.
    */
   private Map<String, DescriptorProto> maps(DescriptorProto message) {
     Set<String> used =

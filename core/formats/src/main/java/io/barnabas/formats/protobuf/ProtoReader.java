@@ -52,9 +52,12 @@ final class ProtoReader {
           .stream()
           .collect(Collectors.toUnmodifiableMap(ProtoNames::scalar, type -> type));
 
-  /** Both ends are included. */
+  /** A range of field or enum numbers, including both ends. */
   private record Range(int first, int last) {
-    /** Wire gives an integer, or a range of Kotlin's, which prints as 1..5. */
+    /**
+     * Converts a value from Wire's parser, which is an integer or a Kotlin range that prints as
+     * 1..5.
+     */
     static Range of(Object value) {
       String[] ends = value.toString().split("\\.\\.", -1);
       return new Range(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
@@ -96,7 +99,10 @@ final class ProtoReader {
     }
   }
 
-  /** Each declaration keeps its full name, so a long one counts as several. */
+  /**
+   * Returns a declaration's full name, and charges its length to the budget of declarations,
+   * because each declaration keeps that name in the heap.
+   */
   private String fullName(String scope, String name) {
     String full = ProtoNames.within(scope, name);
     declarations.take(full.length() / CHARACTERS_PER_DECLARATION);
@@ -194,7 +200,10 @@ final class ProtoReader {
     }
   }
 
-  /** Declares the map's entry after the declared messages, which so keep their indexes. */
+  /**
+   * Turns a field into a map field, and adds its entry type after the declared nested messages, so
+   * that these keep their indexes.
+   */
   private static FieldDescriptorProto.Builder asMap(
       FieldDescriptorProto.Builder field, DescriptorProto.Builder message) {
     String[] types = field.getTypeName().replaceAll("^map<|>$", "").split(", ", 2);

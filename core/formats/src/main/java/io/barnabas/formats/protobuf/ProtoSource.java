@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * of the number of comments and of types. For one use.
  */
 final class ProtoSource {
-  /** For a file with all its imports. */
+  /** The maximum number of declarations in a file and all its imports. */
   static final int MAX_DECLARATIONS = 20_000;
 
   private static final int MAX_BLOCKS = 5_000;
@@ -50,7 +50,9 @@ final class ProtoSource {
     this.declarations = declarations;
   }
 
-  /** Whether the text is base 64, which no declaration is. */
+  /**
+   * Returns whether a schema's text is a file descriptor in base 64, rather than Protobuf source.
+   */
   static boolean isDescriptor(String text) {
     String stripped = text.strip();
     return !stripped.startsWith("/") && stripped.matches("[A-Za-z0-9+/]++={0,2}");
@@ -86,10 +88,9 @@ final class ProtoSource {
   }
 
   /**
-   * The text without its comments, with the same lines. Wire reads each of its strings as UTF-8
-   * with one character for each byte.
-   *
-   * @throws InvalidSchemaException if it has too many parts
+   * Returns Protobuf source without its comments and with the same line numbers. Non-ASCII
+   * characters in strings become escaped UTF-8 bytes, which Wire reads as one character each.
+   * @throws InvalidSchemaException if the source has too many parts
    */
   static String withoutComments(String text, Steps declarations) {
     ProtoSource source =
@@ -135,14 +136,20 @@ final class ProtoSource {
     }
   }
 
-  /** An integer that begins with 0 is octal in Protobuf, but Wire would read it as decimal. */
+  /**
+   * Copies a name or a number, converting octal integers to decimal. An integer that begins with 0
+   * is octal in Protobuf, but Wire would read it as decimal.
+   */
   private void readWord() {
     Matcher octal = OCTAL.matcher(word.group());
     kept.append(octal.matches() ? new BigInteger(octal.group(1), 8) : word.group());
     next = word.end();
   }
 
-  /** Wire reads no escape of Unicode, and cannot tell an escaped byte from a letter. */
+  /**
+   * Copies a string literal, converting Unicode escapes and non-ASCII characters to escaped UTF-8
+   * bytes. Wire reads no Unicode escapes, and cannot tell an escaped byte from a letter.
+   */
   private void readString(char quote) {
     kept.append(quote);
     next++;

@@ -3,7 +3,10 @@ package io.barnabas.formats.protobuf;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 
-/** The fields and messages that JSON shows in a shape of their own. */
+/**
+ * Recognizes the Protobuf fields and messages that have a special form in JSON, such as maps,
+ * timestamps and wrappers.
+ */
 final class ProtoValues {
   static final long MAX_DURATION_SECONDS = 315_576_000_000L;
 
@@ -12,9 +15,9 @@ final class ProtoValues {
     OBJECT,
     TIMESTAMP,
     DURATION,
-    /** As its only field: a wrapper, a Struct or a ListValue. */
+    /** The message is shown as the value of its only field: a wrapper, a Struct or a ListValue. */
     ONLY_FIELD,
-    /** As the field that is set: a Value. */
+    /** The message is a google.protobuf.Value, and is shown as whichever field is set. */
     ANY_JSON
   }
 
@@ -36,7 +39,10 @@ final class ProtoValues {
     };
   }
 
-  /** A schema may also call a message an entry that is none. */
+  /**
+   * Returns whether a field is a well-formed map. A schema may mark a message as a map entry
+   * although it lacks a valid key and value.
+   */
   static boolean isMap(FieldDescriptor field) {
     if (!field.isMapField()) {
       return false;

@@ -33,7 +33,10 @@ final class WrittenOptions {
     return owner;
   }
 
-  /** Wire nests one element in another for each part of a name. */
+  /**
+   * Converts an option from Wire's parser to an uninterpreted option. Wire nests one element in
+   * another for each part of the option's name.
+   */
   private static UninterpretedOption option(OptionElement first) {
     UninterpretedOption.Builder option = UninterpretedOption.newBuilder();
     OptionElement part = first;

@@ -11,7 +11,7 @@ import java.util.List;
  * @param remedy a sentence
  */
 public record Incompatibility(String rule, String path, String problem, String remedy) {
-  /** The most that one comparison names. */
+  /** The maximum number of incompatibilities that one comparison reports. */
   public static final int MAX_COUNT = 20;
 
   public Incompatibility {

@@ -16,12 +16,15 @@ public final class MismatchException extends RuntimeException {
     this.isTooLong = isTooLong;
   }
 
-  /** Whether the bytes may fit, and only their JSON is longer than the reader takes. */
+  /**
+   * Returns whether the bytes may fit the schema, and the failure is only that their JSON exceeds
+   * the caller's limit.
+   */
   public boolean isTooLong() {
     return isTooLong;
   }
 
-  /** For a JSON value that is not of the kind that its field takes. */
+  /** Returns the exception for a JSON value at a path that is not of the expected kind. */
   public static MismatchException expected(String path, String kind) {
     return new MismatchException((path.isEmpty() ? "the JSON" : path) + " must be " + kind);
   }

@@ -13,8 +13,7 @@ public interface Schema {
   String canonical();
 
   /**
-   * The canonical form with all in order whose order has no meaning.
-   *
+   * Returns the canonical form with everything sorted whose order has no meaning.
    * @throws InvalidSchemaException if this form is too large
    */
   String normalized();
@@ -48,10 +47,10 @@ public interface Schema {
   Set<String> topLevelFields();
 
   /**
-   * Why a consumer with this schema could not read all that a producer with the other one writes.
-   *
-   * @param direction only chooses the words
-   * @return empty if it can
+   * Returns the reasons why a consumer with this schema could not read everything that a producer
+   * with the writer's schema writes.
+   * @param direction affects only the wording of the messages
+   * @return empty if the schemas are compatible
    */
   List<Incompatibility> problemsReading(Schema writer, Direction direction);
 

@@ -8,25 +8,34 @@ import java.util.List;
 public final class SchemaLimits {
   public static final int MAX_SCHEMA_BYTES = 1 << 20;
 
-  /** For a schema with all its references. */
+  /** The maximum size of a schema together with all its references. */
   public static final int MAX_TOTAL_BYTES = 4 << 20;
 
-  /** Counts the references of references, too. */
+  /** The maximum number of a schema's references, including indirect ones. */
   public static final int MAX_REFERENCES = 200;
 
-  /** For the JSON of a schema with its references, or of a record to encode. Each takes heap. */
+  /**
+   * The maximum number of JSON values in a schema with its references, or in a record to encode.
+   * Each takes heap.
+   */
   public static final int MAX_JSON_VALUES = 100_000;
 
-  /** For a name with its namespace or package. */
+  /** The maximum length of a name, including its namespace or package. */
   public static final int MAX_NAME_CHARACTERS = 512;
 
-  /** For brackets within brackets in a schema, and for values within values in a record. */
+  /** The maximum nesting depth of brackets in a schema, and of values in a record. */
   public static final int MAX_DEPTH = 100;
 
-  /** For the bytes that one JSON value is encoded to. Defaults can make them many. */
+  /**
+   * The maximum size of the record to which one JSON value is encoded. Defaults can make it much
+   * larger than the JSON.
+   */
   public static final int MAX_ENCODED_BYTES = 32 << 20;
 
-  /** The heap that a comparison may fill, besides so much for each character of the schemas. */
+  /**
+   * The base amount of heap that a comparison of schemas may use. More is allowed for each
+   * character of the schemas.
+   */
   public static final int COMPARISON_BYTES = 3 << 20;
 
   public static final int COMPARISON_BYTES_PER_CHARACTER = 8;
@@ -58,13 +67,17 @@ public final class SchemaLimits {
   }
 
   /**
-   * What a comparison of schemas with so many characters may remember. The rest is for patterns.
+   * Returns the heap that a comparison of schemas of this total length may use for cached results.
+   * The rest of its heap is for compiled patterns.
    */
   public static long rememberedBytes(long characters) {
     return COMPARISON_BYTES / 2 + COMPARISON_BYTES_PER_CHARACTER * characters;
   }
 
-  /** The most bytes for a JSON value of this length. A double takes eight for two characters. */
+  /**
+   * Returns the maximum size of the record encoded from JSON of this length. A double takes eight
+   * bytes for two characters.
+   */
   public static int encodedBytes(int characters) {
     return (int) Math.min(MAX_ENCODED_BYTES, (1 << 20) + 4L * characters);
   }
@@ -84,8 +97,7 @@ public final class SchemaLimits {
   }
 
   /**
-   * Returns a name.
-   *
+   * Checks a name's length, and returns the name.
    * @throws InvalidSchemaException if it is too long
    */
   public static String name(String name) {
@@ -97,9 +109,8 @@ public final class SchemaLimits {
   }
 
   /**
-   * Returns the depth of a value within one of this depth.
-   *
-   * @throws MismatchException if that is too deep
+   * Returns the given nesting depth plus one.
+   * @throws MismatchException if that exceeds the limit
    */
   public static int deeper(int depth) {
     if (depth >= MAX_DEPTH) {
@@ -115,7 +126,7 @@ public final class SchemaLimits {
     return surplus > 0 ? "…" + path.substring(surplus) : path;
   }
 
-  /** Messages quote their input, which may be long. */
+  /** Truncates a text for an error message, since messages quote input that may be long. */
   static String shortened(String text) {
     return text.length() <= MAX_MESSAGE_CHARACTERS
         ? text

@@ -2,7 +2,7 @@ package io.barnabas.formats.schema;
 
 /** Bounds work by counting it, which gives the same result on every node. Not thread-safe. */
 public final class Steps {
-  /** The work has taken all its steps. */
+  /** Thrown when work has exceeded its budget of steps. */
   public static final class ExhaustedException extends RuntimeException {
     public ExhaustedException() {
       super(null, null, false, false);
@@ -15,7 +15,7 @@ public final class Steps {
     left = limit;
   }
 
-  /** Counts work if it is within the limit. */
+  /** Deducts steps from the budget if enough are left, and returns whether it did. */
   public boolean tryTake(long steps) {
     boolean fits = steps <= left;
     left -= fits ? steps : 0;
@@ -23,9 +23,8 @@ public final class Steps {
   }
 
   /**
-   * Counts work.
-   *
-   * @throws ExhaustedException past the limit
+   * Deducts steps from the budget.
+   * @throws ExhaustedException if the budget is exceeded
    */
   public void take(long steps) {
     left -= steps;
