@@ -49,7 +49,7 @@ class AcceptLossTest {
         LogDirectory.open(
             RealWorld.create(), directory.resolve("data"), LogDirectoryOptions.defaults())) {
       TopicIdPartition id =
-          logs.stored().stream()
+          logs.storedPartitions().stream()
               .map(stored -> stored.id())
               .filter(it -> it.topic().equals("t") && it.partition() == 1)
               .findFirst()

@@ -118,7 +118,7 @@ class LogCommandTest {
     JournalOptions small = new JournalOptions(64 << 10, 2, 4096, 0);
     Map<Path, byte[]> left = new TreeMap<>();
     try (LogDirectory logs =
-        LogDirectory.open(world, directory, LogDirectoryOptions.defaults().with(small))) {
+        LogDirectory.open(world, directory, LogDirectoryOptions.defaults().withJournal(small))) {
       PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
       // The first records skip the journal, while its files are made.
       while (journalFiles().size() < 2
@@ -126,7 +126,7 @@ class LogCommandTest {
         log.append(
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer(),
             AppendContext.unflushed(3, Origin.CLIENT));
-        PartitionLog.makeSafe(List.of(log));
+        PartitionLog.flushForAcknowledgement(List.of(log));
       }
       Path checkpoint = directory.resolve("write-ahead-checkpoint");
       for (Path file : List.of(journalFiles().getFirst(), journalFiles().getLast(), checkpoint)) {

@@ -69,7 +69,7 @@ record NewRecordScan(
     Map<TopicPartition, Long> points =
         AtomicFiles.readOffsets(disk, directory.resolve(KafkaDirectory.RECOVERY_POINTS));
     List<NewRecords> records = new ArrayList<>();
-    for (StoredPartition stored : new PartitionFolders(disk, directory).stored()) {
+    for (StoredPartition stored : new PartitionFolders(disk, directory).listStored()) {
       TopicPartition name = stored.id().topicPartition();
       ScannedLog log = scan(stored.folder(), points.getOrDefault(name, 0L));
       long fromOffset = firstNewOffset(stored.id(), log);
@@ -92,7 +92,7 @@ record NewRecordScan(
     if (firstEpoch.isEmpty()) {
       return 0;
     }
-    NavigableMap<Long, Integer> epochs = log.epochs().byStart();
+    NavigableMap<Long, Integer> epochs = log.epochs().epochsByStartOffset();
     long firstLocal =
         epochs.entrySet().stream()
             .filter(epoch -> epoch.getValue() >= firstEpoch.get())

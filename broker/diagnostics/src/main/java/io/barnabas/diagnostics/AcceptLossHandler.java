@@ -44,7 +44,7 @@ record AcceptLossHandler(Supplier<ClusterImage> images, LogDirectories directori
     List<UnacceptedLoss> chosen = new ArrayList<>();
     List<CompletableFuture<Void>> writes = new ArrayList<>();
     for (LogDirectory directory : directories.all()) {
-      for (UnacceptedLoss loss : UnacceptedLoss.findIn(directory.damaged(), images.get())) {
+      for (UnacceptedLoss loss : UnacceptedLoss.findIn(directory.setAsideFolders(), images.get())) {
         if (loss.partition().topic().equals(request.topic())
             && partitions.contains(loss.partition().partition())
             && loss.folder().timeMs() <= request.acceptUpToMs().orElse(Long.MAX_VALUE)) {

@@ -138,7 +138,9 @@ public final class DiagnosticsFeature implements Feature {
 
   private SetAsideReport setAside(SetAsideQuery query, Call call) {
     List<Damaged> all =
-        storage.directories().all().stream().flatMap(each -> each.damaged().stream()).toList();
+        storage.directories().all().stream()
+            .flatMap(each -> each.setAsideFolders().stream())
+            .toList();
     return new SetAsideReports(controller.image(), all).report(query, call.access());
   }
 

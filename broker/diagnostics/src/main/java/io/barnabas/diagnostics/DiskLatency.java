@@ -94,7 +94,7 @@ final class DiskLatency {
     }
     long nanos =
         online().stream()
-            .mapToLong(LogDirectory::slowestNanos)
+            .mapToLong(LogDirectory::slowestDiskCallNanos)
             .reduce(probes.nanos(world.clock().nanoTime()), Math::max);
     return new DiskLatencyReport(TimeUnit.NANOSECONDS.toMillis(nanos));
   }

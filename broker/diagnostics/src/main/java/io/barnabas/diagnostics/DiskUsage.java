@@ -113,7 +113,7 @@ final class DiskUsage {
               top(topics, TopicUsage::growthBytesPerSecond),
               strays(directory.strays())));
     }
-    storage.directories().missing().forEach(path -> disks.add(missing(path)));
+    storage.directories().missingPaths().forEach(path -> disks.add(missing(path)));
     return disks;
   }
 

@@ -15,9 +15,11 @@ public record NodeStorage(Replicas replicas, LogDirectories directories, long hu
   DiskState stateOf(LogDirectory directory) {
     if (directory.failure().isPresent()) {
       return DiskState.FAILED;
-    } else if (directory.busyNanos() > hungNanos) {
+    } else if (directory.oldestDiskCallNanos() > hungNanos) {
       return DiskState.HUNG;
     }
-    return directories.full().contains(directories.idOf(directory)) ? DiskState.FULL : DiskState.OK;
+    return directories.fullDirectoryIds().contains(directories.idOf(directory))
+        ? DiskState.FULL
+        : DiskState.OK;
   }
 }

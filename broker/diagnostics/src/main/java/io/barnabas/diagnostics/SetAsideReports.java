@@ -83,7 +83,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
   /** A folder's name has no space for the end of a very long topic's name. */
   private List<String> possibleTopics(Damaged folder, String name) {
     List<String> longer =
-        folder.isNameCut()
+        folder.isTopicNameTruncated()
             ? image.topicIds().keySet().stream().filter(topic -> topic.startsWith(name)).toList()
             : List.of();
     return longer.isEmpty() ? List.of(name) : longer;

@@ -235,7 +235,7 @@ record TopicReports(
     long lastStableOffset = replica.lastStableOffset();
     long highWatermark = replica.highWatermark();
     List<FollowerPosition> followers =
-        replica.replication().followers(directory.busyNanos() < SLOW_DISK_NANOS);
+        replica.replication().followers(directory.oldestDiskCallNanos() < SLOW_DISK_NANOS);
     long localStart = replica.log().view().logStartOffset();
     LogView view = replica.view();
     return new ReplicaReport(
@@ -279,7 +279,7 @@ record TopicReports(
             .filter(TopicReports::leads)
             .filter(replica ->
                 query.partition().stream().allMatch(number -> number == replica.id().partition()))
-            .map(replica -> storage.directories().of(replica.log()).retentionOf(replica.log()))
+            .map(replica -> storage.directories().of(replica.log()).explainRetention(replica.log()))
             .sorted(Comparator.comparingLong(PartitionRetention::bytes).reversed())
             .toList();
     List<PartitionRetention> largest = all.stream().limit(MAX_RETENTIONS).toList();

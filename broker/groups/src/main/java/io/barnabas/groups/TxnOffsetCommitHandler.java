@@ -80,7 +80,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
       VerificationGuard guard =
           offsets
               .log()
-              .guard(
+              .beginTransactionVerification(
                   new TransactionStart(
                       request.producerId(),
                       request.producerEpoch(),

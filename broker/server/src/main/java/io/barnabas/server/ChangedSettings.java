@@ -46,7 +46,7 @@ final class ChangedSettings {
     }
     if (now != known) {
       known = now;
-      directories.all().forEach(each -> each.change(LogSettings.options(now)));
+      directories.all().forEach(each -> each.updateOptions(LogSettings.options(now)));
       server.limitConnections(
           OpenFileLimit.connections(now.get(ConnectionSettings.MAX_CONNECTIONS)));
     }

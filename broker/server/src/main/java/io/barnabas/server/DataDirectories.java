@@ -94,7 +94,7 @@ final class DataDirectories {
     if (opened.isEmpty()) {
       throw new StartupException("None of the data directories can be used.");
     }
-    found.mountPoints().note(identities.keySet());
+    found.mountPoints().recordMountPoints(identities.keySet());
     List<LogDirectory> all = List.copyOf(opened.values());
     opened.forEach((path, directory) -> directory.onFailure(cause -> failed(path, cause, all)));
   }
@@ -230,7 +230,7 @@ final class DataDirectories {
     }
     List<StoredPartition> stored = new ArrayList<>();
     for (LogDirectory directory : logs().all()) {
-      stored.addAll(directory.stored());
+      stored.addAll(directory.storedPartitions());
     }
     if (!stored.isEmpty()
         && stored.stream().allMatch(each -> image.topicById(each.id().topicId()).isEmpty())) {

@@ -122,7 +122,8 @@ public final class Node implements AutoCloseable {
     clusterId = opened.clusterId();
     directories = data.logs();
     progress.reached(Stage.WAITS_FOR_CONTROLLER);
-    CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
+    CodecLibraries.chooseUnpackDirectory(
+        world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
     notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));

@@ -48,11 +48,12 @@ public record NodeParts(
 
   /** Whether a data directory refuses records for lack of free space. Never waits. */
   public boolean isDiskFull() {
-    return !directories.full().isEmpty();
+    return !directories.fullDirectoryIds().isEmpty();
   }
 
   /** Whether a disk has not responded for so long that other brokers should lead. Never waits. */
   public boolean isDiskHung() {
-    return directories.all().stream().anyMatch(each -> DiskHealth.isHung(each.busyNanos()));
+    return directories.all().stream()
+        .anyMatch(each -> DiskHealth.isHung(each.oldestDiskCallNanos()));
   }
 }

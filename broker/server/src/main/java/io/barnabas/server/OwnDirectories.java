@@ -120,7 +120,7 @@ final class OwnDirectories {
   private void checkIsMounted(Path path, MountPoints mountPoints) throws StartupException {
     try {
       if (!identities.containsKey(path) && !unreadable.containsKey(path)) {
-        mountPoints.checkNew(path);
+        mountPoints.checkNewDirectoryIsMounted(path);
       }
     } catch (IOException e) {
       leaveOut(path, e);

@@ -156,7 +156,7 @@ public final class Quorums implements QuorumFactory {
         continue;
       }
       StrayFolders folders = new StrayFolders(world.disk(), directory);
-      for (StoredPartition stray : folders.setAside()) {
+      for (StoredPartition stray : folders.listStrays()) {
         if (folders.hasRecords(stray)) {
           throw new StartupException(
               ("%s has records that this node does not serve, and a cluster of several nodes could"

@@ -106,10 +106,10 @@ public final class StrayRecovery implements AutoCloseable {
       StoredCopy.finish(disk, directory.resolve(METADATA));
       hasKafkas |= DirectoryIdentity.isWrittenByKafka(disk, directory);
       StrayFolders in = new StrayFolders(disk, directory);
-      for (StoredPartition partition : in.inPlace()) {
+      for (StoredPartition partition : in.listRegularFolders()) {
         folders.add(StrayPlan.Folder.of(in, partition, false));
       }
-      for (StoredPartition partition : in.setAside()) {
+      for (StoredPartition partition : in.listStrays()) {
         folders.add(StrayPlan.Folder.of(in, partition, true));
       }
     }
@@ -155,7 +155,7 @@ public final class StrayRecovery implements AutoCloseable {
     for (Path directory : directories) {
       if (!isStandalone
           && (disk.exists(directory.resolve(METADATA_OF_SEVERAL))
-              || new StrayFolders(disk, directory).isOfCluster())) {
+              || new StrayFolders(disk, directory).wasUsedByCluster())) {
         throw new StartupException(
             ("%s is of a cluster of several nodes, whose metadata is in none of these directories:"
                     + " name the node's metadata.log.dir, too, with its %s in place.")
@@ -269,7 +269,7 @@ public final class StrayRecovery implements AutoCloseable {
     try {
       // The metadata comes last: until then the directories still count as unrepaired.
       for (StrayPlan.Folder each : plan.toPutBack()) {
-        each.in().putBack(each.partition(), NewIds.draw(world.randomness()));
+        each.in().restoreStray(each.partition(), NewIds.draw(world.randomness()));
       }
       if (isKafkas) {
         leaveToKafka();

@@ -83,7 +83,7 @@ class NodeSettingsTest {
     assertThat(changed.retentionMs()).isEqualTo(300_000);
     assertThat(changed.segmentMs()).isEqualTo(77);
     assertThat(changed.cleanupPolicy()).containsExactlyInAnyOrder("compact", "delete");
-    assertThat(changed.flushes()).isFalse();
+    assertThat(changed.hasFlushLimit()).isFalse();
     LogConfig kept =
         LogConfig.of(NodeCatalog.SETTINGS.parse(Map.of("log.retention.ms", "-2")).topicDefaults());
     assertThat(kept.retentionMs()).isEqualTo(-1);

@@ -203,7 +203,7 @@ class OlderMetadataTest {
       for (End end : List.of(KILL, STOP)) {
         life.live(end, (node, _) -> assertThat(node.image().topics()).containsOnlyKeys(current));
       }
-      assertThat(new StrayFolders(life.disk, DATA).setAside())
+      assertThat(new StrayFolders(life.disk, DATA).listStrays())
           .extracting(stored -> stored.id().topic())
           .contains("gone", "again");
     });

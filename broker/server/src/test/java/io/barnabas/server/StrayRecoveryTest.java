@@ -105,7 +105,7 @@ class StrayRecoveryTest {
     run(world -> {
       NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", DATA.toString()));
       try (LogDirectory data = LogDirectory.open(world, DATA, LogSettings.options(settings))) {
-        for (StoredPartition stored : data.stored()) {
+        for (StoredPartition stored : data.storedPartitions()) {
           data.setAside(stored);
         }
       }

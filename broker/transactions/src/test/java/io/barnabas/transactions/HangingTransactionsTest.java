@@ -90,7 +90,10 @@ class HangingTransactionsTest {
         Origin.CLIENT,
         Acks.ALL,
         OptionalInt.empty(),
-        Optional.of(replica.log().guard(TransactionStart.of(batch.buffer(), false))));
+        Optional.of(
+            replica
+                .log()
+                .beginTransactionVerification(TransactionStart.of(batch.buffer(), false))));
   }
 
   private static void sleepMinutes(DataNode node, int minutes) {

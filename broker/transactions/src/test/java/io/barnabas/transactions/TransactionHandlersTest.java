@@ -116,7 +116,8 @@ class TransactionHandlersTest {
   private static void append(DataNode node, String topic, MemoryRecords batch, Origin origin) {
     Replica replica = node.replicas.require(new TopicPartition(topic, 0));
     Optional<VerificationGuard> guard =
-        Optional.of(replica.log().guard(TransactionStart.of(batch.buffer(), true)));
+        Optional.of(
+            replica.log().beginTransactionVerification(TransactionStart.of(batch.buffer(), true)));
     replica.append(batch.buffer(), origin, Acks.ALL, OptionalInt.empty(), guard);
   }
 

@@ -35,50 +35,50 @@ final class ClosedFolders {
    * Returns a unique path ending in {@code -delete} for a partition's folder. A folder with such a
    * name is removed, at the latest during the next startup.
    */
-  Path deletedName(TopicIdPartition id) {
-    return files.folders().renamed(files.folders().of(id), "." + drawn() + DELETED);
+  Path newDeletionPath(TopicIdPartition id) {
+    return files.folders().withSuffix(files.folders().folderOf(id), "." + randomUuid() + DELETED);
   }
 
   /**
    * Returns whether this data directory has the partition's folder. If {@code partition.metadata}
    * is missing, a checkpoint entry with the topic ID identifies the folder instead.
    */
-  boolean has(TopicIdPartition id) throws IOException {
-    Path folder = files.folders().of(id);
-    return files.bounds().has(id)
-        ? files.folders().mayBeOf(folder, id.topicId())
-        : files.folders().isOf(folder, id);
+  boolean hasFolder(TopicIdPartition id) throws IOException {
+    Path folder = files.folders().folderOf(id);
+    return files.offsetCheckpoints().hasEntryById(id)
+        ? files.folders().mayBelongTo(folder, id.topicId())
+        : files.folders().belongsTo(folder, id);
   }
 
   /**
    * Renames a partition's folder, and removes the partition from the journal and the checkpoints.
    * Returns false if the folder does not exist.
    */
-  boolean takeAway(TopicIdPartition id, Path name) throws IOException {
-    Path folder = files.folders().of(id);
-    if (!has(id)) {
+  boolean renameAndForget(TopicIdPartition id, Path name) throws IOException {
+    Path folder = files.folders().folderOf(id);
+    if (!hasFolder(id)) {
       return false;
     }
-    takeAway(id, folder, name);
+    renameAndForget(id, folder, name);
     return true;
   }
 
-  void takeAway(TopicIdPartition id, Path folder, Path name) throws IOException {
-    rename(folder, name);
-    JournalledLog gone = recovery.journalled(id, folder);
-    directory.journal().fsynced(gone, gone.newestEntry());
+  void renameAndForget(TopicIdPartition id, Path folder, Path name) throws IOException {
+    renameDurably(folder, name);
+    JournalledLog gone = recovery.journalStateOf(id, folder);
+    directory.journal().markFsynced(gone, gone.newestEntry());
     // Invalidates the journal entries. Another topic may get this folder name and then lose its
     // partition.metadata, and a replay must not write these records there.
-    directory.journal().forget(gone, Long.MAX_VALUE, 0);
+    directory.journal().invalidateEntries(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);
-    forget(id);
+    removeFromCheckpoints(id);
   }
 
   /**
    * Renames a folder durably. Undoes the rename if too many files are open to fsync the data
    * directory.
    */
-  void rename(Path from, Path to) throws IOException {
+  void renameDurably(Path from, Path to) throws IOException {
     files.disk().rename(from, to);
     try {
       files.disk().fsyncDirectory(directory.path());
@@ -93,34 +93,34 @@ final class ClosedFolders {
    * the files once for all removed logs, when the disk has space. They are also rewritten before a
    * new log with the same name is created.
    */
-  void forget(TopicIdPartition id) {
-    files.bounds().forget(id);
-    files.watermarks().forget(id.topicPartition());
-    files.cleaned().forget(id.topicPartition());
+  void removeFromCheckpoints(TopicIdPartition id) {
+    files.offsetCheckpoints().removeEntries(id);
+    files.watermarks().removePartition(id.topicPartition());
+    files.cleanerCheckpoint().removePartition(id.topicPartition());
   }
 
   /**
    * Deletes a renamed folder with its files, and reports the outcome as a background task. The
    * housekeeper retries if too many files are open.
    */
-  void remove(Path deleted) throws IOException {
+  void deleteRenamedFolder(Path deleted) throws IOException {
     try {
       files.folders().remove(deleted);
-      deletions().succeeded(deleted.toString());
+      deletionTaskStatus().succeeded(deleted.toString());
     } catch (TooManyFilesException e) {
-      deletions().failed(deleted.toString(), String.valueOf(e.getMessage()));
+      deletionTaskStatus().failed(deleted.toString(), String.valueOf(e.getMessage()));
       throw e;
     }
   }
 
-  TaskStatus deletions() {
+  TaskStatus deletionTaskStatus() {
     return directory.world().tasks().of(LogDeclarations.REPLICA_DELETIONS);
   }
 
   /** Renames a closed partition's folder to a stray name, and keeps its files for the operator. */
-  void setAside(StoredPartition stored) throws IOException {
-    rename(stored.folder(), files.folders().aside(stored.folder(), drawn()));
-    files.bounds().disown(stored.id());
+  void setAsideAsStray(StoredPartition stored) throws IOException {
+    renameDurably(stored.folder(), files.folders().strayPath(stored.folder(), randomUuid()));
+    files.offsetCheckpoints().removeEntryById(stored.id());
   }
 
   /**
@@ -128,8 +128,9 @@ final class ClosedFolders {
    * once the metadata allows that.
    */
   void setAsideAsObsolete(StoredPartition stored) throws IOException {
-    rename(stored.folder(), files.folders().asideAsObsolete(stored.folder(), drawn()));
-    files.bounds().disown(stored.id());
+    renameDurably(
+        stored.folder(), files.folders().obsoleteStrayPath(stored.folder(), randomUuid()));
+    files.offsetCheckpoints().removeEntryById(stored.id());
   }
 
   /**
@@ -137,11 +138,11 @@ final class ClosedFolders {
    * next startup finishes the deletion.
    */
   void deleteStray(StoredPartition stray) throws IOException {
-    Path gone = deletedName(stray.id());
+    Path gone = newDeletionPath(stray.id());
     // The operator may have deleted the folder already.
     if (files.disk().exists(stray.folder())) {
-      rename(stray.folder(), gone);
-      directory.later(0, () -> remove(gone));
+      renameDurably(stray.folder(), gone);
+      directory.schedule(0, () -> deleteRenamedFolder(gone));
     }
   }
 
@@ -149,12 +150,12 @@ final class ClosedFolders {
   void removeDeletedFolders() throws IOException {
     for (Path name : files.disk().list(directory.path())) {
       if (name.toString().endsWith(DELETED)) {
-        remove(directory.path().resolve(name));
+        deleteRenamedFolder(directory.path().resolve(name));
       }
     }
   }
 
-  private Uuid drawn() {
+  private Uuid randomUuid() {
     Randomness random = directory.world().randomness();
     return new Uuid(random.nextLong(), random.nextLong());
   }

@@ -47,12 +47,14 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
    * Moves the leftover segments of every partition into set-aside folders. Must run before any log
    * of the data directory is opened.
    */
-  void setAside() throws IOException {
-    for (StoredPartition stored : files.folders().stored()) {
-      List<Long> leftovers = find(stored.folder(), files.bounds().of(stored.id(), 0));
+  void setAsideLeftovers() throws IOException {
+    for (StoredPartition stored : files.folders().listStored()) {
+      List<Long> leftovers =
+          findLeftoverBaseOffsets(
+              stored.folder(), files.offsetCheckpoints().offsetsOf(stored.id(), 0));
       if (!leftovers.isEmpty()) {
         SetAsideFiles aside = damaged.forPartition(stored.id(), REASON);
-        aside.begin();
+        aside.createFolder();
         for (long baseOffset : leftovers) {
           aside.moveSegment(stored.folder(), baseOffset);
         }
@@ -67,15 +69,17 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
    * Returns the base offsets of the leftover segments in a folder. Segments below the log's first
    * segment are omitted, because recovery removes them.
    */
-  private List<Long> find(Path folder, CheckpointedOffsets known) throws IOException {
+  private List<Long> findLeftoverBaseOffsets(Path folder, CheckpointedOffsets known)
+      throws IOException {
     NavigableSet<Long> bases = new TreeSet<>();
     for (Path name : disk.list(folder)) {
       if (name.toString().matches("[0-9]{20}\\.log")) {
         bases.add(Long.parseLong(name.toString(), 0, NAME_DIGITS, 10));
       }
     }
-    for (long first : possibleFirsts(folder, bases, known.startOffset())) {
-      Optional<Set<Long>> sequence = sequence(folder, bases, first, known.recoveryPoint());
+    for (long first : firstSegmentCandidates(folder, bases, known.startOffset())) {
+      Optional<Set<Long>> sequence =
+          contiguousSegmentsFrom(folder, bases, first, known.recoveryPoint());
       if (sequence.isPresent()) {
         return bases.tailSet(first).stream()
             .filter(base -> base < known.recoveryPoint() && !sequence.get().contains(base))
@@ -91,11 +95,11 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
    * the lower is preferred. The exception is a lower segment that ends in an earlier leader epoch,
    * which a truncation has replaced.
    */
-  private List<Long> possibleFirsts(Path folder, NavigableSet<Long> bases, long startOffset)
+  private List<Long> firstSegmentCandidates(Path folder, NavigableSet<Long> bases, long startOffset)
       throws IOException {
     List<Extent> extents = new ArrayList<>();
     for (long base : bases.headSet(startOffset, true)) {
-      extents.add(extent(folder, base));
+      extents.add(readExtent(folder, base));
     }
     return extents.stream()
         .sorted(
@@ -111,10 +115,10 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
    * Returns the base offsets of the chain of segments that begins at {@code first}, in which each
    * segment begins where the previous ends. Empty if the chain breaks below {@code upToOffset}.
    */
-  private Optional<Set<Long>> sequence(Path folder, Set<Long> bases, long first, long upToOffset)
-      throws IOException {
+  private Optional<Set<Long>> contiguousSegmentsFrom(
+      Path folder, Set<Long> bases, long first, long upToOffset) throws IOException {
     Set<Long> sequence = new TreeSet<>();
-    for (long next = first; next < upToOffset; next = extent(folder, next).endOffset()) {
+    for (long next = first; next < upToOffset; next = readExtent(folder, next).endOffset()) {
       if (!bases.contains(next) || !sequence.add(next)) {
         return Optional.empty();
       }
@@ -126,26 +130,26 @@ record LeftoverSegments(WatchedDisk disk, DirectoryFiles files, DamagedFolders d
    * Reads the offset range of a segment. If the offset index is usable, only the batches from its
    * last entry on are read.
    */
-  private Extent extent(Path folder, long baseOffset) throws IOException {
+  private Extent readExtent(Path folder, long baseOffset) throws IOException {
     Segment segment = new Segment(disk, folder, baseOffset, 0);
     try {
       if (segment.loadIndexes(disk, Long.MAX_VALUE)) {
-        Extent indexed = extent(segment, segment.offsetIndex().lastPosition());
+        Extent indexed = readExtent(segment, segment.offsetIndex().lastPosition());
         if (indexed.endOffset() > baseOffset) {
           return indexed;
         }
       }
-      return extent(segment, 0);
+      return readExtent(segment, 0);
     } finally {
       segment.retire();
     }
   }
 
-  private static Extent extent(Segment segment, int position) throws IOException {
+  private static Extent readExtent(Segment segment, int position) throws IOException {
     long end = segment.baseOffset;
     int lastEpoch = -1;
-    BatchCursor cursor = segment.scan(position);
-    while (cursor.advance() && cursor.isPlausible(end) && cursor.crcHolds()) {
+    BatchCursor cursor = segment.scanningCursor(position);
+    while (cursor.advance() && cursor.isHeaderPlausible(end) && cursor.isChecksumValid()) {
       end = cursor.lastOffset() + 1;
       lastEpoch = cursor.leaderEpoch();
     }

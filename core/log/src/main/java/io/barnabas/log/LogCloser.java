@@ -34,7 +34,7 @@ final class LogCloser {
     LogCloser closing = new LogCloser(logs);
     List<WorldThread> threads = new ArrayList<>();
     for (int i = 0; i < Math.min(MAX_THREADS, logs.size()); i++) {
-      threads.add(world.threads().startPlatform("barnabas-closing-" + i, closing::run));
+      threads.add(world.threads().startPlatform("barnabas-closing-" + i, closing::closeQueuedLogs));
     }
     threads.forEach(WorldThread::join);
     return closing.areAllOnDisk;
@@ -52,7 +52,7 @@ final class LogCloser {
     return !isUsable || log.durableEnd() == log.view().logEndOffset();
   }
 
-  private void run() {
+  private void closeQueuedLogs() {
     for (PartitionLog log = open.poll(); log != null; log = open.poll()) {
       if (!close(log)) {
         LOG.warn("{} was closed with records that are not fsynced", log.id());

@@ -28,7 +28,7 @@ public final class LogDirectories {
   private static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
   private final Map<Uuid, LogDirectory> byId;
-  private final List<Path> missing;
+  private final List<Path> missingPaths;
   private final ReentrantLock lock = new ReentrantLock();
 
   /**
@@ -47,11 +47,12 @@ public final class LogDirectories {
    * Creates the set of a node's data directories from directories that are already open.
    *
    * @param byId at least one directory, by the IDs in the cluster metadata, in the configured order
-   * @param missing the paths of the directories that could not be opened and may contain partitions
+   * @param missingPaths the paths of the directories that could not be opened and may contain
+   *     partitions
    */
-  public LogDirectories(Map<Uuid, LogDirectory> byId, List<Path> missing) {
+  public LogDirectories(Map<Uuid, LogDirectory> byId, List<Path> missingPaths) {
     this.byId = Collections.unmodifiableMap(new LinkedHashMap<>(byId));
-    this.missing = List.copyOf(missing);
+    this.missingPaths = List.copyOf(missingPaths);
   }
 
   /**
@@ -75,15 +76,15 @@ public final class LogDirectories {
   }
 
   /** Returns the paths of the data directories that could not be opened at startup. */
-  public List<Path> missing() {
-    return missing;
+  public List<Path> missingPaths() {
+    return missingPaths;
   }
 
   /**
    * Returns the open data directory at a path. Paths are compared in their absolute, normalized
    * form.
    */
-  public Optional<LogDirectory> at(Path path) {
+  public Optional<LogDirectory> directoryAt(Path path) {
     Path plain = path.toAbsolutePath().normalize();
     return all().stream()
         .filter(each -> each.path().toAbsolutePath().normalize().equals(plain))
@@ -103,7 +104,7 @@ public final class LogDirectories {
   }
 
   /** Returns the IDs of the data directories that have failed since startup. */
-  public Set<Uuid> failed() {
+  public Set<Uuid> failedDirectoryIds() {
     return byId.entrySet().stream()
         .filter(each -> each.getValue().failure().isPresent())
         .map(Map.Entry::getKey)
@@ -114,26 +115,26 @@ public final class LogDirectories {
    * Returns the IDs of the data directories whose disks have no space for more records. Never
    * blocks.
    */
-  public Set<Uuid> full() {
+  public Set<Uuid> fullDirectoryIds() {
     return byId.entrySet().stream()
-        .filter(each -> each.getValue().room().isFull())
+        .filter(each -> each.getValue().spaceGuard().isFull())
         .map(Map.Entry::getKey)
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private List<LogDirectory> usable() {
+  private List<LogDirectory> usableDirectories() {
     return all().stream().filter(each -> each.failure().isEmpty()).toList();
   }
 
   private boolean areAllUsable() {
-    return missing.isEmpty() && failed().isEmpty();
+    return missingPaths.isEmpty() && failedDirectoryIds().isEmpty();
   }
 
   /**
    * Returns whether a directory ID from the cluster metadata matches none of this node's open data
    * directories. False for reserved IDs, and if a directory's ID is unknown.
    */
-  public boolean isGone(Uuid known) {
+  public boolean isDirectoryGone(Uuid known) {
     return !Uuid.RESERVED.contains(known) && !byId.containsKey(known) && !byId.containsKey(UNKNOWN);
   }
 
@@ -147,26 +148,26 @@ public final class LogDirectories {
    * @throws OfflineDirectoryException if the log may be in a directory that cannot be used
    * @throws MissingDirectoryException if the log's directory is gone, and no other has the log
    */
-  public LogDirectory home(TopicIdPartition id, Uuid known, boolean mayBeNew) {
-    boolean isOnly = isOnly(known, mayBeNew);
+  public LogDirectory locateOrPlaceLog(TopicIdPartition id, Uuid known, boolean mayBeNew) {
+    boolean isOnly = isOnlyPossibleDirectory(known, mayBeNew);
     Optional<LogDirectory> wanted =
         isOnly
             ? all().stream().findFirst()
             : Optional.ofNullable(moved.get(id)).or(() -> Optional.ofNullable(byId.get(known)));
     checkUsable(wanted);
-    Optional<LogDirectory> found = isOnly ? wanted : holder(id, wanted);
+    Optional<LogDirectory> found = isOnly ? wanted : directoryContaining(id, wanted);
     if (found.isPresent()) {
       if (wanted.isPresent() && !found.equals(wanted)) {
         moved(id, found.get());
       }
       return found.get();
     }
-    return place(wanted, known, mayBeNew, !areAllUsable());
+    return chooseDirectoryForNewLog(wanted, known, mayBeNew, !areAllUsable());
   }
 
   /**
-   * Chooses the data directory for a new log. Unlike {@link #home} it searches no disk, so a hung
-   * disk does not delay it.
+   * Chooses the data directory for a new log. Unlike {@link #locateOrPlaceLog} it searches no disk,
+   * so a hung disk does not delay it.
    *
    * @param known the directory ID in the cluster metadata
    * @param mayBeNew whether the log may begin empty
@@ -175,14 +176,17 @@ public final class LogDirectories {
    * @throws MissingDirectoryException if the log's directory is gone, and the log must not begin
    *     empty
    */
-  public LogDirectory place(Uuid known, boolean mayBeNew, boolean mayBeElsewhere) {
+  public LogDirectory chooseDirectoryForNewLog(
+      Uuid known, boolean mayBeNew, boolean mayBeElsewhere) {
     Optional<LogDirectory> wanted =
-        isOnly(known, mayBeNew) ? all().stream().findFirst() : Optional.ofNullable(byId.get(known));
+        isOnlyPossibleDirectory(known, mayBeNew)
+            ? all().stream().findFirst()
+            : Optional.ofNullable(byId.get(known));
     checkUsable(wanted);
-    return place(wanted, known, mayBeNew, mayBeElsewhere);
+    return chooseDirectoryForNewLog(wanted, known, mayBeNew, mayBeElsewhere);
   }
 
-  private LogDirectory place(
+  private LogDirectory chooseDirectoryForNewLog(
       Optional<LogDirectory> wanted, Uuid known, boolean mayBeNew, boolean mayBeElsewhere) {
     boolean hasPlace = wanted.isPresent() || Uuid.RESERVED.contains(known);
     if (mayBeElsewhere && !(mayBeNew && hasPlace)) {
@@ -192,15 +196,15 @@ public final class LogDirectories {
     if (!mayBeNew && !hasPlace) {
       throw new MissingDirectoryException("its data directory is gone, and it is in no other");
     }
-    return wanted.orElseGet(this::emptiest);
+    return wanted.orElseGet(this::pickDirectoryWithFewestPartitions);
   }
 
   /**
    * Returns whether the node has a single data directory, and the log cannot have been in any
    * other.
    */
-  private boolean isOnly(Uuid known, boolean mayBeNew) {
-    return byId.size() == 1 && missing.isEmpty() && (mayBeNew || !isGone(known));
+  private boolean isOnlyPossibleDirectory(Uuid known, boolean mayBeNew) {
+    return byId.size() == 1 && missingPaths.isEmpty() && (mayBeNew || !isDirectoryGone(known));
   }
 
   private static void checkUsable(Optional<LogDirectory> wanted) {
@@ -216,21 +220,22 @@ public final class LogDirectories {
    *
    * @param mayBeOlder tests whether the directory with an ID may hold an older copy of the files
    */
-  public Optional<LogDirectory> holder(
+  public Optional<LogDirectory> directoryContaining(
       TopicIdPartition id, Uuid known, Predicate<Uuid> mayBeOlder) {
     Optional<LogDirectory> wanted =
         Optional.ofNullable(byId.get(known)).filter(each -> each.failure().isEmpty());
-    return wanted.filter(each -> each.has(id)).isPresent()
+    return wanted.filter(each -> each.hasPartition(id)).isPresent()
         ? wanted
-        : usable().stream()
-            .filter(each -> each.has(id))
+        : usableDirectories().stream()
+            .filter(each -> each.hasPartition(id))
             .min(Comparator.comparing(each -> mayBeOlder.test(idOf(each))));
   }
 
-  private Optional<LogDirectory> holder(TopicIdPartition id, Optional<LogDirectory> wanted) {
-    return wanted.filter(each -> each.has(id)).isPresent()
+  private Optional<LogDirectory> directoryContaining(
+      TopicIdPartition id, Optional<LogDirectory> wanted) {
+    return wanted.filter(each -> each.hasPartition(id)).isPresent()
         ? wanted
-        : usable().stream().filter(each -> each.has(id)).findFirst();
+        : usableDirectories().stream().filter(each -> each.hasPartition(id)).findFirst();
   }
 
   /**
@@ -239,10 +244,11 @@ public final class LogDirectories {
    *
    * @throws IOException if another directory cannot be read
    */
-  public void foundIn(TopicIdPartition id, LogDirectory directory) throws IOException {
-    for (LogDirectory other : usable()) {
+  public void adoptCheckpointsFromOtherDirectories(TopicIdPartition id, LogDirectory directory)
+      throws IOException {
+    for (LogDirectory other : usableDirectories()) {
       if (other != directory) {
-        directory.takeCheckpoints(id, other);
+        directory.adoptCheckpoints(id, other);
       }
     }
   }
@@ -268,18 +274,19 @@ public final class LogDirectories {
   }
 
   /** Forgets the recorded data directory of a partition that is no longer on this node. */
-  public void left(TopicIdPartition id) {
+  public void forgetLocation(TopicIdPartition id) {
     moved.remove(id);
   }
 
   /**
-   * Counts the partitions in each data directory in advance, so that {@link #place} need not read
-   * the disks.
+   * Counts the partitions in each data directory in advance, so that {@link
+   * #chooseDirectoryForNewLog} need not read the disks.
    */
-  public void count() {
+  public void countPartitionsPerDirectory() {
     lock.lock();
     try {
-      usable().forEach(each -> counts.computeIfAbsent(each, LogDirectory::countPartitions));
+      usableDirectories()
+          .forEach(each -> counts.computeIfAbsent(each, LogDirectory::countPartitions));
     } finally {
       lock.unlock();
     }
@@ -289,10 +296,10 @@ public final class LogDirectories {
    * Returns the usable data directory with the fewest partitions, and counts one more partition for
    * it. This is a fallback: the controller normally chooses a new partition's directory.
    */
-  private LogDirectory emptiest() {
+  private LogDirectory pickDirectoryWithFewestPartitions() {
     lock.lock();
     try {
-      List<LogDirectory> usable = usable();
+      List<LogDirectory> usable = usableDirectories();
       usable.forEach(each -> counts.computeIfAbsent(each, LogDirectory::countPartitions));
       LogDirectory found =
           usable.stream()

@@ -77,7 +77,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   private final WatchedDisk disk;
   private final Path path;
-  private final Closeable held;
+  private final Closeable directoryLock;
   private final DirectoryFiles files;
   private final BrokerEpochs epochs;
   private final DirectoryStamp stamp;
@@ -100,20 +100,24 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private volatile long retentionCheckedNanos;
 
   private LogDirectory(
-      World world, Path path, LogDirectoryOptions options, JournalMarker mark, Closeable held)
+      World world,
+      Path path,
+      LogDirectoryOptions options,
+      JournalMarker mark,
+      Closeable directoryLock)
       throws IOException {
     this.path = path;
-    this.held = held;
+    this.directoryLock = directoryLock;
     retentionCheckIntervalMs = options.retentionCheckIntervalMs();
     disk = new WatchedDisk(world.disk(), world.clock());
     reserve = new ReservedSpace(disk.unwatched(), path);
-    reserve.open();
+    reserve.releaseIfDiskIsFull();
     // A killed process may have renamed or removed a folder without an fsync. A later power failure
     // would bring the folder back, and with it a partition that has moved since.
     disk.fsyncDirectory(path);
     stamp = new DirectoryStamp(world, disk, path);
-    JournalReplay.Outcome replay = replay(world, mark, stamp.isMixed());
-    boolean wasClean = !replay.isMixed() && BrokerEpochs.isLeftIn(disk, path);
+    JournalReplay.Outcome replay = replayJournal(world, mark, stamp.isMixed());
+    boolean wasClean = !replay.isMixed() && BrokerEpochs.hasCleanShutdownMarker(disk, path);
     files = DirectoryFiles.read(disk, path, wasClean);
     if (replay.isMixed() || !replay.isWhole()) {
       new UntrustedFiles(disk, path, files, reserve).setAside(world, replay.isMixed());
@@ -123,12 +127,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
     seen = SeenMetadata.read(disk, path);
     epochs = new BrokerEpochs(disk, path);
     strays = new StrayCount(disk, path);
-    keepsKafkaFiles = KafkaFiles.areIn(disk, path);
+    keepsKafkaFiles = KafkaFiles.existIn(disk, path);
     failure = new DirectoryFailure(world, path, this::afterFailure);
     journal = new Journal(world, disk, path, options.journal(), mark, failure::fail);
     services =
         new DirectoryServices(
-            world, this, options, disk, files, failure, reserve, journal, this::checkpointed);
+            world, this, options, disk, files, failure, reserve, journal, this::checkpointedLogs);
     logs =
         new OpenLogs(
             services,
@@ -141,12 +145,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
     retentionCheckedNanos = world.clock().nanoTime();
   }
 
-  private JournalReplay.Outcome replay(World world, JournalMarker mark, boolean isMixed)
+  private JournalReplay.Outcome replayJournal(World world, JournalMarker mark, boolean isMixed)
       throws IOException {
     FailureMarker failed = new FailureMarker(disk, path);
     try {
-      return new JournalReplay(world, disk, path, new PartitionFolders(disk, path)::mayBeOf)
-          .run(mark, isMixed, reserve, failed.isFound());
+      return new JournalReplay(world, disk, path, new PartitionFolders(disk, path)::mayBelongTo)
+          .run(mark, isMixed, reserve, failed.existedAtStartup());
     } catch (NotWrittenException e) {
       throw e;
     } catch (IOException e) {
@@ -155,8 +159,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
-  private Iterator<CheckpointedLog> checkpointed() {
-    return logs.checkpointed().iterator();
+  private Iterator<CheckpointedLog> checkpointedLogs() {
+    return logs.checkpointedLogs().iterator();
   }
 
   /**
@@ -193,16 +197,21 @@ public final class LogDirectory implements DataDirectory, Closeable {
       throw e;
     }
     Housekeeper housekeeper = opened.services.housekeeper();
-    housekeeper.every(options.retentionCheckIntervalMs(), RETENTION, "segments", opened::clean);
-    housekeeper.every(
-        options.checkpointIntervalMs(), CHECKPOINTS, "recovery points", opened::makeRecoverable);
-    housekeeper.every(
+    housekeeper.schedulePeriodically(
+        options.retentionCheckIntervalMs(), RETENTION, "segments", opened::runRetentionCheck);
+    housekeeper.schedulePeriodically(
+        options.checkpointIntervalMs(),
+        CHECKPOINTS,
+        "recovery points",
+        opened::writeRecoveryCheckpoints);
+    housekeeper.schedulePeriodically(
         options.watermarkIntervalMs(), CHECKPOINTS, "high watermarks", opened::writeWatermarks);
-    housekeeper.every(IDLE_FILE_MS, RETENTION, "idle files", opened::freeResources);
+    housekeeper.schedulePeriodically(
+        IDLE_FILE_MS, RETENTION, "idle files", opened::closeIdleFilesAndFreeSpace);
     // This task runs first, because the node reports no unaccepted loss until it has run.
-    housekeeper.later(0, opened::tidy);
-    housekeeper.later(0, opened.logs.folders()::removeDeletedFolders);
-    housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
+    housekeeper.schedule(0, opened::refreshFolderLists);
+    housekeeper.schedule(0, opened.logs.folders()::removeDeletedFolders);
+    housekeeper.schedule(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
 
@@ -210,9 +219,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Applies the options that can change while the directory is open: producer expiration and the
    * cleaner's settings.
    */
-  public void change(LogDirectoryOptions changed) {
-    services.change(changed);
-    cleaner.ifPresent(each -> each.change(changed.cleaner()));
+  public void updateOptions(LogDirectoryOptions changed) {
+    services.updateOptions(changed);
+    cleaner.ifPresent(each -> each.updateOptions(changed.cleaner()));
   }
 
   @Override
@@ -227,23 +236,23 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   /** Returns whether the last process that used the directory shut down cleanly. */
   public boolean wasCleanlyClosed() {
-    return epochs.isLeft();
+    return epochs.wasShutdownClean();
   }
 
   /**
    * Returns the broker epoch that was recorded at the last clean shutdown. It is -1 after a crash,
    * or if the broker was not registered.
    */
-  public long leftWithEpoch() {
-    return epochs.left();
+  public long cleanShutdownBrokerEpoch() {
+    return epochs.cleanShutdownEpoch();
   }
 
   /**
    * Returns the broker epoch under which this directory was last used, or -1 if no broker has
    * registered with it.
    */
-  public long usedWithEpoch() {
-    return epochs.used();
+  public long lastUsedBrokerEpoch() {
+    return epochs.lastUsedEpoch();
   }
 
   /**
@@ -251,16 +260,16 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * broker epoch, and whose outcome it never learned. The directory is also current for those
    * registrations.
    */
-  public Set<Uuid> begunRegistrations() {
-    return epochs.begun();
+  public Set<Uuid> unconfirmedRegistrations() {
+    return epochs.unconfirmedRegistrations();
   }
 
   /**
    * Durably records that this incarnation of the broker is about to register. Fails like {@link
-   * #useWithEpoch} on a full or failed disk.
+   * #recordBrokerEpoch} on a full or failed disk.
    */
   public void beginRegistration(Uuid incarnation) throws IOException {
-    note(() -> epochs.begin(incarnation));
+    writeOrFailDirectory(() -> epochs.recordRegistrationAttempt(incarnation));
   }
 
   /**
@@ -269,8 +278,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * @throws IOException if the disk is full, in which case nothing has changed
    * @throws KafkaStorageException if the directory has failed
    */
-  public void useWithEpoch(long epoch) throws IOException {
-    note(() -> epochs.use(epoch));
+  public void recordBrokerEpoch(long epoch) throws IOException {
+    writeOrFailDirectory(() -> epochs.recordEpoch(epoch));
   }
 
   /**
@@ -283,15 +292,15 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   /**
    * Durably records in this directory how far a standalone node's metadata has advanced. Fails like
-   * {@link #useWithEpoch} on a full or failed disk.
+   * {@link #recordBrokerEpoch} on a full or failed disk.
    */
-  public void seeMetadata(SeenMetadata metadata) throws IOException {
-    note(() -> metadata.write(disk, path));
+  public void recordSeenMetadata(SeenMetadata metadata) throws IOException {
+    writeOrFailDirectory(() -> metadata.write(disk, path));
   }
 
-  private void note(ReservedSpace.Writing writing) throws IOException {
+  private void writeOrFailDirectory(ReservedSpace.Writing writing) throws IOException {
     try {
-      reserve.write(writing);
+      reserve.writeUsingReserveIfFull(writing);
     } catch (NotWrittenException e) {
       throw e;
     } catch (IOException e) {
@@ -304,23 +313,23 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * {@code flush.messages} is or was not 1. An empty Optional means that any topic may be affected.
    */
   public Optional<Set<Uuid>> deferredFsyncTopics() {
-    return files.unflushed().known();
+    return files.deferredFsyncTopics().affectedTopics();
   }
 
   /**
    * Returns how many nanoseconds the oldest pending disk call has been running, or 0 if none is
    * pending. Never blocks.
    */
-  public long busyNanos() {
-    return disk.busyNanos();
+  public long oldestDiskCallNanos() {
+    return disk.oldestCallNanos();
   }
 
   /**
    * Returns the duration in nanoseconds of the slowest disk call that is running or has ended
    * recently.
    */
-  public long slowestNanos() {
-    return disk.slowestNanos();
+  public long slowestDiskCallNanos() {
+    return disk.slowestCallNanos();
   }
 
   @Override
@@ -347,8 +356,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return services;
   }
 
-  DiskSpaceGuard room() {
-    return services.room();
+  DiskSpaceGuard spaceGuard() {
+    return services.spaceGuard();
   }
 
   /**
@@ -356,11 +365,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
    *
    * @throws KafkaStorageException if the directory cannot be read, which also marks it as failed
    */
-  boolean has(TopicIdPartition id) {
+  boolean hasPartition(TopicIdPartition id) {
     try {
-      return logs.folders().has(id);
+      return logs.folders().hasFolder(id);
     } catch (IOException e) {
-      throw failure.unseen(e);
+      throw failure.handleReadError(e);
     }
   }
 
@@ -370,32 +379,32 @@ public final class LogDirectory implements DataDirectory, Closeable {
    *
    * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
-  PartitionLog openFuture(TopicIdPartition id, LogConfig config) throws IOException {
-    return logs.openFuture(id, config);
+  PartitionLog openFutureLog(TopicIdPartition id, LogConfig config) throws IOException {
+    return logs.openFutureLog(id, config);
   }
 
   /**
    * Fsyncs and closes a partition's future log, and durably gives its folder the partition's name.
    * From then on it is the partition's log, even after a crash.
    */
-  void promote(TopicIdPartition id) throws IOException {
-    logs.promote(id);
+  void promoteFutureLog(TopicIdPartition id) throws IOException {
+    logs.promoteFutureLog(id);
   }
 
   /**
    * Deletes a partition's future log, the unfinished copy of a move between data directories, if
    * there is one.
    */
-  public void dropFuture(TopicIdPartition id) throws IOException {
-    logs.dropFuture(id);
+  public void deleteFutureLog(TopicIdPartition id) throws IOException {
+    logs.deleteFutureLog(id);
   }
 
   /**
    * Removes the future logs and empty partition folders whose creation was interrupted before they
    * got a {@code partition.metadata} file.
    */
-  public void dropUnfinished() throws IOException {
-    logs.dropUnfinished();
+  public void removeUnfinishedFolders() throws IOException {
+    logs.removeUnfinishedFolders();
   }
 
   /**
@@ -404,34 +413,34 @@ public final class LogDirectory implements DataDirectory, Closeable {
    *
    * @throws KafkaStorageException if the directory cannot be read, or too many files are open
    */
-  public List<StoredPartition> futures() {
+  public List<StoredPartition> listFutureLogs() {
     try {
-      return files.folders().futures();
+      return files.folders().listFutureLogs();
     } catch (IOException e) {
-      throw failure.unseen(e);
+      throw failure.handleReadError(e);
     }
   }
 
   /**
    * Lists the partitions on disk during startup, which must not overlook any. Unlike {@link
-   * #stored}, a read error fails the directory.
+   * #storedPartitions}, a read error fails the directory.
    *
    * @throws KafkaStorageException if the directory cannot be read, or too many files are open
    */
-  public List<StoredPartition> search() {
+  public List<StoredPartition> listPartitionsOrFail() {
     try {
-      return stored();
+      return storedPartitions();
     } catch (IOException e) {
-      throw failure.unseen(e);
+      throw failure.handleReadError(e);
     }
   }
 
   /** Counts the partition folders on disk, whether their logs are open or not. */
   int countPartitions() {
     try {
-      return files.folders().named().size();
+      return files.folders().listPartitionsByName().size();
     } catch (IOException e) {
-      throw failure.unseen(e);
+      throw failure.handleReadError(e);
     }
   }
 
@@ -439,15 +448,15 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Returns whether every partition on disk has an open log, so that recovery has processed all of
    * them.
    */
-  private boolean areAllOpen() throws IOException {
+  private boolean areAllStoredLogsOpen() throws IOException {
     Set<TopicIdPartition> open =
         logs.all().stream().map(PartitionLog::id).collect(Collectors.toSet());
-    return stored().stream().map(StoredPartition::id).allMatch(open::contains);
+    return storedPartitions().stream().map(StoredPartition::id).allMatch(open::contains);
   }
 
   private void afterFailure() {
-    journal.end();
-    logs.all().forEach(PartitionLog::failWaiters);
+    journal.stopAcceptingEntries();
+    logs.all().forEach(PartitionLog::releaseFlushWaiters);
     markAsFailed(files.failure());
   }
 
@@ -466,8 +475,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /**
    * Lists the partitions on disk. A folder without a valid {@code partition.metadata} is omitted.
    */
-  public List<StoredPartition> stored() throws IOException {
-    return files.folders().stored();
+  public List<StoredPartition> storedPartitions() throws IOException {
+    return files.folders().listStored();
   }
 
   /**
@@ -488,7 +497,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening opening)
       throws IOException {
     return logs.openOrCreate(
-        id, config, epochs.isRestoredCopy() ? opening.withoutDoubts() : opening);
+        id, config, epochs.isRestoredCopy() ? opening.withUnsyncedRecords() : opening);
   }
 
   /**
@@ -520,7 +529,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    *
    * @param leaderEpoch the partition's current leader epoch
    * @param suspect the offsets in which damage was found
-   * @param leastEndOffset the offset up to which the log is known to have had records
+   * @param minEndOffset the offset up to which the log is known to have had records
    * @throws KafkaStorageException if the disk is full, or the directory has failed
    */
   public LogRepair beginRepair(
@@ -528,9 +537,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
       LogConfig config,
       int leaderEpoch,
       OffsetRange suspect,
-      long leastEndOffset)
+      long minEndOffset)
       throws IOException {
-    return logs.beginRepair(id, config, leaderEpoch, suspect, leastEndOffset);
+    return logs.beginRepair(id, config, leaderEpoch, suspect, minEndOffset);
   }
 
   /**
@@ -557,9 +566,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * @param isInSync whether the replica is in the ISR or the ELR. Otherwise it may be copying its
    *     log again, and the source also offers the files that it has set aside
    */
-  public Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
-      throws IOException {
-    return logs.batchesOf(id, leaderEpoch, isInSync);
+  public Optional<BatchSource> repairSourceOf(
+      TopicIdPartition id, int leaderEpoch, boolean isInSync) throws IOException {
+    return logs.repairSourceOf(id, leaderEpoch, isInSync);
   }
 
   /**
@@ -567,8 +576,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * folder was not found. An old checkpoint entry without a topic ID then counts as evidence of
    * that log.
    */
-  public void expect(TopicIdPartition id) {
-    files.bounds().claim(id);
+  public void recordExpectedLog(TopicIdPartition id) {
+    files.offsetCheckpoints().adoptEntryWithoutId(id);
   }
 
   long knownEndOffset(TopicIdPartition id) {
@@ -579,40 +588,41 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Transfers a log's checkpoint entries from another data directory, out of which an operator has
    * moved the log's folder by hand.
    */
-  void takeCheckpoints(TopicIdPartition id, LogDirectory from) throws IOException {
-    if (!from.files.bounds().has(id)
-        || from.has(id)
-        || from.disk.exists(from.files.folders().future(id))) {
+  void adoptCheckpoints(TopicIdPartition id, LogDirectory from) throws IOException {
+    if (!from.files.offsetCheckpoints().hasEntryById(id)
+        || from.hasPartition(id)
+        || from.disk.exists(from.files.folders().futureFolderOf(id))) {
       return;
     }
-    if (!files.bounds().has(id)) {
-      CheckpointedOffsets known = from.files.bounds().of(id, from.files.watermarks().of(id));
-      files.bounds().put(id, known.startOffset(), known.recoveryPoint());
+    if (!files.offsetCheckpoints().hasEntryById(id)) {
+      CheckpointedOffsets known =
+          from.files.offsetCheckpoints().offsetsOf(id, from.files.watermarks().highWatermarkOf(id));
+      files.offsetCheckpoints().put(id, known.startOffset(), known.recoveryPoint());
       files.watermarks().put(id, known.highWatermark());
-      services.checkpointSoon();
+      services.scheduleCheckpoint();
     }
-    from.logs.folders().forget(id);
+    from.logs.folders().removeFromCheckpoints(id);
   }
 
   /**
    * Schedules the removal of a deleted topic's set-aside folders. They are kept if a replica merely
    * moves to another node.
    */
-  public void deleteDamaged(String topic) {
-    services.later(0, () -> services.damaged().removeAllOf(topic));
+  public void deleteSetAsideFoldersOf(String topic) {
+    services.schedule(0, () -> services.setAsideFolders().removeAllOf(topic));
   }
 
   @Override
-  public Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset) {
-    return services.damaged().unreadableFrom(id, offset);
+  public Optional<OffsetRange> nextUnacceptedLoss(TopicIdPartition id, long offset) {
+    return services.setAsideFolders().nextUnacceptedLoss(id, offset);
   }
 
   /**
    * Returns the folders with files that recovery or a truncation has set aside, the newest first.
    * Never blocks.
    */
-  public List<DamagedFolders.Damaged> damaged() {
-    return services.damaged().all();
+  public List<DamagedFolders.Damaged> setAsideFolders() {
+    return services.setAsideFolders().all();
   }
 
   /**
@@ -621,11 +631,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   public CompletableFuture<Void> acceptLoss(Path folder) {
     CompletableFuture<Void> accepted = new CompletableFuture<>();
-    services.later(
+    services.schedule(
         0,
         () -> {
           try {
-            services.damaged().acceptLoss(folder);
+            services.setAsideFolders().acceptLoss(folder);
             accepted.complete(null);
           } catch (IOException e) {
             accepted.completeExceptionally(
@@ -644,8 +654,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Closes a corrupt log, and renames its folder to a set-aside folder, which {@link #damaged} then
-   * lists.
+   * Closes a corrupt log, and renames its folder to a set-aside folder, which {@link
+   * #setAsideFolders} then lists.
    *
    * @param reason sentences for the operator
    * @return the folder's new path, or empty if the log had no folder
@@ -659,17 +669,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * operator decides about them.
    */
   public void setAside(StoredPartition stored) throws IOException {
-    logs.folders().setAside(stored);
-    strays.added();
+    logs.folders().setAsideAsStray(stored);
+    strays.onStrayAdded();
   }
 
   /**
    * Renames the folder of a partition that is not open to an obsolete stray, which the node deletes
-   * later. See {@link StrayFolders#obsolete}.
+   * later. See {@link StrayFolders#listObsoleteStrays}.
    */
   public void setAsideAsObsolete(StoredPartition stored) throws IOException {
     logs.folders().setAsideAsObsolete(stored);
-    strays.added();
+    strays.onStrayAdded();
   }
 
   public void deleteStray(StoredPartition stray) throws IOException {
@@ -685,7 +695,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * node. Never blocks.
    */
   public StrayCount.Strays strays() {
-    return strays.last();
+    return strays.lastCount();
   }
 
   /**
@@ -696,20 +706,20 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return keepsKafkaFiles;
   }
 
-  private void tidy() throws IOException {
-    keepsKafkaFiles = keepsKafkaFiles && KafkaFiles.areIn(disk, path);
-    services.damaged().tidy();
-    strays.count();
+  private void refreshFolderLists() throws IOException {
+    keepsKafkaFiles = keepsKafkaFiles && KafkaFiles.existIn(disk, path);
+    services.setAsideFolders().refreshAndEnforceLimits();
+    strays.recount();
   }
 
-  private void makeRecoverable() throws IOException {
+  private void writeRecoveryCheckpoints() throws IOException {
     List<NotWrittenException> postponed = new ArrayList<>();
-    onEach(
+    runOnEachLog(
         logs.all(),
         log -> {
           // Writes the indexes and snapshots that were postponed while the disk was full.
-          log.seal().ifPresent(postponed::add);
-          log.makeRecoverable();
+          log.sealRolledSegments().ifPresent(postponed::add);
+          log.writeRecoveryFiles();
         });
     stamp.renew();
     services.checkpoint();
@@ -720,14 +730,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   private void replenishReserve() throws IOException {
-    if (failure().isEmpty() && services.room().isAmple()) {
+    if (failure().isEmpty() && services.spaceGuard().hasAmpleSpace()) {
       reserve.replenish();
     }
   }
 
   private void writeWatermarks() throws IOException {
     if (failure().isEmpty()) {
-      files.watermarks().write(logs.checkpointed());
+      files.watermarks().write(logs.checkpointedLogs());
     }
   }
 
@@ -735,10 +745,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Closes idle files and tidies set-aside folders. It also applies retention ahead of the regular
    * check to tiered logs and, on a full disk, to logs with deleted records.
    */
-  private void freeResources() throws IOException {
+  private void closeIdleFilesAndFreeSpace() throws IOException {
     services.openFiles().closeIdle();
-    tidy();
-    if (services.room().isFull()) {
+    refreshFolderLists();
+    if (services.spaceGuard().isFull()) {
       applyRetention(
           logs.all().stream()
               .filter(log -> log.parts().segments().state().hasDeletedRecords())
@@ -748,7 +758,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     List<PartitionLog> due = new ArrayList<>();
     List<PartitionLog> tiered =
         logs.all().stream().filter(log -> log.config().localRetention().isPresent()).toList();
-    onEach(
+    runOnEachLog(
         tiered,
         log -> {
           if (log.parts().retention().hasSegmentToRemove()) {
@@ -756,28 +766,29 @@ public final class LogDirectory implements DataDirectory, Closeable {
           }
         });
     applyRetention(due, /* rollsForUpload= */ false);
-    onEach(tiered, log -> log.parts().retention().rollIfIdle(retentionCheckIntervalMs));
+    runOnEachLog(tiered, log -> log.parts().retention().rollIfIdle(retentionCheckIntervalMs));
   }
 
   /**
    * Returns whether the cleaner has stopped compacting this log because of an error. Never blocks.
    */
   public boolean isUncleanable(PartitionLog log) {
-    return log.config().compacted() && cleaner.filter(it -> it.isAside(log.parts())).isPresent();
+    return log.config().isCompacted()
+        && cleaner.filter(it -> it.isUncleanable(log.parts())).isPresent();
   }
 
   /**
    * Returns a report that explains why retention and compaction have not removed the log's oldest
    * records. Never blocks.
    */
-  public PartitionRetention retentionOf(PartitionLog log) {
+  public PartitionRetention explainRetention(PartitionLog log) {
     long sinceCheckMs =
         TimeUnit.NANOSECONDS.toMillis(services.world().clock().nanoTime() - retentionCheckedNanos);
     return new RetentionAnalysis(log.parts(), cleaner)
         .report(Math.max(0, retentionCheckIntervalMs - sinceCheckMs));
   }
 
-  void clean() throws IOException {
+  void runRetentionCheck() throws IOException {
     retentionCheckedNanos = services.world().clock().nanoTime();
     applyRetention(logs.all(), /* rollsForUpload= */ true);
   }
@@ -792,11 +803,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
    *
    * @throws NotWrittenException after all logs were processed, if one of them lacked disk space
    */
-  private static void onEach(Iterable<PartitionLog> logs, Work work) throws NotWrittenException {
+  private static void runOnEachLog(Iterable<PartitionLog> logs, Work work)
+      throws NotWrittenException {
     Optional<NotWrittenException> full = Optional.empty();
     for (PartitionLog log : logs) {
       try {
-        log.attempt(() -> work.run(log));
+        log.runHandlingIoErrors(() -> work.run(log));
       } catch (NotWrittenException e) {
         full = Optional.of(e);
       }
@@ -814,7 +826,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       throws IOException {
     List<PartitionLog> raised = new ArrayList<>();
     try {
-      onEach(
+      runOnEachLog(
           logs,
           log -> {
             if (log.raiseStartByRetention(rollsForUpload)) {
@@ -826,7 +838,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       if (!raised.isEmpty()) {
         // A segment's files may be removed only after the higher log start offset is durable.
         services.checkpoint();
-        onEach(raised, PartitionLog::removeBelowStart);
+        runOnEachLog(raised, PartitionLog::removeSegmentsBelowStart);
       }
     }
   }
@@ -838,11 +850,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
   @Override
   public void close() throws IOException {
     try {
-      logs.end(this::closeAll);
+      logs.shutDown(this::closeAll);
     } catch (NotWrittenException e) {
       LOG.warn("The shutdown is not clean, so the restart runs recovery: {}", e.getMessage());
     } finally {
-      held.close();
+      directoryLock.close();
     }
   }
 
@@ -851,11 +863,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * topics with deferred fsync. This requires that all logs were opened and fsynced, which is not
    * so after an aborted startup.
    */
-  private void forgetFailures() throws IOException {
+  private void clearCrashMarkers() throws IOException {
     Set<Uuid> unflushed = logs.deferredFsyncTopics();
     boolean areOthersKnown = !deferredFsyncTopics().equals(Optional.of(unflushed));
-    if ((areOthersKnown || files.failure().isFound()) && areAllOpen()) {
-      files.unflushed().retain(unflushed);
+    if ((areOthersKnown || files.failure().existedAtStartup()) && areAllStoredLogsOpen()) {
+      files.deferredFsyncTopics().retainOnly(unflushed);
       files.failure().clear();
     }
   }
@@ -864,17 +876,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
     cleaner.ifPresent(Cleaner::stop);
     services.stop();
     boolean areOnDisk = LogCloser.closeAll(services.world(), logs.all());
-    failure.awaitTold();
+    failure.awaitFailureHandled();
     if (areOnDisk && failure().isEmpty()) {
-      files.bounds().noteUnchecked(files.folders().named());
+      files.offsetCheckpoints().addMissingRecoveryPoints(files.folders().listPartitionsByName());
       stamp.renew();
       services.checkpoint();
-      files.watermarks().write(logs.checkpointed());
-      forgetFailures();
+      files.watermarks().write(logs.checkpointedLogs());
+      clearCrashMarkers();
       // The journal is removed first, so a journal beside a clean shutdown marker always comes from
       // a copy of the directory.
-      if (journal.remove()) {
-        epochs.leave();
+      if (journal.removeIfFsynced()) {
+        epochs.writeCleanShutdownMarker();
       }
     }
   }

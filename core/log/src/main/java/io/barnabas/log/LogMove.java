@@ -66,8 +66,8 @@ public final class LogMove {
    * @throws KafkaStorageException if the target has failed, or its disk is full
    */
   public static LogMove begin(PartitionLog log, LogDirectory target) throws IOException {
-    PartitionLog copy = target.openFuture(log.id(), log.config());
-    log.copiedTo(copy);
+    PartitionLog copy = target.openFutureLog(log.id(), log.config());
+    log.suspendCompactionWhileCopiedTo(copy);
     return new LogMove(target, copy);
   }
 
@@ -91,7 +91,7 @@ public final class LogMove {
    * Returns whether the move can continue: the copy is intact, and the target directory has not
    * failed.
    */
-  public boolean isPossible() {
+  public boolean canContinue() {
     return copy.isUsable();
   }
 
@@ -103,12 +103,12 @@ public final class LogMove {
    * @return the number of bytes copied, or 0 if the copy has all batches
    * @throws CorruptLogException if the source log is corrupt
    */
-  public int copy(PartitionLog log, int mostBytes) throws IOException {
+  public int copy(PartitionLog log, int maxBytes) throws IOException {
     // Read before the end offsets are compared, so that the next call notices any later truncation.
-    long truncationsNow = log.truncations();
-    follow(log);
+    long truncationsNow = log.truncationCount();
+    attachToSource(log);
     log.highWatermark().ifPresent(known -> highWatermark = known);
-    align(log);
+    trimCopyToSource(log);
     followed = log;
     truncations = truncationsNow;
     LogView from = log.view();
@@ -116,15 +116,15 @@ public final class LogMove {
     if (next >= from.logEndOffset()) {
       return 0;
     }
-    ByteBuffer batches = read(log, next, from.logEndOffset(), mostBytes);
+    ByteBuffer batches = read(log, next, from.logEndOffset(), maxBytes);
     if (batches.getLong(0) < next) {
       // The source log's start offset is inside a batch.
-      restartAt(batches.getLong(0), log);
+      restartCopyAt(batches.getLong(0), log);
     }
     try {
       copy.append(batches, new AppendContext(ANY_EPOCH, Origin.FOLLOWER));
     } catch (CorruptRecordException e) {
-      log.verify(next, batches.limit());
+      log.verifyChecksums(next, batches.limit());
       throw e;
     }
     return batches.limit();
@@ -136,13 +136,13 @@ public final class LogMove {
    * the copy has. After a truncation, the source may also lack records that its leader has
    * compacted, and its leader epochs no longer tell which records the copy must drop.
    */
-  private void follow(PartitionLog log) throws IOException {
-    if (isFollowing(log)) {
+  private void attachToSource(PartitionLog log) throws IOException {
+    if (isSourceUnchanged(log)) {
       return;
     }
-    log.copiedTo(copy);
+    log.suspendCompactionWhileCopiedTo(copy);
     LogView has = copy.view();
-    if (log.config().compacted() && has.logStartOffset() < has.logEndOffset()) {
+    if (log.config().isCompacted() && has.logStartOffset() < has.logEndOffset()) {
       copy.truncateFullyAndStartAt(log.view().logStartOffset(), ANY_EPOCH);
     }
   }
@@ -151,15 +151,15 @@ public final class LogMove {
    * Returns whether the source log was neither truncated nor reopened since the last {@link #copy}.
    * Otherwise {@link #finish} may have to copy the whole log again.
    */
-  public boolean isFollowing(PartitionLog log) {
-    return followed == log && truncations == log.truncations();
+  public boolean isSourceUnchanged(PartitionLog log) {
+    return followed == log && truncations == log.truncationCount();
   }
 
   /**
    * Empties the copy and starts it at an offset. For a tiered log it gets the producer state at
    * that offset, because it will never receive the tiered records.
    */
-  private void restartAt(long offset, PartitionLog log) throws IOException {
+  private void restartCopyAt(long offset, PartitionLog log) throws IOException {
     Optional<ByteBuffer> producers =
         log.config().localRetention().isPresent()
             ? Optional.of(log.parts().producers().snapshotAt(offset))
@@ -167,9 +167,9 @@ public final class LogMove {
     copy.truncateFullyAndStartAt(offset, producers, ANY_EPOCH);
   }
 
-  private static ByteBuffer read(PartitionLog log, long from, long upTo, int mostBytes)
+  private static ByteBuffer read(PartitionLog log, long from, long upTo, int maxBytes)
       throws IOException {
-    try (LogSlice slice = log.read(from, upTo, mostBytes, true)) {
+    try (LogSlice slice = log.read(from, upTo, maxBytes, true)) {
       ByteBuffer batches = ByteBuffer.allocate(slice.sizeBytes());
       for (FileRegion region : slice.regions()) {
         region.file().read(batches.slice(batches.position(), region.length()), region.position());
@@ -180,20 +180,20 @@ public final class LogMove {
   }
 
   /** Removes from the copy all records that the source log no longer has, at either end. */
-  private void align(PartitionLog log) throws IOException {
+  private void trimCopyToSource(PartitionLog log) throws IOException {
     truncateWhereTheyDiverge(log);
     LogView from = log.view();
     LogView to = copy.view();
     // The copy starts above the source log if that was emptied and restarted at a lower offset, or
     // if retention ran on the copy first.
-    boolean lacksStart = to.logStartOffset() > from.logStartOffset() && !isFollowing(log);
+    boolean lacksStart = to.logStartOffset() > from.logStartOffset() && !isSourceUnchanged(log);
     if (to.logEndOffset() < from.logStartOffset()
         || lacksStart
         || to.logEndOffset() > from.logEndOffset()
-        || isOfAnother(log, from, to)) {
-      restartAt(from.logStartOffset(), log);
+        || mayPredateSourceReset(log, from, to)) {
+      restartCopyAt(from.logStartOffset(), log);
     } else if (to.logStartOffset() < from.logStartOffset()) {
-      copy.raiseStart(Math.min(from.logStartOffset(), to.acknowledgedEnd()));
+      copy.raiseStartOffset(Math.min(from.logStartOffset(), to.acknowledgedEnd()));
     }
   }
 
@@ -201,9 +201,9 @@ public final class LogMove {
    * Returns whether the copy ends where the source log starts, and may date from before the source
    * was emptied. The open transactions of such a copy would never end.
    */
-  private boolean isOfAnother(PartitionLog log, LogView from, LogView to) {
+  private boolean mayPredateSourceReset(PartitionLog log, LogView from, LogView to) {
     boolean isNew = to.logStartOffset() == to.logEndOffset() && copy.producers().isEmpty();
-    return to.logEndOffset() == from.logStartOffset() && !isNew && !isFollowing(log);
+    return to.logEndOffset() == from.logStartOffset() && !isNew && !isSourceUnchanged(log);
   }
 
   /**
@@ -219,7 +219,7 @@ public final class LogMove {
       EpochEnd own = copy.endOffsetForEpoch(theirs.epoch());
       long common =
           epoch < 0
-              ? Math.min(endWithoutEpoch(log), endWithoutEpoch(copy))
+              ? Math.min(endOfBatchesWithoutEpoch(log), endOfBatchesWithoutEpoch(copy))
               : Math.min(theirs.endOffset(), own.endOffset());
       isCut = to.logStartOffset() < to.logEndOffset() && common < to.logEndOffset();
       if (isCut) {
@@ -234,21 +234,21 @@ public final class LogMove {
    */
   public void finish(PartitionLog log, LogDirectory source) throws IOException {
     boolean isMoved = false;
-    log.hold(true);
+    log.setWritesBlocked(true);
     try {
       while (copy(log, STEP_BYTES) > 0) {
         LOG.debug("The copy of {} gets the last records", id());
       }
       copy.flush();
-      align(log);
+      trimCopyToSource(log);
       if (endOffset() != log.view().logEndOffset()) {
         throw new KafkaStorageException("The copy of " + id() + " is not whole");
       }
-      target.promote(id());
+      target.promoteFutureLog(id());
       isMoved = true;
     } finally {
       if (!isMoved) {
-        log.hold(false);
+        log.setWritesBlocked(false);
       }
     }
     try {
@@ -263,14 +263,14 @@ public final class LogMove {
    * Returns the offset at which a log's leading batches without a leader epoch end, or -1 if it has
    * none. Only a mirror writes such batches.
    */
-  private static long endWithoutEpoch(PartitionLog log) {
+  private static long endOfBatchesWithoutEpoch(PartitionLog log) {
     LogView view = log.view();
-    NavigableMap<Long, Integer> epochs = log.parts().epochs().byStart();
+    NavigableMap<Long, Integer> epochs = log.parts().epochs().epochsByStartOffset();
     long end = epochs.isEmpty() ? view.logEndOffset() : epochs.firstKey();
     return end > view.logStartOffset() ? end : -1;
   }
 
   public void cancel() throws IOException {
-    target.dropFuture(id());
+    target.deleteFutureLog(id());
   }
 }

@@ -70,34 +70,39 @@ final class LogRecovery {
   PartitionLog load(
       Path folder, TopicIdPartition id, LogConfig config, Opening opening, boolean readAll)
       throws IOException {
-    directory.noteSettings(id, config);
-    if (files.folders().isMarked(folder) || files.folders().hasSegments(folder)) {
-      checkOwner(folder, id);
-      directory.journal().settle(journalled(id, folder));
-    } else if (opening.isReliedOn() && files.bounds().has(id)) {
-      throw gone(folder, id);
+    directory.recordFlushSettings(id, config);
+    if (files.folders().hasMetadataFile(folder) || files.folders().hasSegments(folder)) {
+      checkTopicId(folder, id);
+      directory.journal().fsyncAndInvalidate(journalStateOf(id, folder));
+    } else if (opening.isReliedOn() && files.offsetCheckpoints().hasEntryById(id)) {
+      throw missingFolderException(folder, id);
     } else {
-      create(folder, id);
+      createEmptyLogFolder(folder, id);
     }
     // A topic with deferred fsync may lose acknowledged records in a crash, so its checkpointed
     // high watermark is no evidence of a loss.
     boolean isDurable =
-        config.flushMessages() == 1 && !files.unflushed().mayBeDeferred(id.topicId());
-    boolean isFuture = directory.isFuture(id, folder);
+        config.flushMessages() == 1
+            && !files.deferredFsyncTopics().mayHaveDeferredFsync(id.topicId());
+    boolean isFuture = directory.isFutureLog(id, folder);
     CheckpointedOffsets evidence =
-        files.bounds().of(id, isDurable && !isFuture ? files.watermarks().of(id) : 0);
+        files
+            .offsetCheckpoints()
+            .offsetsOf(id, isDurable && !isFuture ? files.watermarks().highWatermarkOf(id) : 0);
     LogLoader.Known known =
         new LogLoader.Known(
             evidence,
-            files.unflushed().mayLack(id.topicId()) ? opening.withoutDoubts() : opening,
+            files.deferredFsyncTopics().mayLackRecords(id.topicId())
+                ? opening.withUnsyncedRecords()
+                : opening,
             readAll,
-            files.failure().isFound(),
+            files.failure().existedAtStartup(),
             Objects.requireNonNullElse(replayed.remove(folder), List.of()));
     PartitionLog log = new PartitionLog(directory, id, folder, config, known);
     // The log may have lost its tail, or the checkpoints may be from an earlier topic of this name.
     try {
-      files.watermarks().truncate(id.topicPartition(), log.view().logEndOffset());
-      files.cleaned().truncate(id.topicPartition(), log.view().logEndOffset());
+      files.watermarks().lowerOffset(id.topicPartition(), log.view().logEndOffset());
+      files.cleanerCheckpoint().lowerOffset(id.topicPartition(), log.view().logEndOffset());
     } catch (IOException e) {
       log.close(false);
       throw e;
@@ -108,8 +113,8 @@ final class LogRecovery {
     return log;
   }
 
-  CorruptLogException gone(Path folder, TopicIdPartition id) {
-    CheckpointedOffsets evidence = evidenceOf(id);
+  CorruptLogException missingFolderException(Path folder, TopicIdPartition id) {
+    CheckpointedOffsets evidence = checkpointedOffsetsOf(id);
     long last =
         evidence.endOffset() > evidence.startOffset() ? evidence.endOffset() - 1 : Long.MAX_VALUE;
     return new CorruptLogException(folder, 0, evidence.startOffset(), last, "is gone").asMissing();
@@ -119,23 +124,23 @@ final class LogRecovery {
    * Returns a log's checkpointed offsets. They include the high watermark even for a topic with
    * deferred fsync, because it shows which offsets were used.
    */
-  CheckpointedOffsets evidenceOf(TopicIdPartition id) {
-    return files.bounds().of(id, files.watermarks().of(id));
+  CheckpointedOffsets checkpointedOffsetsOf(TopicIdPartition id) {
+    return files.offsetCheckpoints().offsetsOf(id, files.watermarks().highWatermarkOf(id));
   }
 
-  private void checkOwner(Path folder, TopicIdPartition id) throws IOException {
-    Path mark = files.folders().mark(folder);
-    if (files.folders().isMarked(folder)) {
-      if (files.folders().isMarkedAs(folder, id.topicId())) {
+  private void checkTopicId(Path folder, TopicIdPartition id) throws IOException {
+    Path mark = files.folders().metadataFile(folder);
+    if (files.folders().hasMetadataFile(folder)) {
+      if (files.folders().hasMetadataFor(folder, id.topicId())) {
         return;
       }
-      if (files.folders().isMisspelt(folder, id)) {
+      if (files.folders().differsInOneCharacter(folder, id)) {
         LOG.warn("{} had one corrupt character, and is rewritten", mark);
-        files.folders().mark(folder, id);
+        files.folders().writeMetadataFile(folder, id);
         return;
       }
       try {
-        Uuid owner = files.folders().topicId(folder);
+        Uuid owner = files.folders().readTopicId(folder);
         if (!owner.equals(id.topicId())) {
           throw new ForeignFilesException(folder + " belongs to another topic of that name");
         }
@@ -144,38 +149,38 @@ final class LogRecovery {
         LOG.warn("{}", e.getMessage());
       }
     }
-    if (!files.bounds().has(id)) {
+    if (!files.offsetCheckpoints().hasEntryById(id)) {
       // A deleted topic's folder is renamed, so this folder most likely belongs to the current
       // topic.
       throw new CorruptLogException(mark, 0, 0, Long.MAX_VALUE, "is gone or names no topic")
           .asMissing();
     }
     LOG.warn("{} is rewritten from the checkpoint, which has the topic's id", mark);
-    files.folders().mark(folder, id);
+    files.folders().writeMetadataFile(folder, id);
   }
 
-  private void create(Path folder, TopicIdPartition id) throws IOException {
-    if (files.bounds().has(id)) {
+  private void createEmptyLogFolder(Path folder, TopicIdPartition id) throws IOException {
+    if (files.offsetCheckpoints().hasEntryById(id)) {
       LOG.warn("{} is gone, and begins empty. The cluster does not rely on this replica", folder);
     }
     // The checkpoints may be left from an earlier topic of the same name, and would describe that
     // topic's records.
-    if (files.bounds().forget(id)) {
+    if (files.offsetCheckpoints().removeEntries(id)) {
       directory.checkpoint();
     }
-    files.watermarks().forget(id.topicPartition());
-    files.watermarks().writeForgotten(id.topicPartition());
-    make(folder, id);
+    files.watermarks().removePartition(id.topicPartition());
+    files.watermarks().removeFromFile(id.topicPartition());
+    createFolder(folder, id);
   }
 
-  private void make(Path folder, TopicIdPartition id) throws IOException {
-    forgetJournal(id, folder);
+  private void createFolder(Path folder, TopicIdPartition id) throws IOException {
+    invalidateJournalEntries(id, folder);
     if (files.disk().isDirectory(folder)) {
       files.disk().fsyncDirectory(directory.path());
     } else {
-      files.folders().make(folder);
+      files.folders().createFolder(folder);
     }
-    files.folders().mark(folder, id);
+    files.folders().writeMetadataFile(folder, id);
   }
 
   /**
@@ -185,21 +190,17 @@ final class LogRecovery {
    * @param known the offsets and leader epochs against which the log's batches are checked
    */
   LogRepair beginRepair(
-      Path folder,
-      TopicIdPartition id,
-      KnownBatches known,
-      OffsetRange suspect,
-      long leastEndOffset)
+      Path folder, TopicIdPartition id, KnownBatches known, OffsetRange suspect, long minEndOffset)
       throws IOException {
     if (files.disk().isDirectory(folder)) {
-      directory.journal().settle(journalled(id, folder));
+      directory.journal().fsyncAndInvalidate(journalStateOf(id, folder));
     }
-    if (!files.folders().isMarked(folder) || files.folders().isOf(folder, id)) {
-      make(folder, id);
+    if (!files.folders().hasMetadataFile(folder) || files.folders().belongsTo(folder, id)) {
+      createFolder(folder, id);
     }
-    checkOwner(folder, id);
+    checkTopicId(folder, id);
     return new LogRepair(
-        directory.disk(), folder, tidied(folder, id), known, suspect, leastEndOffset);
+        directory.disk(), folder, cleanUpAndList(folder, id), known, suspect, minEndOffset);
   }
 
   /**
@@ -212,27 +213,32 @@ final class LogRecovery {
       throws IOException {
     KnownBatches stored =
         KnownBatches.read(
-            files.disk(), files.folders().of(id), evidenceOf(id), leaderEpoch, isCompacted);
+            files.disk(),
+            files.folders().folderOf(id),
+            checkpointedOffsetsOf(id),
+            leaderEpoch,
+            isCompacted);
     if (open.isEmpty()) {
       return stored;
     }
     // The end offset is read first, so that the epochs cover it even while batches are appended.
     long endOffset = open.get().view().logEndOffset();
-    return stored.withEpochs(open.get().parts().epochs().byStart(), endOffset);
+    return stored.withEpochs(open.get().parts().epochs().epochsByStartOffset(), endOffset);
   }
 
   /**
    * Returns a source of the readable batches in a log's folder, for the repair of another replica.
    * A log that is not open is assumed to be compacted.
    */
-  BatchSource batchesOf(TopicIdPartition id, int leaderEpoch, Optional<PartitionLog> open)
+  BatchSource repairSourceOf(TopicIdPartition id, int leaderEpoch, Optional<PartitionLog> open)
       throws IOException {
-    boolean mayBeCompacted = open.map(log -> log.config().compacted()).orElse(true);
+    boolean mayBeCompacted = open.map(log -> log.config().isCompacted()).orElse(true);
     return new FolderBatches(
         files.disk(),
-        files.folders().of(id),
+        files.folders().folderOf(id),
         knownBatches(id, leaderEpoch, mayBeCompacted, open),
-        open.map(PartitionLog::recoveredHighWatermark).orElseGet(() -> files.watermarks().of(id)),
+        open.map(PartitionLog::recoveredHighWatermark)
+            .orElseGet(() -> files.watermarks().highWatermarkOf(id)),
         false);
   }
 
@@ -240,8 +246,9 @@ final class LogRecovery {
    * Returns a source of the batches in the newest set-aside folder that held the replica's whole
    * log, or empty if there is no such folder.
    */
-  Optional<BatchSource> setAsideBatchesOf(TopicIdPartition id, int leaderEpoch) throws IOException {
-    Optional<Path> old = directory.damaged().newestLogOf(id);
+  Optional<BatchSource> setAsideRepairSourceOf(TopicIdPartition id, int leaderEpoch)
+      throws IOException {
+    Optional<Path> old = directory.setAsideFolders().newestLogOf(id);
     if (old.isEmpty()) {
       return Optional.empty();
     }
@@ -256,7 +263,7 @@ final class LogRecovery {
    * were acknowledged, that higher offset is used, unless the log has uncommitted records that
    * would then count as committed.
    */
-  void keepHighWatermark(PartitionLog closed) throws IOException {
+  void checkpointHighWatermark(PartitionLog closed) throws IOException {
     long proved =
         closed
             .parts()
@@ -273,7 +280,9 @@ final class LogRecovery {
             closed.id(),
             Math.max(
                 proved,
-                Math.max(closed.recoveredHighWatermark(), files.watermarks().of(closed.id()))));
+                Math.max(
+                    closed.recoveredHighWatermark(),
+                    files.watermarks().highWatermarkOf(closed.id()))));
     files.watermarks().write(List.of());
   }
 
@@ -281,14 +290,14 @@ final class LogRecovery {
    * Completes interrupted file operations in a log's folder, and lists the folder. A corrupt file
    * from an interrupted compaction is set aside.
    */
-  private FolderListing tidied(Path folder, TopicIdPartition id) throws IOException {
+  private FolderListing cleanUpAndList(Path folder, TopicIdPartition id) throws IOException {
     while (true) {
       try {
-        return FolderListing.tidied(directory.disk(), folder, nowMs());
+        return FolderListing.cleanUpAndList(directory.disk(), folder, nowMs());
       } catch (CorruptLogException e) {
         SetAsideFiles aside =
-            directory.damaged().forPartition(id, "A compacted segment was corrupt.");
-        aside.begin();
+            directory.setAsideFolders().forPartition(id, "A compacted segment was corrupt.");
+        aside.createFolder();
         aside.move(e.file());
         aside.finish();
       }
@@ -308,26 +317,31 @@ final class LogRecovery {
     OptionalLong copied = repair.firstCopiedOffset();
     if (copied.isPresent()) {
       // The copied batches may contain values that compaction had already removed here.
-      files.cleaned().truncate(id.topicPartition(), copied.getAsLong());
+      files.cleanerCheckpoint().lowerOffset(id.topicPartition(), copied.getAsLong());
     }
-    SetAsideFiles.Keeper notes = reason -> directory.damaged().forPartition(id, reason);
-    SetAsideFiles.Keeper losses =
+    SetAsideFiles.Factory notes = reason -> directory.setAsideFolders().forPartition(id, reason);
+    SetAsideFiles.Factory losses =
         isLossAccepted
             ? notes
             : reason ->
-                directory.damaged().forLoss(id, reason).withUnreadable(repair.lostBeforeEnd());
-    files.bounds().put(id, evidenceOf(id).startOffset(), repair.rewrite(notes, losses, nowMs()));
+                directory
+                    .setAsideFolders()
+                    .forLoss(id, reason)
+                    .withUnreadable(repair.lostOffsetsBeforeTail());
+    files
+        .offsetCheckpoints()
+        .put(id, checkpointedOffsetsOf(id).startOffset(), repair.rewrite(notes, losses, nowMs()));
   }
 
   /**
    * Invalidates the journal entries of an earlier log with this folder name, so that a replay does
    * not write them into the folder.
    */
-  void forgetJournal(TopicIdPartition id, Path folder) throws IOException {
-    directory.journal().forget(journalled(id, folder), Long.MAX_VALUE, 0);
+  void invalidateJournalEntries(TopicIdPartition id, Path folder) throws IOException {
+    directory.journal().invalidateEntries(journalStateOf(id, folder), Long.MAX_VALUE, 0);
   }
 
-  JournalledLog journalled(TopicIdPartition id, Path folder) {
-    return directory.journal().log(id.topicId(), folder.getFileName().toString());
+  JournalledLog journalStateOf(TopicIdPartition id, Path folder) {
+    return directory.journal().stateOf(id.topicId(), folder.getFileName().toString());
   }
 }

@@ -56,16 +56,16 @@ final class OpenLogs {
    * The number of lock stripes for opening logs. It exceeds the number of logs that are opened at a
    * time, so that they rarely share a lock.
    */
-  private static final int OPENING = 64;
+  private static final int OPEN_LOCK_STRIPES = 64;
 
   /**
    * The minimum delay before a new log is checkpointed, after which a loss of its folder is
    * noticed. A checkpoint lists all logs, so each open log adds a millisecond, up to {@link
-   * #MOST_NEW_LOG_MS}.
+   * #MAX_NEW_LOG_CHECKPOINT_DELAY_MS}.
    */
-  private static final long NEW_LOG_MS = 100;
+  private static final long MIN_NEW_LOG_CHECKPOINT_DELAY_MS = 100;
 
-  private static final long MOST_NEW_LOG_MS = 5_000;
+  private static final long MAX_NEW_LOG_CHECKPOINT_DELAY_MS = 5_000;
 
   private final DirectoryServices directory;
   private final Scrubber scrubber;
@@ -82,7 +82,7 @@ final class OpenLogs {
 
   /** Locks striped by partition name, so that only one thread at a time opens a given partition. */
   private final List<ReentrantLock> opening =
-      Stream.generate(ReentrantLock::new).limit(OPENING).toList();
+      Stream.generate(ReentrantLock::new).limit(OPEN_LOCK_STRIPES).toList();
 
   /**
    * Whether the data directory has been closed, so that no log may be opened. Written under the
@@ -124,7 +124,7 @@ final class OpenLogs {
    * Returns a live view of the open logs for writing checkpoints. Each iteration sees the logs that
    * are open at that moment.
    */
-  Iterable<CheckpointedLog> checkpointed() {
+  Iterable<CheckpointedLog> checkpointedLogs() {
     return () ->
         logs.values().stream().<CheckpointedLog>map(log -> log.parts().flushes()).iterator();
   }
@@ -144,11 +144,11 @@ final class OpenLogs {
     T run() throws IOException;
   }
 
-  private <T> T alone(Work<T> work) throws IOException {
-    return under(lock.writeLock(), work);
+  private <T> T runUnderWriteLock(Work<T> work) throws IOException {
+    return runUnderLock(lock.writeLock(), work);
   }
 
-  private <T> T under(Lock held, Work<T> work) throws IOException {
+  private <T> T runUnderLock(Lock held, Work<T> work) throws IOException {
     held.lock();
     try {
       return work.run();
@@ -168,9 +168,10 @@ final class OpenLogs {
    * KafkaStorageException}, after which the caller may retry. Other I/O errors fail the data
    * directory.
    */
-  private <T> T opened(TopicIdPartition id, Lock held, Work<T> opening) throws IOException {
+  private <T> T runOpenUnderLock(TopicIdPartition id, Lock held, Work<T> opening)
+      throws IOException {
     try {
-      return under(held, opening);
+      return runUnderLock(held, opening);
     } catch (NotWrittenException e) {
       throw new KafkaStorageException("There is no disk space to open " + id, e);
     }
@@ -183,10 +184,10 @@ final class OpenLogs {
   PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening asked)
       throws IOException {
     // The lock is chosen by topic name and partition, because these determine the folder.
-    Lock its = opening.get(Math.floorMod(id.topicPartition().hashCode(), OPENING));
+    Lock its = opening.get(Math.floorMod(id.topicPartition().hashCode(), OPEN_LOCK_STRIPES));
     its.lock();
     try {
-      return opened(
+      return runOpenUnderLock(
           id,
           lock.readLock(),
           () -> {
@@ -196,7 +197,7 @@ final class OpenLogs {
               open = null;
             }
             return open == null
-                ? lookedAfter(open(files.folders().of(id), id, config, asked, false))
+                ? addToScrubber(open(files.folders().folderOf(id), id, config, asked, false))
                 : open;
           });
     } finally {
@@ -208,17 +209,17 @@ final class OpenLogs {
    * Opens or creates a partition's future log, the copy that a move between data directories
    * writes.
    */
-  PartitionLog openFuture(TopicIdPartition id, LogConfig config) throws IOException {
-    return opened(
+  PartitionLog openFutureLog(TopicIdPartition id, LogConfig config) throws IOException {
+    return runOpenUnderLock(
         id,
         lock.writeLock(),
         () -> {
-          if (files.disk().exists(files.folders().of(id))) {
-            throw new ForeignFilesException(files.folders().of(id) + " is in the way");
+          if (files.disk().exists(files.folders().folderOf(id))) {
+            throw new ForeignFilesException(files.folders().folderOf(id) + " is in the way");
           }
           PartitionLog open = logs.get(id);
           return open == null
-              ? open(files.folders().future(id), id, config, Opening.STANDALONE, false)
+              ? open(files.folders().futureFolderOf(id), id, config, Opening.STANDALONE, false)
               : open;
         });
   }
@@ -227,8 +228,8 @@ final class OpenLogs {
    * Fsyncs and closes a partition's future log, and durably renames its folder to the partition's
    * name.
    */
-  void promote(TopicIdPartition id) throws IOException {
-    alone(() -> {
+  void promoteFutureLog(TopicIdPartition id) throws IOException {
+    runUnderWriteLock(() -> {
       PartitionLog log = Objects.requireNonNull(logs.get(id), "an open copy");
       if (!LogCloser.close(log)) {
         logs.remove(id);
@@ -239,21 +240,21 @@ final class OpenLogs {
       files.watermarks().write(List.of(log.parts().flushes()));
       directory.checkpoint();
       logs.remove(id);
-      recovery.forgetJournal(id, files.folders().of(id));
-      folders.rename(files.folders().future(id), files.folders().of(id));
+      recovery.invalidateJournalEntries(id, files.folders().folderOf(id));
+      folders.renameDurably(files.folders().futureFolderOf(id), files.folders().folderOf(id));
       return log;
     });
   }
 
   /** Closes and deletes a partition's future log, if there is one. */
-  void dropFuture(TopicIdPartition id) throws IOException {
-    alone(() -> {
-      Path folder = files.folders().future(id);
-      Path gone = folders.deletedName(id);
+  void deleteFutureLog(TopicIdPartition id) throws IOException {
+    runUnderWriteLock(() -> {
+      Path folder = files.folders().futureFolderOf(id);
+      Path gone = folders.newDeletionPath(id);
       if (files.disk().exists(folder)) {
         close(id);
-        folders.takeAway(id, folder, gone);
-        directory.later(0, () -> files.folders().remove(gone));
+        folders.renameAndForget(id, folder, gone);
+        directory.schedule(0, () -> files.folders().remove(gone));
       }
       return gone;
     });
@@ -263,15 +264,15 @@ final class OpenLogs {
    * Removes the future logs and empty partition folders whose creation was interrupted before they
    * got a {@code partition.metadata} file.
    */
-  void dropUnfinished() throws IOException {
-    alone(() -> {
+  void removeUnfinishedFolders() throws IOException {
+    runUnderWriteLock(() -> {
       // An empty folder that a checkpoint names has lost its log. It stays, so that its replica
       // reports the loss.
-      Set<TopicPartition> known = files.bounds().partitions();
-      files.folders().named().stream()
+      Set<TopicPartition> known = files.offsetCheckpoints().partitions();
+      files.folders().listPartitionsByName().stream()
           .filter(partition -> !known.contains(partition))
           .forEach(files.folders()::removeIfUnfinished);
-      List<Path> unusable = files.folders().unusableFutures();
+      List<Path> unusable = files.folders().listUnusableFutureFolders();
       for (Path folder : unusable) {
         LOG.info("{} does not name the partition that it copies, and is removed", folder);
         files.folders().remove(folder);
@@ -280,7 +281,7 @@ final class OpenLogs {
     });
   }
 
-  private PartitionLog lookedAfter(PartitionLog log) {
+  private PartitionLog addToScrubber(PartitionLog log) {
     scrubber.add(log);
     return log;
   }
@@ -288,20 +289,21 @@ final class OpenLogs {
   /** Closes a log if it is open, and loads it again without creating it or truncating its tail. */
   PartitionLog reopen(TopicIdPartition id, LogConfig config, int leaderEpoch, boolean readAll)
       throws IOException {
-    alone(() -> close(id));
+    runUnderWriteLock(() -> close(id));
     checkFolder(id);
     Opening strict = new Opening(Opening.Tail.KEEP, leaderEpoch, Reliance.SHARED, true);
-    return opened(
+    return runOpenUnderLock(
         id,
         lock.readLock(),
-        () -> lookedAfter(open(files.folders().of(id), id, config, strict, readAll)));
+        () -> addToScrubber(open(files.folders().folderOf(id), id, config, strict, readAll)));
   }
 
   /** Throws a {@code CorruptLogException} if the partition's folder is gone. */
   void checkFolder(TopicIdPartition id) throws IOException {
-    Path folder = files.folders().of(id);
-    if (!opened(id, lock.readLock(), () -> files.folders().mayBeOf(folder, id.topicId()))) {
-      throw recovery.gone(folder, id);
+    Path folder = files.folders().folderOf(id);
+    if (!runOpenUnderLock(
+        id, lock.readLock(), () -> files.folders().mayBelongTo(folder, id.topicId()))) {
+      throw recovery.missingFolderException(folder, id);
     }
   }
 
@@ -311,20 +313,22 @@ final class OpenLogs {
       LogConfig config,
       int leaderEpoch,
       OffsetRange suspect,
-      long leastEndOffset)
+      long minEndOffset)
       throws IOException {
-    return opened(
+    return runOpenUnderLock(
         id,
         lock.writeLock(),
         () -> {
           checkUsable();
-          KnownBatches known = recovery.knownBatches(id, leaderEpoch, config.compacted(), find(id));
+          KnownBatches known =
+              recovery.knownBatches(id, leaderEpoch, config.isCompacted(), find(id));
           Optional<PartitionLog> open = find(id);
           close(id);
           if (open.isPresent()) {
-            recovery.keepHighWatermark(open.get());
+            recovery.checkpointHighWatermark(open.get());
           }
-          return recovery.beginRepair(files.folders().of(id), id, known, suspect, leastEndOffset);
+          return recovery.beginRepair(
+              files.folders().folderOf(id), id, known, suspect, minEndOffset);
         });
   }
 
@@ -332,14 +336,15 @@ final class OpenLogs {
   PartitionLog finishRepair(
       TopicIdPartition id, LogConfig config, LogRepair repair, boolean isLossAccepted)
       throws IOException {
-    return opened(
+    return runOpenUnderLock(
         id,
         lock.readLock(),
         () -> {
           checkUsable();
           recovery.finishRepair(id, repair, isLossAccepted);
           directory.checkpoint();
-          return lookedAfter(open(files.folders().of(id), id, config, Opening.STANDALONE, false));
+          return addToScrubber(
+              open(files.folders().folderOf(id), id, config, Opening.STANDALONE, false));
         });
   }
 
@@ -347,15 +352,15 @@ final class OpenLogs {
    * Returns a source of a log's readable batches for the repair of another replica, or empty if the
    * log has no files here. A replica that is not in sync also offers its set-aside folder.
    */
-  Optional<BatchSource> batchesOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
+  Optional<BatchSource> repairSourceOf(TopicIdPartition id, int leaderEpoch, boolean isInSync)
       throws IOException {
     checkUsable();
     Optional<BatchSource> setAside =
-        isInSync ? Optional.empty() : recovery.setAsideBatchesOf(id, leaderEpoch);
-    if (!folders.has(id)) {
+        isInSync ? Optional.empty() : recovery.setAsideRepairSourceOf(id, leaderEpoch);
+    if (!folders.hasFolder(id)) {
       return setAside;
     }
-    BatchSource live = recovery.batchesOf(id, leaderEpoch, find(id));
+    BatchSource live = recovery.repairSourceOf(id, leaderEpoch, find(id));
     return Optional.of(setAside.map(live::orElse).orElse(live));
   }
 
@@ -368,7 +373,10 @@ final class OpenLogs {
    * log. Returns 0 if neither exists.
    */
   long knownEndOffset(TopicIdPartition id) {
-    long checkpointed = files.bounds().has(id) ? recovery.evidenceOf(id).endOffset() : 0;
+    long checkpointed =
+        files.offsetCheckpoints().hasEntryById(id)
+            ? recovery.checkpointedOffsetsOf(id).endOffset()
+            : 0;
     return Math.max(checkpointed, find(id).map(log -> log.view().logEndOffset()).orElse(0L));
   }
 
@@ -384,15 +392,17 @@ final class OpenLogs {
     checkUsable();
     PartitionLog log = recovery.load(folder, id, config, asked, readAll);
     logs.put(id, log);
-    if (!files.bounds().has(id) || log.startOnDisk() < log.view().logStartOffset()) {
-      directory.checkpointNewLogs(Math.min(NEW_LOG_MS + logs.size(), MOST_NEW_LOG_MS));
+    if (!files.offsetCheckpoints().hasEntryById(id)
+        || log.checkpointedStartOffset() < log.view().logStartOffset()) {
+      directory.checkpointNewLogs(
+          Math.min(MIN_NEW_LOG_CHECKPOINT_DELAY_MS + logs.size(), MAX_NEW_LOG_CHECKPOINT_DELAY_MS));
     }
     return log;
   }
 
   /** Closes a partition's log, renames its folder, and schedules the deletion of its files. */
   void delete(TopicIdPartition id) throws IOException {
-    alone(() -> {
+    runUnderWriteLock(() -> {
       PartitionLog log = logs.get(id);
       long delayMs = log == null ? 0 : log.config().fileDeleteDelayMs();
       close(id);
@@ -405,33 +415,35 @@ final class OpenLogs {
    * open, schedules a retry and returns false, because the caller does not retry.
    */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
-    String subject = files.folders().of(id).toString();
+    String subject = files.folders().folderOf(id).toString();
     try {
-      Path gone = folders.deletedName(id);
-      if (folders.takeAway(id, gone)) {
-        directory.later(delayMs, () -> folders.remove(gone));
+      Path gone = folders.newDeletionPath(id);
+      if (folders.renameAndForget(id, gone)) {
+        directory.schedule(delayMs, () -> folders.deleteRenamedFolder(gone));
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
-          files.unflushed().forget(id.topicId());
+          files.deferredFsyncTopics().removeTopic(id.topicId());
         }
       } else {
         files.folders().removeIfUnfinished(id.topicPartition());
-        if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
-          folders.forget(id);
+        if (files.offsetCheckpoints().hasEntryById(id)
+            && !files.disk().exists(files.folders().futureFolderOf(id))) {
+          folders.removeFromCheckpoints(id);
         }
       }
-      folders.deletions().succeeded(subject);
+      folders.deletionTaskStatus().succeeded(subject);
       return true;
     } catch (TooManyFilesException e) {
-      folders.deletions().failed(subject, String.valueOf(e.getMessage()));
+      folders.deletionTaskStatus().failed(subject, String.valueOf(e.getMessage()));
       LOG.warn("{} is deleted later: {}", id, e.getMessage());
-      directory.later(RETRY_MS, () -> alone(() -> deleteUnlessBack(id, delayMs)));
+      directory.schedule(
+          RETRY_MS, () -> runUnderWriteLock(() -> deleteUnlessReopened(id, delayMs)));
       return false;
     }
   }
 
-  private boolean deleteUnlessBack(TopicIdPartition id, long delayMs) throws IOException {
+  private boolean deleteUnlessReopened(TopicIdPartition id, long delayMs) throws IOException {
     if (logs.containsKey(id)) {
-      folders.deletions().isNotDue(files.folders().of(id).toString());
+      folders.deletionTaskStatus().isNotDue(files.folders().folderOf(id).toString());
       return false;
     }
     return deleteClosed(id, delayMs);
@@ -442,19 +454,19 @@ final class OpenLogs {
    * empty if the log had no folder.
    */
   Optional<Path> setCorruptAside(TopicIdPartition id, String reason) throws IOException {
-    return opened(
+    return runOpenUnderLock(
         id,
         lock.writeLock(),
         () -> {
           close(id);
-          Path damaged = directory.damaged().nextFolder(id);
-          Path folder = files.folders().of(id);
-          if (!files.folders().mayBeOf(folder, id.topicId())) {
-            folders.forget(id);
+          Path damaged = directory.setAsideFolders().unusedFolderPath(id);
+          Path folder = files.folders().folderOf(id);
+          if (!files.folders().mayBelongTo(folder, id.topicId())) {
+            folders.removeFromCheckpoints(id);
             return Optional.empty();
           }
-          folders.takeAway(id, folder, damaged);
-          directory.damaged().renamed(damaged, reason);
+          folders.renameAndForget(id, folder, damaged);
+          directory.setAsideFolders().registerRenamedFolder(damaged, reason);
           return Optional.of(damaged);
         });
   }
@@ -473,7 +485,7 @@ final class OpenLogs {
    * Runs the shutdown task under the write lock, and refuses to open logs afterwards. Later calls
    * do nothing.
    */
-  void end(Housekeeper.Task closing) throws IOException {
+  void shutDown(Housekeeper.Task closing) throws IOException {
     lock.writeLock().lock();
     try {
       if (!closed) {

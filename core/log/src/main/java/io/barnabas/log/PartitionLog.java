@@ -83,8 +83,8 @@ public final class PartitionLog {
    * @throws org.apache.kafka.common.errors.InvalidProducerEpochException if the log knows a later
    *     epoch of the producer
    */
-  public VerificationGuard guard(TransactionStart start) {
-    return parts.producers().guard(start);
+  public VerificationGuard beginTransactionVerification(TransactionStart start) {
+    return parts.producers().beginTransactionVerification(start);
   }
 
   /**
@@ -111,16 +111,16 @@ public final class PartitionLog {
    * Blocks or unblocks all appends and truncations, in any leader epoch. They are refused while a
    * move to another data directory finishes.
    */
-  void hold(boolean held) {
-    parts.epochs().hold(held);
+  void setWritesBlocked(boolean held) {
+    parts.epochs().setWritesBlocked(held);
   }
 
   /**
    * Runs a task on the log's files. Corruption takes the log out of use, a lack of space is thrown,
    * and any other I/O error fails the data directory.
    */
-  void attempt(Housekeeper.Task work) throws NotWrittenException {
-    parts.lifecycle().attempt(work);
+  void runHandlingIoErrors(Housekeeper.Task work) throws NotWrittenException {
+    parts.lifecycle().runHandlingIoErrors(work);
   }
 
   /** Fsyncs all earlier appends on the calling thread, which must be a platform thread. */
@@ -133,13 +133,13 @@ public final class PartitionLog {
    * The calling platform thread does the work, except that fsyncs of all but the last log run in
    * parallel on flusher threads.
    */
-  public static void makeSafe(List<PartitionLog> logs) {
+  public static void flushForAcknowledgement(List<PartitionLog> logs) {
     for (int i = 0; i < logs.size(); i++) {
       LogFlushes flushes = logs.get(i).parts.flushes();
       if (i < logs.size() - 1 && flushes.needsFsync()) {
-        flushes.flushSoon();
+        flushes.scheduleFsync();
       } else {
-        flushes.makeSafe();
+        flushes.flushForAcknowledgement();
       }
     }
   }
@@ -148,34 +148,34 @@ public final class PartitionLog {
    * Asks the journal's or the flusher's thread to flush the appended records as far as
    * acknowledgements require. Returns without waiting.
    */
-  public void makeSafeSoon() {
-    parts.flushes().makeSafeSoon();
+  public void scheduleFlushForAcknowledgement() {
+    parts.flushes().scheduleFlushForAcknowledgement();
   }
 
   /** Asks a flusher thread to fsync all earlier appends. Returns without waiting. */
-  public void flushSoon() {
-    parts.flushes().flushSoon();
+  public void scheduleFsync() {
+    parts.flushes().scheduleFsync();
   }
 
   /**
    * Writes the indexes and producer snapshots of rolled segments. Returns the error if a lack of
    * space has postponed some of them.
    */
-  Optional<NotWrittenException> seal() throws IOException {
-    return parts.maintenance().seal();
+  Optional<NotWrittenException> sealRolledSegments() throws IOException {
+    return parts.maintenance().sealRolledSegments();
   }
 
   /**
    * Writes the active segment's indexes and a producer snapshot, so that recovery after a crash has
    * less to read.
    */
-  void makeRecoverable() throws IOException {
-    parts.maintenance().makeRecoverable();
+  void writeRecoveryFiles() throws IOException {
+    parts.maintenance().writeRecoveryFiles();
   }
 
   /** Runs all callbacks that wait for a flush, because the log will never be flushed again. */
-  void failWaiters() {
-    parts.flushes().fail();
+  void releaseFlushWaiters() {
+    parts.flushes().releaseAllWaiters();
   }
 
   /**
@@ -184,21 +184,21 @@ public final class PartitionLog {
    * notified.
    *
    * @param fromOffset the offset at which to begin, or the log start offset if that is higher
-   * @param mostBytes the number of bytes after which to stop. At least one batch is verified
+   * @param maxBytes the number of bytes after which to stop. At least one batch is verified
    * @return the offset at which to continue, or the log end offset if nothing is left
    * @throws CorruptLogException if the log is corrupt
    */
-  public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
-    return parts.verification().verify(fromOffset, mostBytes);
+  public long verifyChecksums(long fromOffset, int maxBytes) throws CorruptLogException {
+    return parts.verification().verify(fromOffset, maxBytes);
   }
 
   /**
    * Marks the log as corrupt because it lacks acknowledged records in an offset range. Returns the
    * exception for the caller to throw.
    */
-  public KafkaStorageException foundShort(long fromOffset, long belowOffset, String what) {
+  public KafkaStorageException markRecordsMissing(long fromOffset, long belowOffset, String what) {
     EpochEnd end = new EpochEnd(epochOf(fromOffset - 1).value(), fromOffset);
-    return parts.lifecycle().foundShort(end, belowOffset, what);
+    return parts.lifecycle().markRecordsMissing(end, belowOffset, what);
   }
 
   /**
@@ -233,8 +233,8 @@ public final class PartitionLog {
   }
 
   /** Returns the checkpointed log start offset, which the log would have after a crash. */
-  public long startOnDisk() {
-    return parts.flushes().startOnDisk();
+  public long checkpointedStartOffset() {
+    return parts.flushes().checkpointedStartOffset();
   }
 
   /**
@@ -345,8 +345,8 @@ public final class PartitionLog {
    * Lets this log's appends use half of the disk's reserved space. This is for logs whose records
    * are needed before other logs can shrink.
    */
-  public void allowReserve() {
-    parts.appender().allowReserve();
+  public void allowUseOfReservedSpace() {
+    parts.appender().allowUseOfReservedSpace();
   }
 
   public LogUploads uploads() {
@@ -368,8 +368,8 @@ public final class PartitionLog {
    * @throws OffsetOutOfRangeException if the offset is above the acknowledged end
    */
   public long deleteRecordsBefore(long offset) throws IOException {
-    long start = raiseStart(offset);
-    persistStarts(List.of(this));
+    long start = raiseStartOffset(offset);
+    checkpointStartOffsets(List.of(this));
     return start;
   }
 
@@ -379,24 +379,24 @@ public final class PartitionLog {
    *
    * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
-  public static void persistStarts(List<PartitionLog> raised) {
+  public static void checkpointStartOffsets(List<PartitionLog> raised) {
     if (!raised.isEmpty()) {
       DirectoryServices directory = raised.getFirst().parts.context().directory;
-      directory.persistStarts(raised.stream().map(log -> log.parts.flushes()).toList());
+      directory.checkpointStartOffsets(raised.stream().map(log -> log.parts.flushes()).toList());
     }
   }
 
   /**
    * Raises the log start offset in memory, and returns the result. A crash may undo that until
-   * {@link #persistStarts} is called.
+   * {@link #checkpointStartOffsets} is called.
    */
-  public long raiseStart(long offset) {
+  public long raiseStartOffset(long offset) {
     return parts.retention().raiseStartTo(offset);
   }
 
   /**
    * Raises the log start offset as far as retention allows. Returns whether {@link
-   * #removeBelowStart} may have segments to remove.
+   * #removeSegmentsBelowStart} may have segments to remove.
    */
   boolean raiseStartByRetention(boolean rollsForUpload) throws IOException {
     return parts.retention().raiseStartByRetention(rollsForUpload);
@@ -406,24 +406,24 @@ public final class PartitionLog {
    * Removes the segments that are entirely below the log start offset, which must have been
    * checkpointed.
    */
-  void removeBelowStart() throws IOException {
-    parts.retention().removeBelowStart();
+  void removeSegmentsBelowStart() throws IOException {
+    parts.retention().removeSegmentsBelowStart();
   }
 
   /**
    * Records that the log is being copied to another data directory, which suspends compaction while
    * the copy is usable.
    */
-  void copiedTo(PartitionLog copy) {
-    parts.compaction().copiedTo(copy.parts.lifecycle());
+  void suspendCompactionWhileCopiedTo(PartitionLog copy) {
+    parts.compaction().suspendWhileCopiedTo(copy.parts.lifecycle());
   }
 
   /**
    * Returns how often the log was truncated since it was opened. Waits for a truncation that is in
    * progress.
    */
-  public long truncations() {
-    return parts.compaction().truncations();
+  public long truncationCount() {
+    return parts.compaction().truncationCount();
   }
 
   LogParts parts() {
@@ -440,7 +440,7 @@ public final class PartitionLog {
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs) throws IOException {
-    return parts.times().first(timestampMs);
+    return parts.times().findFirstAtOrAfter(timestampMs);
   }
 
   /**
@@ -450,7 +450,7 @@ public final class PartitionLog {
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public OffsetAndTimestamp maxTimestamp(long belowOffset) throws IOException {
-    return parts.times().greatest(belowOffset);
+    return parts.times().findMaxTimestamp(belowOffset);
   }
 
   /**
@@ -466,7 +466,7 @@ public final class PartitionLog {
    * response reports it.
    */
   public EpochEnd endOffsetForEpoch(int epoch) {
-    return parts.epochs().endOf(epoch);
+    return parts.epochs().endOffsetForEpoch(epoch);
   }
 
   /**
@@ -476,7 +476,7 @@ public final class PartitionLog {
    * @return the offset at which the epoch begins
    */
   public long assignEpochStart(int leaderEpoch) {
-    return parts.epochs().lead(leaderEpoch);
+    return parts.epochs().beginLeading(leaderEpoch);
   }
 
   /**
@@ -484,7 +484,7 @@ public final class PartitionLog {
    * epochs are refused from now on. A previous epoch without records is forgotten.
    */
   public void beginToFollow(int leaderEpoch) {
-    parts.epochs().follow(leaderEpoch);
+    parts.epochs().beginFollowing(leaderEpoch);
   }
 
   /**
@@ -508,8 +508,8 @@ public final class PartitionLog {
    * Rolls the active segment and makes the log due for compaction. Returns the offset that {@link
    * #compactedEnd} will reach when that compaction is complete.
    */
-  public long compactSoon() throws IOException {
-    return parts.compaction().request();
+  public long rollAndRequestCompaction() throws IOException {
+    return parts.compaction().requestCompaction();
   }
 
   /**
@@ -517,7 +517,7 @@ public final class PartitionLog {
    * compacted. Never blocks.
    */
   public OptionalLong compactedEnd() {
-    return config().compacted()
+    return config().isCompacted()
         ? OptionalLong.of(parts.compaction().compactedEnd())
         : OptionalLong.empty();
   }
@@ -526,8 +526,8 @@ public final class PartitionLog {
    * Sets the supplier of the offset below which all other replicas have been compacted. Compaction
    * keeps tombstones and transaction markers from that offset on.
    */
-  public void watchCompactedByOthers(LongSupplier offset) {
-    parts.compaction().watchCompactedByOthers(offset);
+  public void watchCompactedEndOfOtherReplicas(LongSupplier offset) {
+    parts.compaction().watchCompactedEndOfOtherReplicas(offset);
   }
 
   /**
@@ -552,11 +552,11 @@ public final class PartitionLog {
    * next sequence number.
    */
   public boolean knowsProducer(long producerId) {
-    return parts.producers().knows(producerId);
+    return parts.producers().knowsProducer(producerId);
   }
 
   public List<ActiveProducer> producers() {
-    return parts.producers().active();
+    return parts.producers().activeProducers();
   }
 
   /**
@@ -567,8 +567,8 @@ public final class PartitionLog {
    *     a setting that recovery needs. Nothing has changed
    */
   public void updateConfig(LogConfig changed) {
-    if (parts.context().configure(changed)) {
-      flushSoon();
+    if (parts.context().updateConfig(changed)) {
+      scheduleFsync();
     }
   }
 

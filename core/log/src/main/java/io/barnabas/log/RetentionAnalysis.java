@@ -44,7 +44,7 @@ final class RetentionAnalysis {
     long activeSinceMs =
         active.firstTimestamp() >= 0 ? active.firstTimestamp() : active.createdMs();
     long oldestMs = state.segments().getFirst().maxTimestamp();
-    boolean expires = deletes() && config.retentionMs() >= 0 && oldestMs >= 0;
+    boolean expires = hasDeletePolicy() && config.retentionMs() >= 0 && oldestMs >= 0;
     return new PartitionRetention(
         log.context().id.partition(),
         new PartitionRetention.Settings(
@@ -60,28 +60,31 @@ final class RetentionAnalysis {
         state.segments().size(),
         state.startOffset(),
         state.endOffset(),
-        segment(0),
-        segment(state.segments().size() - 1),
+        describeSegment(0),
+        describeSegment(state.segments().size() - 1),
         state.activeBytes() == 0
             ? OptionalLong.empty()
-            : OptionalLong.of(later(activeSinceMs, log.appender().mostAgeMs(active, config))),
-        deletion(),
-        expires ? OptionalLong.of(later(oldestMs, config.retentionMs())) : OptionalLong.empty(),
-        later(nowMs, untilCheckMs),
-        config.compacted() ? Optional.of(compaction()) : Optional.empty());
+            : OptionalLong.of(
+                saturatedAdd(activeSinceMs, log.appender().maxSegmentAgeMs(active, config))),
+        deletionState(),
+        expires
+            ? OptionalLong.of(saturatedAdd(oldestMs, config.retentionMs()))
+            : OptionalLong.empty(),
+        saturatedAdd(nowMs, untilCheckMs),
+        config.isCompacted() ? Optional.of(compactionReport()) : Optional.empty());
   }
 
-  private boolean deletes() {
+  private boolean hasDeletePolicy() {
     return config.cleanupPolicy().contains("delete");
   }
 
-  private Deletion deletion() {
+  private Deletion deletionState() {
     Segment oldest = state.segments().getFirst();
     if (state.sizeBytes() == 0) {
       return Deletion.EMPTY;
     } else if (!isActive(0) && state.endOffsetOf(0) <= state.startOffset()) {
       return Deletion.NEXT_CHECK;
-    } else if (!deletes()) {
+    } else if (!hasDeletePolicy()) {
       return Deletion.NO_DELETE_POLICY;
     } else if (config.retentionMs() < 0 && config.retentionBytes() < 0) {
       return Deletion.NO_LIMIT;
@@ -104,20 +107,20 @@ final class RetentionAnalysis {
         && nowMs - timestampMs > config.retentionMs();
   }
 
-  private Compaction compaction() {
+  private Compaction compactionReport() {
     long stable = log.producers().lastStableOffset(highWatermark);
-    CleanableRange cleanable = log.compaction().estimate(state, stable);
+    CleanableRange cleanable = log.compaction().estimateCleanableRange(state, stable);
     return new Compaction(
-        waitsFor(cleanable, stable), cleanable.firstDirty(), cleanable.dirtyRatio());
+        compactionState(cleanable, stable), cleanable.firstDirty(), cleanable.dirtyRatio());
   }
 
-  private Compaction.State waitsFor(CleanableRange cleanable, long lastStableOffset) {
+  private Compaction.State compactionState(CleanableRange cleanable, long lastStableOffset) {
     int next = state.indexOf(cleanable.firstDirty());
     if (cleanable.firstDirty() >= state.endOffset()) {
       return Compaction.State.DONE;
     } else if (cleaner.isEmpty()) {
       return Compaction.State.CLEANER_OFF;
-    } else if (cleaner.get().isAside(log)) {
+    } else if (cleaner.get().isUncleanable(log)) {
       return Compaction.State.UNCLEANABLE;
     } else if (log.compaction().isMoving()) {
       return Compaction.State.MOVING;
@@ -137,24 +140,24 @@ final class RetentionAnalysis {
         : Compaction.State.DIRTY_RATIO;
   }
 
-  private PartitionRetention.Segment segment(int index) {
+  private PartitionRetention.Segment describeSegment(int index) {
     Segment segment = state.segments().get(index);
     return new PartitionRetention.Segment(
         segment.baseOffset,
         state.bytesOf(index),
-        known(segment.firstTimestamp()),
-        known(segment.maxTimestamp()));
+        timestampIfKnown(segment.firstTimestamp()),
+        timestampIfKnown(segment.maxTimestamp()));
   }
 
   private boolean isActive(int index) {
     return index == state.segments().size() - 1;
   }
 
-  private static OptionalLong known(long timestampMs) {
+  private static OptionalLong timestampIfKnown(long timestampMs) {
     return timestampMs < 0 ? OptionalLong.empty() : OptionalLong.of(timestampMs);
   }
 
-  private static long later(long timeMs, long delayMs) {
+  private static long saturatedAdd(long timeMs, long delayMs) {
     return timeMs + Math.min(delayMs, Long.MAX_VALUE - Math.max(0, timeMs));
   }
 }

@@ -64,7 +64,7 @@ final class Scrubber {
     if (options.scrubBytesPerSecond() > 0) {
       changes.add(new Change(log, true));
       if (running.compareAndSet(false, true)) {
-        housekeeper.later(FIRST_PAUSE_MS, this::step);
+        housekeeper.schedule(FIRST_PAUSE_MS, this::verifyNextChunk);
       }
     }
   }
@@ -76,7 +76,7 @@ final class Scrubber {
     }
   }
 
-  private void takeChanges() {
+  private void applyQueuedChanges() {
     for (Change next = changes.poll(); next != null; next = changes.poll()) {
       if (next.isOpen) {
         unread.add(next.log);
@@ -87,30 +87,30 @@ final class Scrubber {
     }
   }
 
-  private void step() {
-    takeChanges();
-    PartitionLog log = reading == null ? begin() : reading;
+  private void verifyNextChunk() {
+    applyQueuedChanges();
+    PartitionLog log = reading == null ? selectNextLog() : reading;
     if (log == null) {
-      housekeeper.later(untilDueMs(), this::step);
+      housekeeper.schedule(untilNextLogDueMs(), this::verifyNextChunk);
       return;
     }
-    if (!readOn(log)) {
+    if (!verifyMoreOf(log)) {
       reading = null;
       if (log.isUsable()) {
         readNanos.put(log, clock.nanoTime());
       }
     }
     long bytes = Math.min(STEP_BYTES, log.sizeBytes());
-    housekeeper.later(1 + 1_000 * bytes / options.scrubBytesPerSecond(), this::step);
+    housekeeper.schedule(1 + 1_000 * bytes / options.scrubBytesPerSecond(), this::verifyNextChunk);
   }
 
   /**
    * Selects the next log to verify, preferring logs that were never verified. Returns null if no
    * log is due.
    */
-  private @Nullable PartitionLog begin() {
+  private @Nullable PartitionLog selectNextLog() {
     PartitionLog log = unread.stream().findFirst().orElse(null);
-    if (log == null && !readNanos.isEmpty() && untilDueMs() <= 0) {
+    if (log == null && !readNanos.isEmpty() && untilNextLogDueMs() <= 0) {
       log = readNanos.keySet().iterator().next();
     }
     if (log != null) {
@@ -124,13 +124,13 @@ final class Scrubber {
   }
 
   /** Verifies the next part of a log, and returns whether more of it remains. */
-  private boolean readOn(PartitionLog log) {
+  private boolean verifyMoreOf(PartitionLog log) {
     if (nextOffset >= untilOffset || !log.isUsable()) {
       return false;
     }
     try {
       long before = nextOffset;
-      nextOffset = log.verify(before, STEP_BYTES);
+      nextOffset = log.verifyChecksums(before, STEP_BYTES);
       // The offset does not advance if the log was truncated below it.
       return nextOffset > before;
     } catch (CorruptLogException e) {
@@ -143,7 +143,7 @@ final class Scrubber {
    * Returns the milliseconds until a log is due for verification again, or until the next check for
    * new logs.
    */
-  private long untilDueMs() {
+  private long untilNextLogDueMs() {
     if (readNanos.isEmpty()) {
       return FIRST_PAUSE_MS;
     }

@@ -45,25 +45,25 @@ public final class StrayFolders {
    * Returns whether a broker of a cluster has used the data directory, and not only a standalone
    * node.
    */
-  public boolean isOfCluster() throws IOException {
-    return BrokerEpochs.areIn(disk, directory);
+  public boolean wasUsedByCluster() throws IOException {
+    return BrokerEpochs.hasRegistrationIn(disk, directory);
   }
 
   /**
    * Lists the partitions whose folders have their regular names, so that a starting node would find
    * them.
    */
-  public List<StoredPartition> inPlace() throws IOException {
-    return folders.stored();
+  public List<StoredPartition> listRegularFolders() throws IOException {
+    return folders.listStored();
   }
 
-  public List<StoredPartition> setAside() throws IOException {
+  public List<StoredPartition> listStrays() throws IOException {
     OffsetCheckpoints checkpoints = new OffsetCheckpoints(disk, directory, folders, false);
     List<StoredPartition> all = new ArrayList<>();
-    for (StoredPartition found : folders.setAside()) {
+    for (StoredPartition found : folders.listStrayPartitions()) {
       Optional<String> topic =
-          PartitionFolders.isCut(found.folder())
-              ? fullName(found.id(), checkpoints)
+          PartitionFolders.isNameTruncated(found.folder())
+              ? fullTopicName(found.id(), checkpoints)
               : Optional.of(found.id().topic());
       if (topic.isEmpty()) {
         LOG.warn("{} is skipped: its name has only a part of the topic's name", found.folder());
@@ -80,19 +80,20 @@ public final class StrayFolders {
    * Lists the strays that the node will delete. A very long topic name may be truncated in the
    * result.
    */
-  public List<StoredPartition> obsolete() throws IOException {
-    return folders.setAside().stream()
+  public List<StoredPartition> listObsoleteStrays() throws IOException {
+    return folders.listStrayPartitions().stream()
         .filter(stray -> PartitionFolders.isObsolete(stray.folder()))
         .toList();
   }
 
   /** Durably renames an obsolete stray, so that the node never deletes it. */
   public void keepAsRestored(StoredPartition obsolete) throws IOException {
-    disk.rename(obsolete.folder(), folders.asRestored(obsolete.folder()));
+    disk.rename(obsolete.folder(), folders.restoredStrayPath(obsolete.folder()));
     disk.fsyncDirectory(directory);
   }
 
-  private static Optional<String> fullName(TopicIdPartition cut, OffsetCheckpoints checkpoints) {
+  private static Optional<String> fullTopicName(
+      TopicIdPartition cut, OffsetCheckpoints checkpoints) {
     List<String> names =
         checkpoints.partitions().stream()
             .filter(known -> known.partition() == cut.partition())
@@ -107,10 +108,10 @@ public final class StrayFolders {
    * unknown.
    */
   public int lastLeaderEpoch(StoredPartition stored) throws IOException {
-    return epochs(stored).map(EpochCache::latest).orElse(-1);
+    return readEpochs(stored).map(EpochCache::latest).orElse(-1);
   }
 
-  private Optional<EpochCache> epochs(StoredPartition stored) throws IOException {
+  private Optional<EpochCache> readEpochs(StoredPartition stored) throws IOException {
     try {
       return EpochCache.load(disk, stored.folder().resolve(EpochCache.FILE));
     } catch (MalformedFileException e) {
@@ -137,7 +138,9 @@ public final class StrayFolders {
    * checkpoint.
    */
   public boolean hasOldFormat(StoredPartition stored) throws IOException {
-    if (epochs(stored).filter(epochs -> !epochs.isKafkas() && epochs.latest() >= 0).isPresent()) {
+    if (readEpochs(stored)
+        .filter(epochs -> !epochs.wasWrittenByKafka() && epochs.latest() >= 0)
+        .isPresent()) {
       return false;
     }
     for (Path name : disk.list(stored.folder())) {
@@ -152,7 +155,7 @@ public final class StrayFolders {
     try (DiskFile file = disk.openForRead(segment)) {
       BatchCursor batch = new BatchCursor(file, 0, (int) Math.min(file.size(), Integer.MAX_VALUE));
       long position = 0;
-      while (batch.advance() && batch.isPlausible(0)) {
+      while (batch.advance() && batch.isHeaderPlausible(0)) {
         position += batch.size();
       }
       return OldFormat.isAt(file, position);
@@ -165,16 +168,16 @@ public final class StrayFolders {
    *
    * @param unique an ID for the new name of the displaced folder
    */
-  public void putBack(StoredPartition stray, Uuid unique) throws IOException {
-    Path home = folders.of(stray.id());
+  public void restoreStray(StoredPartition stray, Uuid unique) throws IOException {
+    Path home = folders.folderOf(stray.id());
     if (disk.isDirectory(home)) {
       if (hasRecords(new StoredPartition(stray.id(), home))) {
-        disk.rename(home, folders.aside(home, unique));
+        disk.rename(home, folders.strayPath(home, unique));
       } else {
         folders.remove(home);
       }
       disk.fsyncDirectory(directory);
-      forgetOther(stray);
+      resetCheckpointsFor(stray);
     }
     disk.rename(stray.folder(), home);
     disk.fsyncDirectory(directory);
@@ -184,12 +187,12 @@ public final class StrayFolders {
    * Replaces the checkpoint entries of a stray's partition, because they describe the log that the
    * stray displaces.
    */
-  private void forgetOther(StoredPartition stray) throws IOException {
+  private void resetCheckpointsFor(StoredPartition stray) throws IOException {
     TopicPartition partition = stray.id().topicPartition();
-    new OffsetCheckpoints(disk, directory, folders, false).replace(stray);
+    new OffsetCheckpoints(disk, directory, folders, false).resetEntries(stray);
     HighWatermarkCheckpoint watermarks = new HighWatermarkCheckpoint(disk, directory);
-    watermarks.forget(partition);
-    watermarks.writeForgotten(partition);
-    new CleanerCheckpoint(disk, directory).truncate(partition, 0);
+    watermarks.removePartition(partition);
+    watermarks.removeFromFile(partition);
+    new CleanerCheckpoint(disk, directory).lowerOffset(partition, 0);
   }
 }

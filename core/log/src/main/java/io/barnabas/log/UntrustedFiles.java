@@ -35,14 +35,14 @@ record UntrustedFiles(WatchedDisk disk, Path path, DirectoryFiles files, Reserve
    */
   void setAside(World world, boolean isMixed) throws IOException {
     DamagedFolders damaged = new DamagedFolders(world, disk, path, reserve);
-    reserve.write(files.unflushed()::noteAll);
+    reserve.writeUsingReserveIfFull(files.deferredFsyncTopics()::markAllTopicsAffected);
     if (!isMixed) {
       JournalReplay.setAside(disk, path, damaged.forJournal(CORRUPT_JOURNAL));
       return;
     }
     LOG.warn(MIXED, path);
-    new LeftoverSegments(disk, files, damaged).setAside();
+    new LeftoverSegments(disk, files, damaged).setAsideLeftovers();
     JournalReplay.setAside(disk, path, damaged.forJournal(MIXED_JOURNAL));
-    BrokerEpochs.forgetCleanStop(disk, path);
+    BrokerEpochs.deleteCleanShutdownMarker(disk, path);
   }
 }

@@ -84,8 +84,8 @@ class CompactionPowerLossTest {
     return Samples.directory(log)
         .services()
         .files()
-        .cleaned()
-        .firstDirty(ID.topicPartition())
+        .cleanerCheckpoint()
+        .firstDirtyOffset(ID.topicPartition())
         .orElse(0);
   }
 
@@ -155,11 +155,11 @@ class CompactionPowerLossTest {
             write(log, RECORDS);
             world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
             assertThat(Compacted.contents(log)).hasSize(RECORDS);
-            logs.change(Compacted.options(patient));
+            logs.updateOptions(Compacted.options(patient));
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             assertThat(Compacted.contents(log)).startsWith("13 1=v13");
             write(log, 2 * RECORDS);
-            logs.change(Compacted.options(fast));
+            logs.updateOptions(Compacted.options(fast));
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             assertThat(Compacted.contents(log)).hasSizeLessThan(10);
           }
@@ -184,7 +184,7 @@ class CompactionPowerLossTest {
             flushed(log);
             world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
             assertThat(Compacted.contents(log)).hasSize(30);
-            logs.change(Compacted.options(enough));
+            logs.updateOptions(Compacted.options(enough));
             world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
             assertThat(Compacted.contents(log)).hasSizeLessThan(30);
           }

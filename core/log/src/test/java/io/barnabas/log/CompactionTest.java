@@ -415,11 +415,11 @@ class CompactionTest {
         log.truncateTo(4, 0);
         assertThat(checkpoint()).contains("\ntopic 0 4\n");
         write(log, 4, "a", "b", "a", "c", "d", "c");
-        CleanableRange cleanable = log.compaction().cleanable();
+        CleanableRange cleanable = log.compaction().cleanableRange();
         assertThat(cleanable.firstDirty()).isEqualTo(4);
-        long truncations = log.compaction().truncations();
+        long truncations = log.compaction().truncationCount();
         log.truncateTo(9, 0);
-        assertThatThrownBy(() -> log.compaction().compacted(9, truncations))
+        assertThatThrownBy(() -> log.compaction().recordCompactedEnd(9, truncations))
             .isInstanceOf(CleaningAbortedException.class);
       }
     });
@@ -449,7 +449,7 @@ class CompactionTest {
   private static void removeBelow(PartitionLog log, long offset) {
     try {
       log.deleteRecordsBefore(offset);
-      Samples.directory(log).clean();
+      Samples.directory(log).runRetentionCheck();
       assertThat(log.segmentCount()).isEqualTo(1);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -28,11 +28,11 @@ class DeferredCheckpointTest {
   private long diskOperationsOf(int requests, LogDirectory logs) {
     long before = world.disk().operations();
     logs.services()
-        .later(
+        .schedule(
             0,
             () -> {
               for (int i = 0; i < requests; i++) {
-                logs.services().checkpointSoon();
+                logs.services().scheduleCheckpoint();
               }
             });
     // Three such waits end before the directory writes its reserve.

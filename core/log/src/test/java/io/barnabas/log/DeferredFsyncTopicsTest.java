@@ -136,7 +136,7 @@ class DeferredFsyncTopicsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {DeferredFsyncTopics.MOST, DeferredFsyncTopics.MOST + 1})
+  @ValueSource(ints = {DeferredFsyncTopics.MAX_TOPICS, DeferredFsyncTopics.MAX_TOPICS + 1})
   @Tag("slow")
   void tooManyAreAll(int count) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -145,12 +145,13 @@ class DeferredFsyncTopicsTest {
           DeferredFsyncTopics topics = new DeferredFsyncTopics(world.disk(), Samples.DIRECTORY);
           world.disk().createDirectories(Samples.DIRECTORY);
           for (int i = 0; i < count; i++) {
-            topics.note(new Uuid(1, i), config("flush.messages", "2"));
+            topics.addIfFsyncDeferred(new Uuid(1, i), config("flush.messages", "2"));
           }
           DeferredFsyncTopics again = new DeferredFsyncTopics(world.disk(), Samples.DIRECTORY);
-          assertThat(again.known()).isEqualTo(topics.known());
-          assertThat(again.known().map(Set::size))
-              .isEqualTo(count > DeferredFsyncTopics.MOST ? Optional.empty() : Optional.of(count));
+          assertThat(again.affectedTopics()).isEqualTo(topics.affectedTopics());
+          assertThat(again.affectedTopics().map(Set::size))
+              .isEqualTo(
+                  count > DeferredFsyncTopics.MAX_TOPICS ? Optional.empty() : Optional.of(count));
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }

@@ -117,9 +117,9 @@ class DeletionTest {
       }
       try (LogDirectory logs = Samples.open(world)) {
         Journal journal = logs.services().journal();
-        JournalledLog known = journal.log(Samples.ID.topicId(), "topic-0");
+        JournalledLog known = journal.stateOf(Samples.ID.topicId(), "topic-0");
         logs.delete(Samples.ID);
-        assertThat(journal.log(Samples.ID.topicId(), "topic-0")).isNotSameAs(known);
+        assertThat(journal.stateOf(Samples.ID.topicId(), "topic-0")).isNotSameAs(known);
       }
     });
   }

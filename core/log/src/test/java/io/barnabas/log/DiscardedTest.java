@@ -96,7 +96,7 @@ class DiscardedTest {
           PartitionLog log = logs.openOrCreate(ID, config);
           appendOnes(log, 4_000);
           flushed(log);
-          log.makeRecoverable();
+          log.writeRecoveryFiles();
           assertThat(world.disk().size(FOLDER.resolve(Segment.name(0, ".index")))).isPositive();
           log.truncateTo(10, 100);
           appendPairs(log, 4_000);

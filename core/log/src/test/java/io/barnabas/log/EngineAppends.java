@@ -81,7 +81,7 @@ final class EngineAppends {
       ByteBuffer bytes = batches.bytes(batch, false);
       Optional<VerificationGuard> guard =
           batch.transactional()
-              ? Optional.of(log.guard(TransactionStart.of(bytes, false)))
+              ? Optional.of(log.beginTransactionVerification(TransactionStart.of(bytes, false)))
               : Optional.empty();
       return log.append(bytes, new AppendContext(batch.leaderEpoch(), Origin.CLIENT, guard));
     }
@@ -134,7 +134,7 @@ final class EngineAppends {
     List<Batch> fetched = new ArrayList<>();
     for (int i = random.nextInt(4); i >= 0; i--) {
       // The leader has compacted some offsets away.
-      int gap = log.config().compacted() && random.nextInt(8) == 0 ? random.nextInt(5) : 0;
+      int gap = log.config().isCompacted() && random.nextInt(8) == 0 ? random.nextInt(5) : 0;
       int oldest = Math.max(oldestEpoch, model.latestEpoch());
       int epoch = oldest + random.nextInt(leaderEpoch - oldest + 1);
       Batch next = batches.next(model.end() + gap, epoch, nowMs);

@@ -308,7 +308,7 @@ final class EngineBounds {
    */
   void delete(PartitionLog log, long to, boolean durably) throws IOException {
     mayBeGone = Math.max(mayBeGone, to);
-    long start = durably ? log.deleteRecordsBefore(to) : log.raiseStart(to);
+    long start = durably ? log.deleteRecordsBefore(to) : log.raiseStartOffset(to);
     assertThat(start).as("start").isGreaterThanOrEqualTo(to);
     safeStart = durably ? Math.max(safeStart, to) : safeStart;
   }

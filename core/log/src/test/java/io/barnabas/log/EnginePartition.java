@@ -105,16 +105,16 @@ final class EnginePartition {
         Samples.directory(log())
             .services()
             .files()
-            .cleaned()
-            .firstDirty(id.topicPartition())
+            .cleanerCheckpoint()
+            .firstDirtyOffset(id.topicPartition())
             .orElse(0);
-    LogCheck.Limits limits = bounds.limits(config.compacted() ? clean : 0);
+    LogCheck.Limits limits = bounds.limits(config.isCompacted() ? clean : 0);
     new LogCheck(log(), model, random, what, limits).check();
   }
 
   /** Notes the records that cannot be compacted yet. */
   void raiseWhole() throws IOException {
-    if (config.compacted()) {
+    if (config.isCompacted()) {
       bounds.raiseWhole(activeBase());
     }
   }

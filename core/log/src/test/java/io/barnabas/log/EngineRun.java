@@ -241,7 +241,7 @@ final class EngineRun {
       byId.put(id, open.getLast());
     }
     LogDirectories directories = new LogDirectories(byId, List.of());
-    LogDirectory at = directories.home(partition.id(), home, true);
+    LogDirectory at = directories.locateOrPlaceLog(partition.id(), home, true);
     setOthersAside(at);
     partition.opened(openLog(at));
     return directories;
@@ -253,7 +253,7 @@ final class EngineRun {
       return at.openOrCreate(partition.id(), partition.config());
     } catch (CorruptLogException e) {
       partition.checkLoss(e);
-      Opening asFollower = Opening.STANDALONE.with(Opening.Tail.REFETCH);
+      Opening asFollower = Opening.STANDALONE.withTail(Opening.Tail.REFETCH);
       return at.openOrCreate(partition.id(), partition.config(), asFollower);
     }
   }
@@ -261,7 +261,8 @@ final class EngineRun {
   /** Does what a node does before it opens logs. */
   private void setOthersAside(LogDirectory at) throws IOException {
     for (LogDirectory each : open) {
-      for (StoredPartition stored : each == at ? List.<StoredPartition>of() : each.stored()) {
+      for (StoredPartition stored :
+          each == at ? List.<StoredPartition>of() : each.storedPartitions()) {
         script.add("set aside %s", stored.folder());
         each.setAside(stored);
       }
@@ -279,7 +280,7 @@ final class EngineRun {
       // As all regular work on logs does.
       assertThat(failing).as("whether the disk is to blame for " + e).isTrue();
       script.add("failed: %s", e);
-      partition.log().parts().lifecycle().fail(e);
+      partition.log().parts().lifecycle().handleIoError(e);
     }
   }
 
@@ -291,7 +292,7 @@ final class EngineRun {
       case 3 -> partition.changeRole();
       case 4 -> {
         script.add("retention");
-        Samples.directory(log).clean();
+        Samples.directory(log).runRetentionCheck();
       }
       case 5, 6, 7 -> {
         // The run waits, however long that takes.
@@ -300,11 +301,11 @@ final class EngineRun {
       }
       case 8 -> fault();
       case 9 -> partition.deleteRecords();
-      case 10 -> log.makeRecoverable();
+      case 10 -> log.writeRecoveryFiles();
       case 11 -> partition.repeat();
       case 12 -> partition.beginAnew();
       case 13, 14 -> move(directories);
-      case 15 -> log.verify(log.view().logStartOffset(), random.nextInt(2_000));
+      case 15 -> log.verifyChecksums(log.view().logStartOffset(), random.nextInt(2_000));
       default -> partition.append();
     }
   }
@@ -317,7 +318,7 @@ final class EngineRun {
 
   private void compact(SimulatedWorld world, PartitionLog log) throws IOException {
     CleanerOptions cleaner = options.cleaner();
-    if (cleaner.enabled() || !log.config().compacted() || log.compaction().isMoving()) {
+    if (cleaner.enabled() || !log.config().isCompacted() || log.compaction().isMoving()) {
       return;
     }
     try {
@@ -329,8 +330,8 @@ final class EngineRun {
             Samples.directory(log)
                 .services()
                 .files()
-                .cleaned()
-                .firstDirty(log.id().topicPartition()));
+                .cleanerCheckpoint()
+                .firstDirtyOffset(log.id().topicPartition()));
       }
     } catch (CleaningAbortedException e) {
       // Retention has removed something, or the disk is to blame.
@@ -370,7 +371,7 @@ final class EngineRun {
       LogDirectory target = open.get(log.directory() == open.getFirst() ? 1 : 0);
       script.add("move to %s", target.path());
       move = Optional.of(LogMove.begin(log, target));
-    } else if (random.nextInt(8) == 0 || !move.get().isPossible()) {
+    } else if (random.nextInt(8) == 0 || !move.get().canContinue()) {
       script.add("move no more");
       LogMove given = move.get();
       move = Optional.empty();

@@ -56,7 +56,7 @@ class EpochFileTest {
   void anEpochIsKnownOnlyOnceItsFileIsWritten() {
     untilThePowerIsLost((logs, log) -> {
       fill(log, 1);
-      log.parts().flushes().saveEpochsAlone();
+      log.parts().flushes().lockAndSaveEpochs();
       disk.slowDown(SECOND);
       log.append(batch("value-1"), new AppendContext(5, Origin.CLIENT));
       flushed(log);
@@ -76,13 +76,13 @@ class EpochFileTest {
       log.append(batch("value-0"), new AppendContext(3, Origin.CLIENT));
       log.assignEpochStart(9);
       flushed(log);
-      log.parts().flushes().saveEpochsAlone();
+      log.parts().flushes().lockAndSaveEpochs();
       log.beginToFollow(10);
       ByteBuffer fetched = batch("value-1");
       fetched.putLong(0, 1).putInt(BatchFormat.LEADER_EPOCH, 3);
       log.append(fetched, new AppendContext(10, Origin.FOLLOWER));
       flushed(log);
-      log.parts().flushes().saveEpochsAlone();
+      log.parts().flushes().lockAndSaveEpochs();
       logs.services().checkpoint();
     });
     hasAll(2);

@@ -123,7 +123,7 @@ class FailedOpeningTest {
   void aFolderThatNeitherItsMarkNorACheckpointNamesIsADamagedLog() {
     run(logs -> {
       overwrite(world, MARK, "version: 0\ntopic_id: ???");
-      logs.services().files().bounds().disown(ID);
+      logs.services().files().offsetCheckpoints().removeEntryById(ID);
       assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
           .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining(MARK.toString());

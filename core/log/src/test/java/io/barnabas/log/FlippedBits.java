@@ -136,7 +136,7 @@ final class FlippedBits {
     }
     flushed(log);
     log.deleteRecordsBefore(37);
-    Samples.directory(log).clean();
+    Samples.directory(log).runRetentionCheck();
     log.watchHighWatermark(() -> 200);
   }
 
@@ -161,7 +161,9 @@ final class FlippedBits {
     log.assignEpochStart(epoch);
     TransactionStart start = TransactionStart.of(records.buffer(), false);
     log.append(
-        records.buffer(), new AppendContext(epoch, Origin.CLIENT, Optional.of(log.guard(start))));
+        records.buffer(),
+        new AppendContext(
+            epoch, Origin.CLIENT, Optional.of(log.beginTransactionVerification(start))));
   }
 
   /** The files and their contents, without empty files and the reserved space. */

@@ -130,7 +130,7 @@ class FlippedBitsTest {
     List<String> records = new ArrayList<>();
     try {
       PartitionLog log = right.partition.open(logs);
-      Samples.directory(log).clean();
+      Samples.directory(log).runRetentionCheck();
       for (long from = right.responses.start() + 5; from < right.responses.end(); from += 19) {
         Served.read(log, from, 300, true, records);
         assertThat(right.records).containsAll(records);

@@ -240,7 +240,7 @@ class FlushTest {
       LogDirectory logs = openWithoutJournal(world);
       PartitionLog log = flushedLog(logs);
       AtomicInteger told = new AtomicInteger();
-      logs.services().later(0, () -> sleepSeconds(1_000));
+      logs.services().schedule(0, () -> sleepSeconds(1_000));
       sleepSeconds(1);
       world.disk().failNext(DiskOperation.FSYNC);
       long end = log.append(batch("lost"), CLIENT).lastOffset() + 1;
@@ -291,7 +291,7 @@ class FlushTest {
     run(() -> {
       try (LogDirectory logs = open(world)) {
         AtomicInteger ran = new AtomicInteger();
-        logs.services().later(Long.MAX_VALUE, ran::incrementAndGet);
+        logs.services().schedule(Long.MAX_VALUE, ran::incrementAndGet);
         sleepSeconds(10);
         assertThat(ran.get()).isZero();
       }
@@ -315,7 +315,7 @@ class FlushTest {
         TopicIdPartition id = new TopicIdPartition(new Uuid(3, 4), 12, "t".repeat(249));
         logs.openOrCreate(id, config());
         logs.delete(id);
-        assertThat(logs.stored()).isEmpty();
+        assertThat(logs.storedPartitions()).isEmpty();
         assertThat(world.disk().list(DIRECTORY))
             .anyMatch(name -> name.toString().endsWith("-delete"))
             .allMatch(name -> name.toString().length() <= 255);

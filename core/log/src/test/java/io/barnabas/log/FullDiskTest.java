@@ -135,18 +135,18 @@ class FullDiskTest {
       try (LogDirectory logs = open(world)) {
         PartitionLog log = logs.openOrCreate(ID, CONFIG);
         fill(log, 4);
-        assertThat(logs.room().isFull()).isFalse();
+        assertThat(logs.spaceGuard().isFull()).isFalse();
         disk.resize(0);
         sleepSeconds(world, 2);
         assertThat(tryToAppend(log)).isFalse();
-        assertThat(logs.room().isFull()).isTrue();
+        assertThat(logs.spaceGuard().isFull()).isTrue();
         sleepSeconds(world, 60);
-        assertThat(logs.room().isFull()).as("nobody comes with records any more").isTrue();
+        assertThat(logs.spaceGuard().isFull()).as("nobody comes with records any more").isTrue();
         disk.resize(DISK_BYTES);
         sleepSeconds(world, 8);
-        assertThat(logs.room().isFull()).isTrue();
+        assertThat(logs.spaceGuard().isFull()).isTrue();
         sleepSeconds(world, 4);
-        assertThat(logs.room().isFull()).isFalse();
+        assertThat(logs.spaceGuard().isFull()).isFalse();
       }
     });
   }
@@ -163,7 +163,7 @@ class FullDiskTest {
         log.deleteRecordsBefore(log.acknowledgedEnd());
         // The files stay for file.delete.delay.ms, and the disk counts as full for ten more.
         sleepSeconds(world, 90);
-        assertThat(logs.room().isFull()).isFalse();
+        assertThat(logs.spaceGuard().isFull()).isFalse();
         assertThat(disk.usableBytes(DIRECTORY)).isGreaterThan(200_000);
       }
     });
@@ -228,7 +228,7 @@ class FullDiskTest {
         fillUpTo((int) (DISK_BYTES / 64 * 3 / 2));
         assertThatThrownBy(() -> Compacted.compact(world, log))
             .isInstanceOf(NotWrittenException.class);
-        assertThat(logs.room().isFull()).isFalse();
+        assertThat(logs.spaceGuard().isFull()).isFalse();
         log.append(Compacted.batch("key", "last"), CLIENT);
         disk.delete(OTHER);
         assertThat(Compacted.compact(world, log)).isTrue();
@@ -263,8 +263,8 @@ class FullDiskTest {
     });
     run(world -> {
       try (LogDirectory logs = open(world)) {
-        assertThat(logs.room().isFull()).isTrue();
-        logs.useWithEpoch(7);
+        assertThat(logs.spaceGuard().isFull()).isTrue();
+        logs.recordBrokerEpoch(7);
         PartitionLog log = logs.openOrCreate(ID, CONFIG);
         assertThat(valuesOf(log)).isEqualTo(expected(0, 10));
         assertThat(tryToAppend(log)).isFalse();
@@ -273,7 +273,7 @@ class FullDiskTest {
         assertThat(logs.failure()).isEmpty();
         assertThat(log.segmentCount()).isEqualTo(1);
       }
-      assertThat(open(world).usedWithEpoch()).isEqualTo(7);
+      assertThat(open(world).lastUsedBrokerEpoch()).isEqualTo(7);
     });
   }
 

@@ -182,9 +182,9 @@ class GapTest {
     disk.corrupt(log(0), 6 * BATCH_BYTES + 72, 1);
     SimulatedWorld world = nextWorld();
     world.run(() -> {
-      RestoredCopy.declare(world.disk(), DIRECTORY);
+      RestoredCopy.markAsOlderCopy(world.disk(), DIRECTORY);
       overwrite(world, DIRECTORY.resolve(RestoredCopy.MARK), "");
-      openWithoutJournal(world).useWithEpoch(5);
+      openWithoutJournal(world).recordBrokerEpoch(5);
       world.crash(CrashMode.KEEP_ALL);
     });
     opens(config(), true, 6);

@@ -183,7 +183,7 @@ class HeapLimitsTest {
     run((world, logs) -> {
       PartitionLog log = log(logs, 0);
       for (int id = 0; id < 999; id++) {
-        var _ = log.guard(new TransactionStart(id, (short) 0, 0, false));
+        var _ = log.beginTransactionVerification(new TransactionStart(id, (short) 0, 0, false));
       }
       assertThat(Retained.bytes(log)).isLessThan(LIMIT_BYTES);
       assertThat(flood(log, false)).isPositive();
@@ -248,7 +248,7 @@ class HeapLimitsTest {
     });
     run(check);
     List<Corruption> found = new ArrayList<>();
-    new Inspection(disk, found::add).folder(Samples.FOLDER);
+    new Inspection(disk, found::add).inspectFolder(Samples.FOLDER);
     assertThat(found).isEmpty();
   }
 
@@ -311,7 +311,7 @@ class HeapLimitsTest {
       }
       assertThat(heap.usedBytes()).isEqualTo(900);
       Samples.flushed(log);
-      log.raiseStart(17);
+      log.raiseStartOffset(17);
       assertThat(heap.usedBytes()).isEqualTo(180);
     });
   }

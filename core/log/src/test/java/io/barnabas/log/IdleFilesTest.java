@@ -122,7 +122,8 @@ class IdleFilesTest {
       assertThatThrownBy(() -> log.read(0, 3, 1_000, true))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("was changed by another program");
-      assertThatThrownBy(() -> log.verify(0, 1_000)).isInstanceOf(CorruptLogException.class);
+      assertThatThrownBy(() -> log.verifyChecksums(0, 1_000))
+          .isInstanceOf(CorruptLogException.class);
       assertThatThrownBy(() -> log.append(batch("value-3"), CLIENT))
           .isInstanceOf(KafkaStorageException.class);
       assertThat(logs.failure()).isEmpty();

@@ -79,8 +79,8 @@ class InspectionTest {
   private static List<Corruption> damages(SimulatedMachine machine) throws IOException {
     List<Corruption> damages = new ArrayList<>();
     Inspection inspection = new Inspection(machine.disk(), damages::add);
-    inspection.folder(FOLDER);
-    inspection.folder(DIRECTORY);
+    inspection.inspectFolder(FOLDER);
+    inspection.inspectFolder(DIRECTORY);
     assertThat(inspection.totals().damaged()).isEqualTo(damages.size());
     return damages;
   }
@@ -91,12 +91,12 @@ class InspectionTest {
       write(machine);
       List<Corruption> damages = new ArrayList<>();
       Inspection inspection = new Inspection(machine.disk(), damages::add);
-      inspection.folder(FOLDER);
+      inspection.inspectFolder(FOLDER);
       assertThat(damages).isEmpty();
       assertThat(inspection.totals().records()).isEqualTo(ROUNDS * 6);
       assertThat(inspection.totals().batches()).isEqualTo(ROUNDS * 3);
       assertThat(inspection.totals().files()).isGreaterThan(6);
-      inspection.folder(DIRECTORY);
+      inspection.inspectFolder(DIRECTORY);
       assertThat(damages).isEmpty();
     });
   }
@@ -336,7 +336,7 @@ class InspectionTest {
                 damages.add(damage);
               });
       // The batch is half written. The rest is written while the inspection reports that.
-      inspection.file(file);
+      inspection.inspectFile(file);
       assertThat(damages).extracting(Corruption::file).containsExactly(file);
     });
   }

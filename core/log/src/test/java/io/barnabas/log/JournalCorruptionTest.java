@@ -45,7 +45,8 @@ class JournalCorruptionTest {
   private void live(RunEnd expectedEnd, Life life) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     LogDirectoryOptions options =
-        LogDirectoryOptions.defaults().with(new JournalOptions(32 * 4096, 2, ROUND_BYTES, 0));
+        LogDirectoryOptions.defaults()
+            .withJournal(new JournalOptions(32 * 4096, 2, ROUND_BYTES, 0));
     assertThat(world.run(() -> life.run(world, LogDirectory.open(world, DIRECTORY, options))))
         .isEqualTo(expectedEnd);
   }

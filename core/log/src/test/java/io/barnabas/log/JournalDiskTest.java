@@ -58,7 +58,7 @@ class JournalDiskTest {
 
   private static LogDirectory open(SimulatedWorld world) throws IOException {
     JournalOptions small = new JournalOptions(16 * BLOCK_BYTES, 2, BLOCK_BYTES, 0);
-    return LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults().with(small));
+    return LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults().withJournal(small));
   }
 
   private static void sleep(SimulatedWorld world, int seconds) {
@@ -200,7 +200,7 @@ class JournalDiskTest {
       closeWithoutFsync(world, logs);
       disk.hang(MINUTE, FOLDER::equals);
       sleep(world, 30);
-      assertThat(logs.busyNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
+      assertThat(logs.oldestDiskCallNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
     });
   }
 
@@ -215,11 +215,11 @@ class JournalDiskTest {
       disk.hang(MINUTE, path -> FOLDER.equals(path) && !isHousekeeper());
       sleep(world, 30);
       assertThat(log.durableEnd()).isOne();
-      assertThat(logs.busyNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
+      assertThat(logs.oldestDiskCallNanos()).isLessThan(TimeUnit.SECONDS.toNanos(1));
       log.updateConfig(config());
       log.append(batch("x".repeat(BLOCK_BYTES)), CLIENT);
       sleep(world, 10);
-      assertThat(logs.busyNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
+      assertThat(logs.oldestDiskCallNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
     });
   }
 

@@ -59,7 +59,7 @@ class JournalFaultsTest {
     return LogDirectory.open(
         world,
         DIRECTORY,
-        LogDirectoryOptions.defaults().with(new JournalOptions(5 * 4096, files, 4096, 0)));
+        LogDirectoryOptions.defaults().withJournal(new JournalOptions(5 * 4096, files, 4096, 0)));
   }
 
   private static PartitionLog journalled(
@@ -313,7 +313,7 @@ class JournalFaultsTest {
                   () -> {
                     for (int i = 0; i < 20 && logs.failure().isEmpty(); i++) {
                       append(log);
-                      PartitionLog.makeSafe(List.of(log));
+                      PartitionLog.flushForAcknowledgement(List.of(log));
                     }
                     isDone.set(true);
                   });
@@ -346,7 +346,7 @@ class JournalFaultsTest {
       log.append(batch("x".repeat(100_000)), CLIENT);
       world.threads().sleep(TimeUnit.SECONDS.toNanos(60));
       assertThat(log.acknowledgedEnd()).isEqualTo(2);
-      assertThat(logs.busyNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
+      assertThat(logs.oldestDiskCallNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
     });
   }
 
@@ -370,7 +370,7 @@ class JournalFaultsTest {
         world.threads().sleep(TimeUnit.SECONDS.toNanos(3));
       }
       assertThat(log.acknowledgedEnd()).isLessThan(log.view().logEndOffset());
-      assertThat(logs.busyNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
+      assertThat(logs.oldestDiskCallNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(2));
     });
   }
 
@@ -389,7 +389,7 @@ class JournalFaultsTest {
       for (PartitionLog log : all) {
         append(log);
       }
-      PartitionLog.makeSafe(all);
+      PartitionLog.flushForAcknowledgement(all);
       // One fsync takes 20 seconds.
       disk.hang(
           DelayRange.ofMicros(20_000_000, 20_000_000),
@@ -417,7 +417,7 @@ class JournalFaultsTest {
       for (PartitionLog log : all) {
         append(log);
       }
-      PartitionLog.makeSafe(all);
+      PartitionLog.flushForAcknowledgement(all);
       fill(busy, 2);
       List<PartitionLog> cut = all.subList(0, 8);
       disk.hang(

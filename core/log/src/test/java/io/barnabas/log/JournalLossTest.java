@@ -41,7 +41,7 @@ class JournalLossTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
     LogDirectoryOptions options =
         LogDirectoryOptions.defaults()
-            .with(new JournalOptions(16 * BLOCK_BYTES, 2, BLOCK_BYTES, 0));
+            .withJournal(new JournalOptions(16 * BLOCK_BYTES, 2, BLOCK_BYTES, 0));
     return world.run(() -> life.run(world, LogDirectory.open(world, DIRECTORY, options)));
   }
 

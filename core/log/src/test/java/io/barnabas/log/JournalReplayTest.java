@@ -80,7 +80,7 @@ class JournalReplayTest {
       assertThatThrownBy(() -> logs.reopen(ID, config(), 0, true))
           .isInstanceOf(CorruptLogException.class);
       PartitionLog reopened =
-          logs.openOrCreate(ID, config(), Opening.STANDALONE.with(Opening.Tail.REFETCH));
+          logs.openOrCreate(ID, config(), Opening.STANDALONE.withTail(Opening.Tail.REFETCH));
 
       assertThat(reopened.view().logEndOffset()).isEqualTo(1);
       fill(reopened, 2);
@@ -162,7 +162,7 @@ class JournalReplayTest {
     live((world, logs) -> {
       PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
       fill(log, 2);
-      log.raiseStart(2);
+      log.raiseStartOffset(2);
       logs.services().checkpoint();
       // The third segment begins while the removal fsyncs the second.
       disk.hang(DelayRange.ofMicros(1_000_000, 1_000_000), Samples.log(1)::equals);
@@ -180,7 +180,7 @@ class JournalReplayTest {
 
   private static void removeBelowStart(PartitionLog log) {
     try {
-      log.removeBelowStart();
+      log.removeSegmentsBelowStart();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

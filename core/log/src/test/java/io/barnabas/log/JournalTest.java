@@ -213,7 +213,7 @@ class JournalTest {
   @Test
   void aSmallJournalServesManyLogs() {
     LogDirectoryOptions small =
-        LogDirectoryOptions.defaults().with(new JournalOptions(5 * 4096, 3, 4096, 0));
+        LogDirectoryOptions.defaults().withJournal(new JournalOptions(5 * 4096, 3, 4096, 0));
     crashAfter(
         CrashMode.SCATTERED,
         world -> {
@@ -259,7 +259,7 @@ class JournalTest {
             }
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             assertThat(all).allMatch(log -> log.acknowledgedEnd() < log.view().logEndOffset());
-            all.forEach(PartitionLog::makeSafeSoon);
+            all.forEach(PartitionLog::scheduleFlushForAcknowledgement);
             all.forEach(Samples::flushed);
             List<JournalContent.Entry> entries = new ArrayList<>();
             for (Path file : journalFiles(world)) {
@@ -344,10 +344,10 @@ class JournalTest {
           disk.slowDown(DelayRange.ofMicros(3_000_000, 3_000_000));
           var _ = world.threads().startPlatform("force", log::flush);
           world.threads().sleep(TimeUnit.SECONDS.toNanos(2));
-          assertThat(logs.busyNanos()).isZero();
+          assertThat(logs.oldestDiskCallNanos()).isZero();
           var _ = log.append(batch("value-2"), CLIENT);
           world.threads().sleep(TimeUnit.SECONDS.toNanos(2));
-          assertThat(logs.busyNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
+          assertThat(logs.oldestDiskCallNanos()).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
           disk.heal();
           flushed(log);
           logs.close();

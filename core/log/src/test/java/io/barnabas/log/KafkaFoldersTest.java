@@ -137,14 +137,14 @@ class KafkaFoldersTest {
   private void servesAll() throws IOException {
     finishes((_, logs) -> {
       assertThat(contents(logs.openOrCreate(ID, KEEPS_ALL, RELIED_ON))).isEqualTo(written);
-      assertThat(logs.damaged()).isEmpty();
+      assertThat(logs.setAsideFolders()).isEmpty();
     });
     assertThat(damages()).isEmpty();
   }
 
   private List<Corruption> damages() throws IOException {
     List<Corruption> damages = new ArrayList<>();
-    new Inspection(disk, damages::add).folder(FOLDER);
+    new Inspection(disk, damages::add).inspectFolder(FOLDER);
     return damages;
   }
 
@@ -301,7 +301,7 @@ class KafkaFoldersTest {
     finishes((_, logs) ->
         assertThat(contents(logs.openOrCreate(other, KEEPS_ALL, RELIED_ON))).isEqualTo(written));
     List<Corruption> damages = new ArrayList<>();
-    new Inspection(disk, damages::add).folder(DIRECTORY.resolve("copy-0"));
+    new Inspection(disk, damages::add).inspectFolder(DIRECTORY.resolve("copy-0"));
     assertThat(damages).isEmpty();
   }
 

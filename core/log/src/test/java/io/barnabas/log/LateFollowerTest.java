@@ -94,7 +94,7 @@ class LateFollowerTest {
     AtomicFiles.replace(disk, index, entry.putLong(1).putLong(3).putLong(4).flip());
     disk.delete(FOLDER.resolve("transaction-index-checkpoint"));
     List<Corruption> found = new ArrayList<>();
-    new Inspection(disk, found::add).folder(FOLDER);
+    new Inspection(disk, found::add).inspectFolder(FOLDER);
     assertThat(run(disk, (world, log) -> assertThat(committed(log)).contains(committed[0])))
         .isEqualTo(RunEnd.FINISHED);
     assertThat(found).extracting(Corruption::file).containsExactly(index);

@@ -111,7 +111,7 @@ final class LogCheck {
     } catch (AssertionError e) {
       wrong = e;
     }
-    if (log.config().compacted() || !log.config().cleanupPolicy().isEmpty()) {
+    if (log.config().isCompacted() || !log.config().cleanupPolicy().isEmpty()) {
       read();
     }
     boolean isSame = start == startBefore && found.equals(before);

@@ -79,7 +79,7 @@ class LogMoveTest {
     }
 
     PartitionLog open() throws IOException {
-      return all.home(ID, FIRST, true).openOrCreate(ID, CONFIG);
+      return all.locateOrPlaceLog(ID, FIRST, true).openOrCreate(ID, CONFIG);
     }
 
     @Override
@@ -129,7 +129,7 @@ class LogMoveTest {
         assertThat(move.copy(log, STEP_BYTES)).isPositive();
       }
       move.finish(log, Samples.directory(log));
-      assertThat(node.first.has(ID)).isFalse();
+      assertThat(node.first.hasPartition(ID)).isFalse();
       PartitionLog moved = node.open();
       assertThat(moved.directory()).isSameAs(node.second);
       for (int i = 0; i < AFTER; i++) {
@@ -158,7 +158,7 @@ class LogMoveTest {
           .isEqualTo(LongStream.range(0, values.size()).mapToObj(LogMoveTest::value).toList());
       // Continues the move of an earlier start, or begins again.
       LogDirectory other = log.directory() == node.first ? node.second : node.first;
-      if (!other.has(ID)) {
+      if (!other.hasPartition(ID)) {
         LogMove.begin(log, other).finish(log, Samples.directory(log));
         assertThat(values(other.openOrCreate(ID, CONFIG))).as(where).isEqualTo(values);
       }
@@ -268,7 +268,7 @@ class LogMoveTest {
             }
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             long copied = move.sizeBytes();
-            node.second.clean();
+            node.second.runRetentionCheck();
             assertThat(move.sizeBytes()).isLessThan(copied);
             assertThat(move.copy(log, 1 << 20)).isZero();
             assertThat(move.sizeBytes()).isLessThan(copied);
@@ -301,7 +301,7 @@ class LogMoveTest {
               assertThat(log.compaction().isMoving()).isTrue();
             }
             world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-            Path copied = node.second.futures().getFirst().folder();
+            Path copied = node.second.listFutureLogs().getFirst().folder();
             Samples.overwrite(world, copied.resolve(Segment.name(0, ".log")), "other");
             log.truncateTo(2, 1);
             assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
@@ -331,7 +331,7 @@ class LogMoveTest {
             assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
                 .isInstanceOf(CorruptLogException.class);
             assertThat(log.isUsable()).isFalse();
-            assertThat(move.isPossible()).isTrue();
+            assertThat(move.canContinue()).isTrue();
           }
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -438,11 +438,11 @@ class LogMoveTest {
             PartitionLog log = node.open();
             append(log, new AtomicLong());
             LogMove move = LogMove.begin(log, node.second);
-            node.second.dropUnfinished();
-            assertThat(node.second.futures()).hasSize(1);
+            node.second.removeUnfinishedFolders();
+            assertThat(node.second.listFutureLogs()).hasSize(1);
             move.cancel();
             world.disk().createDirectories(folder);
-            node.second.dropUnfinished();
+            node.second.removeUnfinishedFolders();
             assertThat(world.disk().exists(folder)).isFalse();
           }
         });
@@ -459,13 +459,13 @@ class LogMoveTest {
             append(log, new AtomicLong());
             append(log, new AtomicLong());
             LogMove move = LogMove.begin(log, node.second);
-            assertThat(move.isFollowing(log)).isFalse();
+            assertThat(move.isSourceUnchanged(log)).isFalse();
             assertThat(move.copy(log, 1 << 20)).isPositive();
-            assertThat(move.isFollowing(log)).isTrue();
+            assertThat(move.isSourceUnchanged(log)).isTrue();
             log.truncateTo(1, 0);
-            assertThat(move.isFollowing(log)).isFalse();
+            assertThat(move.isSourceUnchanged(log)).isFalse();
             var _ = move.copy(log, 1 << 20);
-            assertThat(move.isFollowing(log)).isTrue();
+            assertThat(move.isSourceUnchanged(log)).isTrue();
           }
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);

@@ -111,7 +111,7 @@ class LogRepairTest {
       // The other directory lists its set-aside folders in the background.
       world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
       boolean hasOthers =
-          repair.fetchFrom(other.batchesOf(ID, LEADER_EPOCH, false).orElseThrow(), true);
+          repair.fetchFrom(other.repairSourceOf(ID, LEADER_EPOCH, false).orElseThrow(), true);
       own.finishRepair(ID, CONFIG, repair, false);
       PartitionLog log = own.reopen(ID, CONFIG, LEADER_EPOCH, true);
       char[] epochs = "-".repeat((int) log.view().logEndOffset()).toCharArray();
@@ -130,7 +130,7 @@ class LogRepairTest {
       return new Repaired(
           String.valueOf(epochs),
           hasOthers,
-          own.damaged().stream().anyMatch(DamagedFolders.Damaged::isUnacceptedLoss));
+          own.setAsideFolders().stream().anyMatch(DamagedFolders.Damaged::isUnacceptedLoss));
     }
   }
 
@@ -228,7 +228,7 @@ class LogRepairTest {
         log.watchHighWatermark(() -> 3);
         append(log, 1, 2);
         flipValue(OWN, 2);
-        assertThatThrownBy(() -> log.verify(2, 1)).isInstanceOf(CorruptLogException.class);
+        assertThatThrownBy(() -> log.verifyChecksums(2, 1)).isInstanceOf(CorruptLogException.class);
         own.beginRepair(ID, CONFIG, LEADER_EPOCH, new OffsetRange(2, 3), 3);
       }
       write(OTHER, "11", 2);
@@ -241,7 +241,7 @@ class LogRepairTest {
     run(() -> {
       write(OWN, "11", 2);
       try (LogDirectory own = open(OWN)) {
-        var _ = own.openOrCreate(ID, CONFIG).foundShort(2, 5, "is short");
+        var _ = own.openOrCreate(ID, CONFIG).markRecordsMissing(2, 5, "is short");
         own.beginRepair(ID, CONFIG, LEADER_EPOCH, new OffsetRange(2, 5), 5);
       }
       try (LogDirectory own = open(OWN)) {

@@ -185,7 +185,7 @@ class LostRecordsTest {
         disk.openForAppend(DIRECTORY.resolve("recovery-point-offset-checkpoint"))) {
       file.append(UTF_8.encode("0\n1\ntopic 0 10\n"));
     }
-    run(Stop.CLEAN, (_, logs) -> logs.expect(ID));
+    run(Stop.CLEAN, (_, logs) -> logs.recordExpectedLog(ID));
     isRefused(FOLDER);
   }
 
@@ -235,7 +235,8 @@ class LostRecordsTest {
     run(
         Stop.CLEAN,
         (_, logs) ->
-            assertThatThrownBy(() -> logs.openOrCreate(ID, CONFIG, LAST.with(Opening.Tail.KEEP)))
+            assertThatThrownBy(
+                    () -> logs.openOrCreate(ID, CONFIG, LAST.withTail(Opening.Tail.KEEP)))
                 .isInstanceOfSatisfying(
                     CorruptLogException.class,
                     e -> assertThat(e.condition()).isEqualTo(LogCondition.AMBIGUOUS_TAIL)));
@@ -326,7 +327,7 @@ class LostRecordsTest {
         Stop.CLEAN,
         (_, logs) -> {
           salvage(logs);
-          assertThat(logs.damaged())
+          assertThat(logs.setAsideFolders())
               .map(it -> it.reason())
               .containsExactlyInAnyOrder(
                   "The offsets 1 to 1, 4 to 7 were skipped, because no available replica could read"
@@ -378,8 +379,8 @@ class LostRecordsTest {
         (_, logs) -> {
           PartitionLog log = logs.openOrCreate(ID, CONFIG);
           log.deleteRecordsBefore(4);
-          log.raiseStart(8);
-          log.removeBelowStart();
+          log.raiseStartOffset(8);
+          log.removeSegmentsBelowStart();
           disk.fsyncDirectory(FOLDER);
         });
     opensWith(expected(4, 10));
@@ -399,7 +400,7 @@ class LostRecordsTest {
   void aCorruptJournalLeavesTheHighWatermarkAsEvidence() throws IOException {
     written(Stop.CRASH);
     remove(FOLDER, log(8).getFileName().toString());
-    new DeferredFsyncTopics(disk, DIRECTORY).noteAll();
+    new DeferredFsyncTopics(disk, DIRECTORY).markAllTopicsAffected();
     isRefused(log(8));
   }
 
@@ -428,10 +429,12 @@ class LostRecordsTest {
             disk.resize(7 << 20);
             world.jumpWallClock(kept == 2 ? 0 : TimeUnit.DAYS.toMillis(7));
             world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
-            assertThat(logs.damaged()).map(it -> it.folder()).isEqualTo(folders.subList(0, kept));
+            assertThat(logs.setAsideFolders())
+                .map(it -> it.folder())
+                .isEqualTo(folders.subList(0, kept));
             assertThat(disk.exists(folders.get(kept))).isFalse();
           }
-          assertThat(logs.damaged().getFirst().reason()).isEqualTo("Number 2.");
+          assertThat(logs.setAsideFolders().getFirst().reason()).isEqualTo("Number 2.");
           disk.resize(1 << 30);
         });
   }

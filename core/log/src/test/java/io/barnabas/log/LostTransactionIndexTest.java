@@ -94,7 +94,7 @@ class LostTransactionIndexTest {
   void aRunningLogRebuildsTheIndexThatAReaderNeeds(Loss loss) {
     withLog((world, log) -> {
       write(log, 8);
-      log.seal();
+      log.sealRolledSegments();
       lose(loss, files(".txnindex").get(1));
       assertThat(read(log)).isEqualTo(committed);
     });
@@ -193,7 +193,7 @@ class LostTransactionIndexTest {
 
   private List<Corruption> damage() throws IOException {
     List<Corruption> found = new ArrayList<>();
-    new Inspection(disk, found::add).folder(FOLDER);
+    new Inspection(disk, found::add).inspectFolder(FOLDER);
     return found;
   }
 }

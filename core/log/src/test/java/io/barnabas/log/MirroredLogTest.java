@@ -37,7 +37,8 @@ class MirroredLogTest {
 
   private static void copy(PartitionLog log, ByteBuffer batches) throws IOException {
     log.append(
-        MirroredBatches.prepare(batches, log.view().logEndOffset(), log.latestEpoch().value(), OWN),
+        MirroredBatches.prepareForAppend(
+            batches, log.view().logEndOffset(), log.latestEpoch().value(), OWN),
         new AppendContext(OWN, Origin.FOLLOWER));
   }
 
@@ -99,7 +100,7 @@ class MirroredLogTest {
     restarted.run(log -> {
       ByteBuffer unknownMarker = otherControlBatch().putLong(BatchFormat.PRODUCER_ID, 5);
       assertThatThrownBy(() -> copy(log, unknownMarker)).isInstanceOf(CorruptRecordException.class);
-      unknownMarker.putInt(BatchFormat.CRC, BatchFormat.crc(unknownMarker, 0));
+      unknownMarker.putInt(BatchFormat.CRC, BatchFormat.computeChecksum(unknownMarker, 0));
       assertThatThrownBy(() -> copy(log, unknownMarker)).hasMessageContaining("no commit or abort");
       assertThatThrownBy(() -> copy(log, at(1L << 60, 0, Samples.batch("v"))))
           .hasMessageContaining("too wide a gap");
@@ -138,10 +139,10 @@ class MirroredLogTest {
   void aNewCopyStartsAtAnOffsetWithoutWaitingForTheCheckpoint() {
     restarted.run(log -> {
       CompletableFuture<Void> started = new CompletableFuture<>();
-      log.parts().context().directory.later(0, started::join);
+      log.parts().context().directory.schedule(0, started::join);
       log.beginToFollow(OWN);
       log.truncateFullyAndStartAt(50, OWN);
-      long checkpointed = log.startOnDisk();
+      long checkpointed = log.checkpointedStartOffset();
       started.complete(null);
       assertThat(checkpointed).isZero();
     });

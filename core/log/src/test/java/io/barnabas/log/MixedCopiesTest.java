@@ -88,7 +88,7 @@ class MixedCopiesTest {
 
   private RunEnd live(Life life) {
     SimulatedWorld world = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
-    LogDirectoryOptions options = Compacted.options(Compacted.BY_HAND).with(journal);
+    LogDirectoryOptions options = Compacted.options(Compacted.BY_HAND).withJournal(journal);
     return world.run(() -> {
       JournalMarker mark = hasMark ? new FileMarker(world.disk()) : JournalMarker.NONE;
       LogDirectory logs = LogDirectory.open(world, DIRECTORY, options, mark);
@@ -177,7 +177,7 @@ class MixedCopiesTest {
         CLIENT);
     log.updateConfig(COMPACTED);
     flushed(log);
-    log.makeRecoverable();
+    log.writeRecoveryFiles();
     Samples.directory(log).services().checkpoint();
   }
 
@@ -306,7 +306,7 @@ class MixedCopiesTest {
     var later =
         crashAfter((world, _, log) -> {
           write(world, log, "old");
-          log.makeRecoverable();
+          log.writeRecoveryFiles();
           snapshot.putAll(files());
           log.truncateTo(KEYS + 1, 0);
           write(world, log, "new");
@@ -343,7 +343,7 @@ class MixedCopiesTest {
           write(world, log, "old");
           roll(log);
           write(world, log, "cut");
-          log.makeRecoverable();
+          log.writeRecoveryFiles();
         });
     var second =
         stopAfter((world, _, log) -> {

@@ -55,7 +55,7 @@ class PartitionLogTest {
     }
     try (LogDirectory logs = open()) {
       assertThat(logs.wasCleanlyClosed()).isTrue();
-      assertThat(logs.stored()).hasSize(1);
+      assertThat(logs.storedPartitions()).hasSize(1);
       PartitionLog log = logs.openOrCreate(ID, config);
       assertThat(log.view()).isEqualTo(new LogView(0, 20, 20));
       assertThat(log.endOffsetForEpoch(3)).isEqualTo(new EpochEnd(3, 20));

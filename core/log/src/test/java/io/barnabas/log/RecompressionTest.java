@@ -81,7 +81,7 @@ class RecompressionTest {
           log.append(produced(CompressionType.NONE, 0), CLIENT);
           ByteBuffer batch = produced(sent, 20_000);
           batch.putInt(BatchFormat.BASE_SEQUENCE, 3);
-          batch.putInt(BatchFormat.CRC, BatchFormat.crc(batch, 0));
+          batch.putInt(BatchFormat.CRC, BatchFormat.computeChecksum(batch, 0));
           assertThat(log.append(batch, new AppendContext(4, Origin.CLIENT)).firstOffset())
               .isEqualTo(3);
           try (LogSlice slice = log.read(3, 6, Integer.MAX_VALUE, true)) {

@@ -261,7 +261,7 @@ class RecoveryTest {
         world.run(() -> {
           PartitionLog log = openWithoutJournal(world).openOrCreate(ID, config());
           fill(log, 5);
-          log.parts().flushes().saveEpochsAlone();
+          log.parts().flushes().lockAndSaveEpochs();
           log.deleteRecordsBefore(5);
           fill(log, 10);
           world.crash(CrashMode.LOSE_UNFLUSHED);
@@ -448,7 +448,7 @@ class RecoveryTest {
       overwrite(world, FOLDER.resolve("partition.metadata"), "version: 0\ntopic_id: ???");
       Map<Path, byte[]> before = content(world);
       try (LogDirectory logs = open(world)) {
-        assertThat(logs.stored()).isEmpty();
+        assertThat(logs.storedPartitions()).isEmpty();
         assertThatThrownBy(() -> logs.openOrCreate(ID, FOUR_A_SEGMENT))
             .isInstanceOf(IOException.class)
             .hasMessageContaining("partition.metadata");

@@ -46,7 +46,7 @@ final class RestartedLog {
       }
       List<Corruption> found = new ArrayList<>();
       if (world.disk().exists(Samples.FOLDER)) {
-        new Inspection(world.disk(), found::add).folder(Samples.FOLDER);
+        new Inspection(world.disk(), found::add).inspectFolder(Samples.FOLDER);
       }
       assertThat(found).isEmpty();
     });

@@ -261,7 +261,7 @@ class RetentionTest {
             }
             for (int start = 1; start <= 40; start += 3) {
               log.deleteRecordsBefore(start);
-              Samples.directory(log).clean();
+              Samples.directory(log).runRetentionCheck();
               world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(5));
             }
             readers.forEach(io.barnabas.world.WorldThread::join);

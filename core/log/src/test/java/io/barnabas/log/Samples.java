@@ -47,7 +47,7 @@ final class Samples {
    */
   static LogDirectory openWithoutJournal(World world) throws IOException {
     return LogDirectory.open(
-        world, DIRECTORY, LogDirectoryOptions.defaults().with(JournalOptions.NONE));
+        world, DIRECTORY, LogDirectoryOptions.defaults().withJournal(JournalOptions.NONE));
   }
 
   /** The directory of a log, with the methods that only this package can call. */
@@ -84,7 +84,9 @@ final class Samples {
     return log.append(
         batch,
         new AppendContext(
-            0, Origin.CLIENT, Optional.of(log.guard(TransactionStart.of(batch, false)))));
+            0,
+            Origin.CLIENT,
+            Optional.of(log.beginTransactionVerification(TransactionStart.of(batch, false)))));
   }
 
   /** A batch with a sequence, of as many records as asked for. */

@@ -33,7 +33,7 @@ class SlowRetentionTest {
           logs.openOrCreate(ID, config("segment.bytes", "310", "retention.ms", "-1"));
       fill(log, 100);
       log.flush();
-      log.raiseStart(90);
+      log.raiseStartOffset(90);
       AtomicBoolean done = new AtomicBoolean();
       AtomicLong slowest = new AtomicLong();
       world.disk().slowDown(DelayRange.ofMicros(CALL_MS * 1_000, CALL_MS * 1_000));
@@ -48,7 +48,7 @@ class SlowRetentionTest {
                     }
                   });
       long began = world.clock().nanoTime();
-      log.removeBelowStart();
+      log.removeSegmentsBelowStart();
       long tookMs = millisSince(began);
       done.set(true);
       producer.join();

@@ -46,7 +46,7 @@ class SlowTruncationTest {
                   "watcher",
                   () -> {
                     while (!done.get()) {
-                      longest.accumulateAndGet(logs.busyNanos(), Math::max);
+                      longest.accumulateAndGet(logs.oldestDiskCallNanos(), Math::max);
                       world.threads().sleep(10 * MILLISECOND);
                     }
                   });

@@ -42,7 +42,7 @@ class TieredLogTest {
   private static long startAfterRetention(PartitionLog log, OptionalLong tieredEnd)
       throws IOException {
     log.retentionLimits().watchTieredEnd(() -> tieredEnd);
-    Samples.directory(log).clean();
+    Samples.directory(log).runRetentionCheck();
     return log.view().logStartOffset();
   }
 
@@ -54,15 +54,15 @@ class TieredLogTest {
   void anUploadGoesFromTheTieredEndOrTheLogStartToTheEndOfAStableSegment() {
     restarted.run(log -> {
       fill(log);
-      assertThat(log.uploads().next(0, 3)).isEmpty();
-      assertThat(log.uploads().next(8, 10)).isEmpty();
+      assertThat(log.uploads().nextUpload(0, 3)).isEmpty();
+      assertThat(log.uploads().nextUpload(8, 10)).isEmpty();
       assertThat(log.uploads().backlog(4)).isEqualTo(new UploadBacklog(1, 300, 450, 1_000));
-      try (Upload upload = log.uploads().next(2, 10).orElseThrow()) {
+      try (Upload upload = log.uploads().nextUpload(2, 10).orElseThrow()) {
         assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(2L, 4L);
         assertThat(upload.batches().sizeBytes()).isEqualTo(150);
       }
       log.deleteRecordsBefore(5);
-      try (Upload upload = log.uploads().next(2, 10).orElseThrow()) {
+      try (Upload upload = log.uploads().nextUpload(2, 10).orElseThrow()) {
         assertThat(List.of(upload.baseOffset(), upload.endOffset())).containsExactly(5L, 8L);
       }
     });
@@ -78,7 +78,7 @@ class TieredLogTest {
               .buffer());
       Samples.fill(log, 10);
       log.endTransaction(new TransactionEnd(9, (short) 0, 0, false, 0), 0);
-      try (Upload upload = log.uploads().next(0, log.lastStableOffset(11)).orElseThrow()) {
+      try (Upload upload = log.uploads().nextUpload(0, log.lastStableOffset(11)).orElseThrow()) {
         assertThat(upload.batches().abortedTransactions())
             .extracting(each -> each.lastOffset())
             .containsExactly(10L);
@@ -92,7 +92,7 @@ class TieredLogTest {
   void expiredRecordsStayUntilTheyAreUploadedOrNoTieredOnesPrecedeThem() {
     restarted.run(log -> {
       fill(log);
-      Samples.directory(log).clean();
+      Samples.directory(log).runRetentionCheck();
       assertThat(log.view().logStartOffset()).isZero();
       assertThat(log.uploads().backlog(8).closedSegments()).as("the idle segment").isOne();
       assertThat(startAfterRetention(log, OptionalLong.of(6))).isEqualTo(6);
@@ -107,7 +107,7 @@ class TieredLogTest {
   void anInheritedPolicyNeitherCompactsNorExpiresATieredLog() {
     new RestartedLog(Samples.config("cleanup.policy", "compact", "remote.storage.enable", "true"))
         .run(log -> {
-          assertThat(log.config().compacted()).isFalse();
+          assertThat(log.config().isCompacted()).isFalse();
           fill(log);
           assertThat(startAfterRetention(log, OptionalLong.empty())).isZero();
         });
@@ -117,7 +117,7 @@ class TieredLogTest {
   void aMoveKeepsTheProducersOfTieredRecords() {
     restarted.run(log -> {
       fill(log);
-      log.seal();
+      log.sealRolledSegments();
       startAfterRetention(log, OptionalLong.of(6));
       restarted.move(
           log,
@@ -155,7 +155,7 @@ class TieredLogTest {
                       }
                     })
                 .hasMessageContaining("the disk is full");
-            log.allowReserve();
+            log.allowUseOfReservedSpace();
             log.append(Samples.batch(value), CLIENT);
           }
         });

@@ -142,7 +142,7 @@ class TimesTest {
   private static ByteBuffer stampedByTheClient(long time) {
     ByteBuffer batch = batch(Compression.NONE, time, "v");
     batch.putShort(BatchFormat.ATTRIBUTES, (short) BatchFormat.LOG_APPEND_TIME);
-    batch.putInt(BatchFormat.CRC, BatchFormat.crc(batch, 0));
+    batch.putInt(BatchFormat.CRC, BatchFormat.computeChecksum(batch, 0));
     return batch;
   }
 

@@ -119,7 +119,7 @@ class TooManyFilesTest {
       logs.delete(other);
       disk.limitOpenFiles(0);
       logs.delete(ID);
-      assertThatThrownBy(() -> logs.has(ID)).isInstanceOf(KafkaStorageException.class);
+      assertThatThrownBy(() -> logs.hasPartition(ID)).isInstanceOf(KafkaStorageException.class);
       // The files of both must be gone by then.
       sleepSeconds(400);
       assertThat(logs.failure()).isEmpty();

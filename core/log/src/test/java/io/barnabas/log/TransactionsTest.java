@@ -225,7 +225,9 @@ class TransactionsTest {
 
   private static Optional<VerificationGuard> guard(
       PartitionLog log, int epoch, int sequence, boolean hasOwnEpoch) {
-    return Optional.of(log.guard(new TransactionStart(5, (short) epoch, sequence, hasOwnEpoch)));
+    return Optional.of(
+        log.beginTransactionVerification(
+            new TransactionStart(5, (short) epoch, sequence, hasOwnEpoch)));
   }
 
   private static void write(
@@ -431,7 +433,7 @@ class TransactionsTest {
       }
       flushed(log);
       log.deleteRecordsBefore(log.view().logEndOffset() - 1);
-      Samples.directory(log).clean();
+      Samples.directory(log).runRetentionCheck();
       assertThat(log.segmentCount()).isEqualTo(1);
     });
     for (Path newer : snapshots()) {

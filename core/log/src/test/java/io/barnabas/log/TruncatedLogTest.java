@@ -146,7 +146,7 @@ class TruncatedLogTest {
       log.beginToFollow(3);
       assertThatThrownBy(() -> log.truncateTo(1, 2))
           .isInstanceOf(NotLeaderOrFollowerException.class);
-      var _ = log.foundShort(2, 3, "lacks a record");
+      var _ = log.markRecordsMissing(2, 3, "lacks a record");
       assertThatThrownBy(() -> log.truncateTo(1, 3)).isInstanceOf(KafkaStorageException.class);
       assertThat(log.view().logEndOffset()).isEqualTo(2);
     });

@@ -74,7 +74,7 @@ class UnacceptedLossTest {
   }
 
   private static List<Damaged> losses(LogDirectory logs) {
-    return logs.damaged().stream().filter(Damaged::isUnacceptedLoss).toList();
+    return logs.setAsideFolders().stream().filter(Damaged::isUnacceptedLoss).toList();
   }
 
   @Test
@@ -107,7 +107,7 @@ class UnacceptedLossTest {
       log.parts().truncation().presumeAcknowledged();
       log.truncateTo(8, 0);
       log.truncateToFetchAgain(0, 0);
-      assertThat(logs.damaged()).hasSize(2);
+      assertThat(logs.setAsideFolders()).hasSize(2);
       assertThat(losses(logs)).isEmpty();
     });
   }
@@ -126,7 +126,7 @@ class UnacceptedLossTest {
     });
     run((_, logs) -> {
       assertThat(losses(logs)).isEmpty();
-      assertThat(logs.damaged()).map(Damaged::hasRecords).containsExactly(true);
+      assertThat(logs.setAsideFolders()).map(Damaged::hasRecords).containsExactly(true);
     });
   }
 
@@ -139,7 +139,7 @@ class UnacceptedLossTest {
       CompletableFuture<Void> accepted = logs.acceptLoss(folder);
       sleep(world, 6);
       assertThat(accepted).isCompleted();
-      assertThat(logs.damaged()).isEmpty();
+      assertThat(logs.setAsideFolders()).isEmpty();
     });
   }
 
@@ -159,7 +159,7 @@ class UnacceptedLossTest {
   }
 
   private Path fillWith(int bytes, SetAsideFiles aside) throws IOException {
-    aside.begin();
+    aside.createFolder();
     try (DiskFile file = disk.openForAppend(aside.folder().resolve("0".repeat(20) + ".log"))) {
       file.append(ByteBuffer.allocate(bytes));
     }
@@ -177,8 +177,8 @@ class UnacceptedLossTest {
       sleep(world, 1);
       fillWith(1 << 20, folders.forPartition(ID, "Newer note."));
       disk.resize(5 << 20);
-      folders.tidy();
-      folders.tidy();
+      folders.refreshAndEnforceLimits();
+      folders.refreshAndEnforceLimits();
       assertThat(folders.all()).map(Damaged::reason).containsExactly("Newer note.", "Lost.");
       assertThat(folders.all().getLast().isUnacceptedLoss()).isTrue();
       assertThat(folders.all().getLast().hasRecords()).isFalse();
@@ -205,7 +205,7 @@ class UnacceptedLossTest {
         }
         fillWith(0, folders.forLoss(ID, "Another."));
       }
-      folders.tidy();
+      folders.refreshAndEnforceLimits();
       assertThat(folders.all().size()).isEqualTo(10_000);
       assertThat(disk.exists(only)).isTrue();
       for (Path folder : expendable) {

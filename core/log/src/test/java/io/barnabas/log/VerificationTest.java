@@ -58,7 +58,7 @@ class VerificationTest {
   private static long verifyAll(PartitionLog log, int step) throws CorruptLogException {
     long next = 0;
     while (next < log.view().logEndOffset()) {
-      long after = log.verify(next, step);
+      long after = log.verifyChecksums(next, step);
       assertThat(after).isGreaterThan(next);
       next = after;
     }
@@ -76,7 +76,7 @@ class VerificationTest {
         log.deleteRecordsBefore(7);
         log.truncateTo(RECORDS - 3, 0);
         assertThat(verifyAll(log, step)).isEqualTo(RECORDS - 3);
-        assertThat(log.verify(RECORDS, step)).isEqualTo(RECORDS);
+        assertThat(log.verifyChecksums(RECORDS, step)).isEqualTo(RECORDS);
         assertThat(log.isUsable()).isTrue();
       }
     });
@@ -118,9 +118,10 @@ class VerificationTest {
         PartitionLog log = logs.openOrCreate(ID, Samples.config());
         log.append(batch("x".repeat(400_000)), CLIENT);
         fill(log, 2);
-        assertThat(log.verify(0, most)).isEqualTo(2);
+        assertThat(log.verifyChecksums(0, most)).isEqualTo(2);
         flip(machine, 0, place);
-        assertThatThrownBy(() -> log.verify(0, most)).isInstanceOf(CorruptLogException.class);
+        assertThatThrownBy(() -> log.verifyChecksums(0, most))
+            .isInstanceOf(CorruptLogException.class);
       }
     });
   }
@@ -152,9 +153,10 @@ class VerificationTest {
         PartitionLog log = logs.openOrCreate(ID, CONFIG);
         fill(log, RECORDS);
         flip(machine, 4, IN_A_VALUE);
-        assertThat(log.verify(0, 1_000_000)).isEqualTo(4);
+        assertThat(log.verifyChecksums(0, 1_000_000)).isEqualTo(4);
         CorruptLogException e =
-            catchThrowableOfType(CorruptLogException.class, () -> log.verify(4, 1_000_000));
+            catchThrowableOfType(
+                CorruptLogException.class, () -> log.verifyChecksums(4, 1_000_000));
         assertThat(e.file()).isEqualTo(log(4));
         assertThat(e.firstOffset()).isEqualTo(5);
         assertThat(e.lastOffset()).as("of the one batch that is bad").isEqualTo(5);
@@ -218,7 +220,7 @@ class VerificationTest {
         logs.delete(ID);
         machine.threads().sleep(TimeUnit.MINUTES.toNanos(2));
         assertThat(machine.disk().exists(aside)).isTrue();
-        logs.deleteDamaged(ID.topic());
+        logs.deleteSetAsideFoldersOf(ID.topic());
         machine.threads().sleep(TimeUnit.SECONDS.toNanos(1));
         assertThat(machine.disk().exists(aside)).isFalse();
         assertThat(machine.disk().exists(second)).isFalse();

@@ -93,7 +93,7 @@ record FollowerReads(
     if (mayGiveWay
         && replication.highWatermark() <= divergesAt
         && !new Elections(image).rules(topic.orElseThrow()).unclean()) {
-      throw log.foundShort(
+      throw log.markRecordsMissing(
           divergesAt, itsHighWatermark, "ends below the high watermark of node " + follower);
     }
   }

@@ -72,8 +72,8 @@ public final class MirrorReplica {
    * Appends whole batches from the source cluster at their original offsets. The caller must then
    * start the flush with {@link AppendTicket#startFlushAndReplication}.
    *
-   * @throws ApiException if {@link MirroredBatches#prepare} refuses the batches, or for any reason
-   *     for which an append with acks=all is refused
+   * @throws ApiException if {@link MirroredBatches#prepareForAppend} refuses the batches, or for
+   *     any reason for which an append with acks=all is refused
    */
   public AppendTicket append(ByteBuffer batches, int leaderEpoch) {
     return replica.write(
@@ -86,7 +86,7 @@ public final class MirrorReplica {
     LogView view = log.view();
     long end = view.logEndOffset();
     ByteBuffer batches =
-        MirroredBatches.prepare(
+        MirroredBatches.prepareForAppend(
             fetched, end, log.latestEpoch().value(), LeaderEpoch.firstOfEra(leaderEpoch));
     AppendContext context = AppendContext.unflushed(leaderEpoch, Origin.FOLLOWER);
     int at = batches.position();
@@ -145,7 +145,7 @@ public final class MirrorReplica {
     if (replica.tiering().isEnabled()) {
       replica.tiering().raiseLogStartInBackground(leaderEpoch, start);
     } else {
-      log.raiseStart(start);
+      log.raiseStartOffset(start);
       replica.replication().wakeListeners();
     }
   }

@@ -108,7 +108,8 @@ public final class RecordDeletions {
 
   private static void persistLogStarts(List<Raised> raised) {
     try {
-      PartitionLog.persistStarts(raised.stream().map(r -> r.deletion().replica().log()).toList());
+      PartitionLog.checkpointStartOffsets(
+          raised.stream().map(r -> r.deletion().replica().log()).toList());
     } catch (RuntimeException e) {
       raised.forEach(r -> r.deletion().lowWatermark().completeExceptionally(e));
       return;

@@ -86,7 +86,8 @@ public final class Replica {
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // This must be set before the high watermark, because compaction may begin as soon as the log
     // has that.
-    log.watchCompactedByOthers(() -> compactedEnds.compactedEndOfOtherReplicas(context.nodeId()));
+    log.watchCompactedEndOfOtherReplicas(
+        () -> compactedEnds.compactedEndOfOtherReplicas(context.nodeId()));
     log.watchHighWatermark(replication::highWatermark);
     tiering.connectToRetention();
     // The listener is added before the role is set, because a flush between the two steps would
@@ -237,7 +238,7 @@ public final class Replica {
    *
    * @param currentLeaderEpoch if present, the append is refused in any other leader epoch
    * @param guard proves that the coordinator has verified the transaction; see {@link
-   *     PartitionLog#guard}
+   *     PartitionLog#beginTransactionVerification}
    * @throws ApiException with the error for the producer, which is FENCED_LEADER_EPOCH or
    *     UNKNOWN_LEADER_EPOCH in another epoch
    */
@@ -269,7 +270,8 @@ public final class Replica {
         roleChecks.requireWritableLeader(OptionalInt.empty()),
         acks,
         epoch ->
-            log.append(batches, AppendContext.unflushed(epoch, Origin.CLIENT, guard).with(check)));
+            log.append(
+                batches, AppendContext.unflushed(epoch, Origin.CLIENT, guard).withCheck(check)));
   }
 
   /**
@@ -515,7 +517,7 @@ public final class Replica {
    * not durable yet. Must run on the data directory's worker thread.
    */
   long raiseLogStart(long offset) {
-    return log.raiseStart(logStartAfterDeletion(offset));
+    return log.raiseStartOffset(logStartAfterDeletion(offset));
   }
 
   private long logStartAfterDeletion(long offset) {
@@ -572,7 +574,7 @@ public final class Replica {
   public void applySettings(TopicConfig config) {
     // A topic may have an empty cleanup policy. It then keeps its records until a client deletes
     // them.
-    deletable = !config.log().compacted() || config.log().cleanupPolicy().contains("delete");
+    deletable = !config.log().isCompacted() || config.log().cleanupPolicy().contains("delete");
     leaderThrottle.setApplies(
         config.throttledSenders().contains(id().partition(), context.nodeId()));
     followerThrottle.setApplies(

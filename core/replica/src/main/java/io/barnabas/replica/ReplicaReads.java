@@ -131,7 +131,7 @@ final class ReplicaReads {
    * next fetch begins there and gets an error.
    */
   private long endBeforeLostOffsets(FetchSpec spec, long upTo) {
-    Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), spec.fetchOffset());
+    Optional<OffsetRange> next = log.directory().nextUnacceptedLoss(log.id(), spec.fetchOffset());
     return next.isPresent() && next.get().fromOffset() > spec.fetchOffset()
         ? Math.min(upTo, next.get().fromOffset())
         : upTo;
@@ -142,7 +142,7 @@ final class ReplicaReads {
    * loss.
    */
   void checkNotLost(long offset) {
-    Optional<OffsetRange> next = log.directory().unreadableFrom(log.id(), offset);
+    Optional<OffsetRange> next = log.directory().nextUnacceptedLoss(log.id(), offset);
     if (next.isPresent()
         && next.get().fromOffset() <= offset
         && offset >= log.view().logStartOffset()) {
@@ -186,11 +186,11 @@ final class ReplicaReads {
               ? log.readCommitted(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch())
               : log.read(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch());
     } catch (IOException e) {
-      log.verify(spec.fetchOffset(), 1);
+      log.verifyChecksums(spec.fetchOffset(), 1);
       throw e;
     }
     if (slice.regions().isEmpty() && !slice.isCut() && spec.fetchOffset() < upTo) {
-      log.verify(spec.fetchOffset(), 1);
+      log.verifyChecksums(spec.fetchOffset(), 1);
     }
     return slice;
   }
@@ -201,7 +201,7 @@ final class ReplicaReads {
    */
   void verify(FetchSpec spec, ReplicaRead read) throws IOException {
     try {
-      log.verify(spec.fetchOffset(), read.records().sizeBytes());
+      log.verifyChecksums(spec.fetchOffset(), read.records().sizeBytes());
     } catch (IOException e) {
       read.close();
       throw e;

@@ -206,7 +206,7 @@ public final class ReplicationState {
    * fetches.
    */
   void startFlushAndReplication() {
-    log.makeSafeSoon();
+    log.scheduleFlushForAcknowledgement();
     onAppended();
   }
 
@@ -291,11 +291,11 @@ public final class ReplicationState {
         reportWatermarkBeyond(acknowledgedEnd);
       }
     }
-    callbacks.collect(replicationWaiters.takeUpTo(highWatermark), Errors.NONE);
-    callbacks.collect(flushWaiters.takeUpTo(acknowledgedEnd), Errors.NONE);
+    callbacks.collect(replicationWaiters.removeUpTo(highWatermark), Errors.NONE);
+    callbacks.collect(flushWaiters.removeUpTo(acknowledgedEnd), Errors.NONE);
     if (leaderState != null && !deletionWaiters.isEmpty()) {
       long deleted = leaderState.lowestLogStartInIsr(log.view().logStartOffset());
-      callbacks.collect(deletionWaiters.takeUpTo(deleted), Errors.NONE);
+      callbacks.collect(deletionWaiters.removeUpTo(deleted), Errors.NONE);
     }
     if (!may) {
       failAllWaiters(errorForWaiters(), callbacks);
@@ -351,9 +351,9 @@ public final class ReplicationState {
   }
 
   private void failAllWaiters(Errors reason, Callbacks callbacks) {
-    callbacks.collect(deletionWaiters.takeUpTo(Long.MAX_VALUE), reason);
-    callbacks.collect(replicationWaiters.takeUpTo(Long.MAX_VALUE), reason);
-    callbacks.collect(flushWaiters.takeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(deletionWaiters.removeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(replicationWaiters.removeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(flushWaiters.removeUpTo(Long.MAX_VALUE), reason);
   }
 
   /**
@@ -507,8 +507,8 @@ public final class ReplicationState {
   private void onIsrChanged(Callbacks callbacks) {
     if (role instanceof Role.Leader leader && !leader.meetsMinIsr(minInsyncReplicas)) {
       Errors tooFew = Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
-      callbacks.collect(replicationWaiters.takeUpTo(Long.MAX_VALUE), tooFew);
-      callbacks.collect(deletionWaiters.takeUpTo(Long.MAX_VALUE), tooFew);
+      callbacks.collect(replicationWaiters.removeUpTo(Long.MAX_VALUE), tooFew);
+      callbacks.collect(deletionWaiters.removeUpTo(Long.MAX_VALUE), tooFew);
     }
     advanceHighWatermark(callbacks);
   }

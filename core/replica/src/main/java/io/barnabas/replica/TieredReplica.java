@@ -110,7 +110,7 @@ public final class TieredReplica implements RemotePrefix {
       return false;
     }
     if (committed.startOffset() > log.view().logStartOffset()) {
-      log.raiseStart(Math.min(committed.startOffset(), log.acknowledgedEnd()));
+      log.raiseStartOffset(Math.min(committed.startOffset(), log.acknowledgedEnd()));
       replication.onTruncated();
     }
     replication.applyTieredRange(leaderEpoch, committed);
@@ -207,7 +207,7 @@ public final class TieredReplica implements RemotePrefix {
     }
     try {
       return log.uploads()
-          .next(known.range().endOffset(), log.lastStableOffset(replication.highWatermark()));
+          .nextUpload(known.range().endOffset(), log.lastStableOffset(replication.highWatermark()));
     } catch (IOException e) {
       throw ReplicaErrors.storageFailure(log.id(), e);
     }
@@ -240,7 +240,7 @@ public final class TieredReplica implements RemotePrefix {
   void connectToRetention() {
     log.retentionLimits().watchTieredEnd(this::endForRetention);
     if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
-      log.allowReserve();
+      log.allowUseOfReservedSpace();
     }
   }
 

@@ -36,7 +36,7 @@ class ConsistencyChecksTest extends LeaderFixture {
         Origin.CLIENT,
         Acks.ALL,
         OptionalInt.empty(),
-        Optional.of(replica.log().guard(TransactionStart.of(batch, false))));
+        Optional.of(replica.log().beginTransactionVerification(TransactionStart.of(batch, false))));
   }
 
   @Test

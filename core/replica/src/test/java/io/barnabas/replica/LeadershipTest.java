@@ -128,7 +128,7 @@ class LeadershipTest extends LeaderFixture {
       List<Errors> waiting = outcomeOf(append(replica));
       // Recovery would close the replica, which may come first and gives another error.
       ((LogDirectory) replica.log().directory()).onCorruption((_, _) -> {});
-      var _ = replica.log().foundShort(0, 1, "lacks a record");
+      var _ = replica.log().markRecordsMissing(0, 1, "lacks a record");
       replica.replication().advanceHighWatermark();
       assertThat(waiting).containsExactly(Errors.KAFKA_STORAGE_ERROR);
     });

@@ -116,7 +116,8 @@ class ReplicasFaultTest {
       try (LogDirectory good = LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
           LogDirectory bad = LogDirectory.open(world, other, LogDirectoryOptions.defaults())) {
         world.disk().failAlways(DiskOperation.FSYNC, path -> path.startsWith(other));
-        assertThatThrownBy(() -> bad.useWithEpoch(1)).isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(() -> bad.recordBrokerEpoch(1))
+            .isInstanceOf(KafkaStorageException.class);
         LogDirectories both = new LogDirectories(Map.of(FIRST, good, SECOND, bad), List.of());
         try (Replicas replicas = new Replicas(world, both, 1, Map.of())) {
           sleepSeconds(10);
@@ -192,7 +193,7 @@ class ReplicasFaultTest {
         wanted.add(replicas.reconcile(Samples.topic(image, "u", SECOND, 200)));
         wanted.add(replicas.reconcile(ClusterImage.empty("c")));
         replicas.close();
-        assertThat(directory.stored()).hasSizeBetween(1, 50);
+        assertThat(directory.storedPartitions()).hasSizeBetween(1, 50);
       });
       assertThat(wanted)
           .allSatisfy(done ->

@@ -41,7 +41,8 @@ class TestkitTest {
   @Test
   void theProductNeverUsesTheHooksForFaults() {
     assertThat(Compiled.CLASSES.stream().flatMap(each -> each.getMethods().stream()))
-        .filteredOn(method -> Set.of("wrapHandlers", "compactSoon").contains(method.getName()))
+        .filteredOn(
+            method -> Set.of("wrapHandlers", "rollAndRequestCompaction").contains(method.getName()))
         .hasSize(2)
         .allSatisfy(hook -> assertThat(hook.getAccessesToSelf()).isEmpty());
   }

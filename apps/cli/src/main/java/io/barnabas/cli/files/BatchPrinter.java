@@ -55,7 +55,7 @@ final class BatchPrinter {
     }
     counted();
     if (withRecords) {
-      reader.records(
+      reader.forEachRecord(
           batch,
           record -> {
             print(batch, record);

@@ -88,7 +88,7 @@ final class LogDump extends FilesCommand {
       case TRANSACTION_INDEX -> aborted(file, out);
       case PRODUCERS -> producers(file, out);
       case LEADER_EPOCHS -> {
-        for (SmallFiles.EpochStart start : SmallFiles.epochs(disk(), file)) {
+        for (SmallFiles.EpochStart start : SmallFiles.readLeaderEpochs(disk(), file)) {
           line(
               file,
               out,
@@ -98,7 +98,7 @@ final class LogDump extends FilesCommand {
         }
       }
       case OFFSETS -> {
-        for (SmallFiles.PartitionOffset noted : SmallFiles.offsets(disk(), file)) {
+        for (SmallFiles.PartitionOffset noted : SmallFiles.readOffsetCheckpoint(disk(), file)) {
           line(
               file,
               out,
@@ -123,7 +123,7 @@ final class LogDump extends FilesCommand {
         }
       }
       case PROPERTIES ->
-          SmallFiles.properties(disk(), file)
+          SmallFiles.readProperties(disk(), file)
               .forEach((name, value) -> line(file, out, "property", Map.entry(name, value)));
     }
   }
@@ -165,7 +165,7 @@ final class LogDump extends FilesCommand {
   }
 
   private void producers(Path file, Output out) throws IOException {
-    for (SmallFiles.Producer producer : SmallFiles.producers(disk(), file)) {
+    for (SmallFiles.Producer producer : SmallFiles.readProducerSnapshot(disk(), file)) {
       line(
           file,
           out,

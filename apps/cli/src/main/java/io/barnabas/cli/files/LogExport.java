@@ -127,7 +127,7 @@ final class LogExport extends FilesCommand {
       return;
     }
     try {
-      reader.records(
+      reader.forEachRecord(
           batch,
           record -> {
             out.json(line(partition, batch, record));

@@ -30,10 +30,10 @@ final class LogVerify extends FilesCommand {
     Set<Path> withJournal = new LinkedHashSet<>();
     for (Path path : expanded(named)) {
       if (disk().isDirectory(path)) {
-        inspection.folder(path);
+        inspection.inspectFolder(path);
         withJournal.add(path);
       } else {
-        inspection.file(path);
+        inspection.inspectFile(path);
         if (FileKind.of(path).equals(Optional.of(FileKind.JOURNAL))) {
           // A journal can only be checked as a whole.
           withJournal.add(path.resolveSibling(".").normalize());
@@ -61,7 +61,7 @@ final class LogVerify extends FilesCommand {
   }
 
   private boolean isJournalWhole(Path directory, Output out) throws IOException {
-    Optional<String> lacking = JournalContent.corruption(disk(), directory);
+    Optional<String> lacking = JournalContent.findCorruption(disk(), directory);
     if (lacking.isPresent()) {
       String what = "has a corrupt journal: " + lacking.get();
       show(

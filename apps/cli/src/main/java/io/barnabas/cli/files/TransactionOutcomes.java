@@ -76,7 +76,7 @@ final class TransactionOutcomes {
 
   private void addMarker(BatchReader reader, BatchHeader batch) throws IOException {
     try {
-      reader.records(
+      reader.forEachRecord(
           batch,
           marker -> {
             ControlRecordType type = ControlRecordType.parse(marker.key());

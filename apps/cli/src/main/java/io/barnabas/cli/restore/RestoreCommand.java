@@ -133,7 +133,7 @@ public final class RestoreCommand extends ClientCommand {
 
   private boolean isOfCluster(Path directory) throws IOException {
     return has(directory, METADATA_OF_SEVERAL)
-        || new StrayFolders(world.disk(), directory).isOfCluster();
+        || new StrayFolders(world.disk(), directory).wasUsedByCluster();
   }
 
   private Set<RestoreMark> marksFor(Path directory, boolean isStandalone) throws IOException {
@@ -153,7 +153,7 @@ public final class RestoreCommand extends ClientCommand {
               .formatted(directory));
     }
     Set<RestoreMark> marks = EnumSet.noneOf(RestoreMark.class);
-    if (new StrayFolders(world.disk(), directory).isOfCluster()) {
+    if (new StrayFolders(world.disk(), directory).wasUsedByCluster()) {
       marks.add(RestoreMark.PARTITIONS);
     }
     if (isStandalone || has(directory, METADATA_OF_SEVERAL)) {

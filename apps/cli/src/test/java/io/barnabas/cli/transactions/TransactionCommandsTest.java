@@ -125,7 +125,7 @@ class TransactionCommandsTest {
         LogDirectory.open(RealWorld.create(), directory, LogDirectoryOptions.defaults())) {
       PartitionLog log =
           logs.openOrCreate(new TopicIdPartition(topic, 0, "t"), LogConfig.of(Map.of()));
-      var guard = Optional.of(log.guard(TransactionStart.of(batch, false)));
+      var guard = Optional.of(log.beginTransactionVerification(TransactionStart.of(batch, false)));
       log.append(batch, new AppendContext(0, Origin.CLIENT, guard));
     }
     start();

@@ -201,7 +201,7 @@ public final class Metrics {
         MetricType.GAUGE,
         "Time for which the disk of a data directory has been hung.");
     for (LogDirectory each : parts.directories().all()) {
-      text.sample(labels(each), each.busyNanos() / SECOND_NANOS);
+      text.sample(labels(each), each.oldestDiskCallNanos() / SECOND_NANOS);
     }
     text.begin(
         "barnabas_log_directory_stray_folders",
@@ -216,7 +216,8 @@ public final class Metrics {
         "Set-aside folders that stand for lost records, whose loss no operator has accepted.");
     for (LogDirectory each : parts.directories().all()) {
       text.sample(
-          labels(each), UnacceptedLoss.findIn(each.damaged(), parts.controller().image()).size());
+          labels(each),
+          UnacceptedLoss.findIn(each.setAsideFolders(), parts.controller().image()).size());
     }
     if (!parts.isDiskHung()) {
       text.begin(

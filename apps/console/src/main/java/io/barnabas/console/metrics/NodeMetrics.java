@@ -207,7 +207,9 @@ public final class NodeMetrics {
         "LogManager",
         "OfflineLogDirectoryCount",
         "Data directories that have failed.",
-        () -> parts.directories().failed().size() + parts.directories().missing().size());
+        () ->
+            parts.directories().failedDirectoryIds().size()
+                + parts.directories().missingPaths().size());
   }
 
   // --- the cluster

@@ -101,10 +101,10 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
         file.settings().cluster().hasQuorum()
             && plan.image().brokers().containsKey(file.settings().nodeId());
     if (isMember) {
-      epochs.use(Plan.BROKER_EPOCH);
+      epochs.recordEpoch(Plan.BROKER_EPOCH);
     }
     if (!node.mayLackRecords()) {
-      epochs.leave();
+      epochs.writeCleanShutdownMarker();
     } else if (isMember) {
       RestoreMark.PARTITIONS.put(world, path);
     }

@@ -39,13 +39,15 @@ public final class NodeSurvey {
 
   /**
    * The replicas found in one of Kafka's data directories.
+   *
    * @param leftOut the names of folders that have records, but that the metadata does not assign to
-   * this node
+   *     this node
    */
   public record Content(KafkaDirectory directory, List<Replica> replicas, List<String> leftOut) {}
 
   /**
    * An in-sync replica that is missing or corrupt on this node.
+   *
    * @param problem a sentence without its full stop
    * @param wayToKeep what an operator can do to have the log taken over as it is, if anything
    */
@@ -53,10 +55,11 @@ public final class NodeSurvey {
 
   /**
    * The result of surveying a node's data directories.
+   *
    * @param contents the replicas in each directory, the metadata directory first
    * @param mayLackRecords whether a replica may lack records that Kafka has acknowledged
    * @param missing the in-sync replicas that are missing or corrupt on this node, of partitions
-   * that have other replicas
+   *     that have other replicas
    */
   public record Surveyed(List<Content> contents, boolean mayLackRecords, List<Missing> missing) {}
 
@@ -73,6 +76,7 @@ public final class NodeSurvey {
 
   /**
    * Creates a survey without reading anything yet.
+   *
    * @param isRunning whether Kafka is still running; it is then expected to stop cleanly
    */
   public NodeSurvey(World world, NodeFile file, Plan plan, boolean isRunning, Findings findings) {
@@ -187,9 +191,9 @@ public final class NodeSurvey {
   private boolean isOfEarlierTopic(KafkaDirectory directory, Path folder, TopicIdPartition id)
       throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, directory.path());
-    if (!folders.isMarked(folder)
-        || disk.size(folders.mark(folder)) == 0
-        || folders.topicId(folder).equals(id.topicId())) {
+    if (!folders.hasMetadataFile(folder)
+        || disk.size(folders.metadataFile(folder)) == 0
+        || folders.readTopicId(folder).equals(id.topicId())) {
       return false;
     }
     if (plan.position().isOfZooKeeper()) {
@@ -197,7 +201,7 @@ public final class NodeSurvey {
       findings.obstacle(
           ("%s names another topic ID than ZooKeeper. If it has the records of the present topic,"
                   + " delete that file. If not, move the folder elsewhere.")
-              .formatted(folders.mark(folder)));
+              .formatted(folders.metadataFile(folder)));
     }
     return true;
   }

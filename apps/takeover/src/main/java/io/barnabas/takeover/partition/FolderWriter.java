@@ -66,13 +66,13 @@ public final class FolderWriter {
       Disk disk, ScannedLog log, Path source, Path directory, TopicIdPartition id)
       throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, directory);
-    Path target = folders.of(id);
+    Path target = folders.folderOf(id);
     disk.createDirectories(target);
     FolderWriter writer = new FolderWriter(disk, log, source, target);
     writer.writeSegments();
     writer.writeState();
     // Last, because it fsyncs the folder.
-    folders.mark(target, id);
+    folders.writeMetadataFile(target, id);
   }
 
   private void writeSegments() throws IOException {
@@ -223,9 +223,9 @@ public final class FolderWriter {
     if (abortsBelow > 0) {
       create(
           TransactionCheckpoint.FILE,
-          new TransactionCheckpoint(abortsBelow, abortChecksums).toFile());
+          new TransactionCheckpoint(abortsBelow, abortChecksums).encode());
     }
-    String epochs = log.epochs().takeChanges();
+    String epochs = log.epochs().takeChangedCheckpointText();
     if (epochs != null) {
       create(EpochCache.FILE, StandardCharsets.UTF_8.encode(epochs));
     }

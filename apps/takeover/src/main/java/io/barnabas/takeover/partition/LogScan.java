@@ -23,6 +23,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * epoch at or before a batch of format v0 or v1, so only segments before the first epoch can have
  * such batches. These are read in full, as are those above the recovery point after a crash. An
  * instance is used once.
+ *
  * <p>A gap between two segments does not end the log, just as in Kafka's recovery. Neither the
  * topic's settings nor the checkpoints tell where gaps can be: a follower copies them from its
  * leader, and they outlast a change of the cleanup policy. Only an offset index that describes
@@ -31,9 +32,10 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 public final class LogScan {
   /**
    * What Kafka's checkpoints and metadata say about a log before it is scanned.
+   *
    * @param hasCrashed whether anything from the recovery point's segment on may be torn
    * @param hasOtherReplicas whether lost records can be copied again. If so, the log ends before
-   * them. Otherwise it keeps the gap
+   *     them. Otherwise it keeps the gap
    */
   public record Known(
       long startOffset, long recoveryPoint, boolean hasCrashed, boolean hasOtherReplicas) {}
@@ -69,7 +71,7 @@ public final class LogScan {
             ? Objects.requireNonNullElse(files.floorKey(known.recoveryPoint()), 0L)
             : Long.MAX_VALUE;
     EpochCache stored = storedEpochs(disk, path);
-    noted = stored.byStart();
+    noted = stored.epochsByStartOffset();
     firstEpochOffset = noted.isEmpty() ? Long.MAX_VALUE : noted.firstKey();
     lastNotedEpoch = stored.latest();
     endOffset = files.isEmpty() ? known.startOffset() : files.firstKey();
@@ -77,6 +79,7 @@ public final class LogScan {
 
   /**
    * Scans a replica's folder without changing it.
+   *
    * @throws InvalidRecordException if a batch of an old format cannot be converted
    */
   public static ScannedLog of(Disk disk, Path folder, Known known) throws IOException {

@@ -92,7 +92,7 @@ class FolderWriterTest {
     write(0, batch(2, 0, 1), batch(2, 3, 3));
     write(9, batch(2, 9, 6));
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n5\n1 0\n2 1\n3 2\n5 4\n6 7\n");
-    assertThat(scan(0, true).epochs().byStart())
+    assertThat(scan(0, true).epochs().epochsByStartOffset())
         .isEqualTo(Map.of(0L, 1, 1L, 2, 2L, 3, 4L, 5, 7L, 6));
   }
 
@@ -106,7 +106,7 @@ class FolderWriterTest {
         MemoryRecords.withRecords(1, Compression.NONE, 1, record, record).buffer());
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n1\n1 2\n");
     ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(2, 3, false, true));
-    assertThat(log.epochs().byStart()).isEqualTo(Map.of(0L, 0, 1L, 1));
+    assertThat(log.epochs().epochsByStartOffset()).isEqualTo(Map.of(0L, 0, 1L, 1));
   }
 
   @Test
@@ -117,7 +117,7 @@ class FolderWriterTest {
     write(1, ".index", ByteBuffer.allocate(8).putInt(0, 2).putInt(4, 2 * bytes));
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n1\n1 2\n");
     ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(2, 4, false, true));
-    assertThat(log.epochs().byStart()).isEqualTo(Map.of(0L, 0, 1L, 1));
+    assertThat(log.epochs().epochsByStartOffset()).isEqualTo(Map.of(0L, 0, 1L, 1));
   }
 
   /** The cleaner was replacing the segments 0 and 2 by one that has only offset 3. */

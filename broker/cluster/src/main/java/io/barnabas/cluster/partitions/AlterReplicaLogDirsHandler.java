@@ -89,7 +89,7 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
 
   private Optional<LogDirectory> directory(String path) {
     try {
-      return directories.at(Path.of(path));
+      return directories.directoryAt(Path.of(path));
     } catch (InvalidPathException e) {
       return Optional.empty();
     }

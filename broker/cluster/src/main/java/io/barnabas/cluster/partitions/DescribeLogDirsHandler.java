@@ -79,7 +79,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
       }
       results.add(result);
     }
-    for (Path missing : directories.missing()) {
+    for (Path missing : directories.missingPaths()) {
       results.add(result(missing).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()));
     }
     call.respond(new DescribeLogDirsResponseData().setResults(results));

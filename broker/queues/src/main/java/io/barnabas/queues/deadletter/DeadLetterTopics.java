@@ -121,7 +121,9 @@ final class DeadLetterTopics {
 
   private static int maxBatchBytes(LogConfig log) {
     int bytes = Math.min(log.maxMessageBytes(), log.segmentBytes());
-    return log.recompression() == null ? bytes : bytes - bytes / CODEC_OVERHEAD - CODEC_OVERHEAD;
+    return log.targetCompression() == null
+        ? bytes
+        : bytes - bytes / CODEC_OVERHEAD - CODEC_OVERHEAD;
   }
 
   private void create(String name) {

@@ -78,7 +78,7 @@ final class SourceBatch implements AutoCloseable {
       try {
         return read(offset);
       } catch (IOException | RuntimeException | LinkageError e) {
-        CodecLibraries.check(codec, e);
+        CodecLibraries.throwIfLibraryFailedToLoad(codec, e);
         // Decompressors throw exceptions of any type on bad input.
         LOG.warn(
             "The batch at offset {} of {} is unreadable, so its dead letters have no key, value or"

@@ -70,9 +70,9 @@ final class SourceRecords implements AutoCloseable {
       if (region.file().read(bytes, region.position()) < region.length()) {
         throw new EOFException("The segment was truncated");
       }
-      if (!BatchFormat.crcHolds(bytes.flip(), 0)) {
+      if (!BatchFormat.isChecksumValid(bytes.flip(), 0)) {
         // The check makes the partition move to a replica that has the batch intact.
-        replica.log().verify(offset, 1);
+        replica.log().verifyChecksums(offset, 1);
         throw new IOException("The batch has a wrong checksum");
       }
       batch = new SourceBatch(replica.id().topicPartition(), bytes, limit, withPayload);

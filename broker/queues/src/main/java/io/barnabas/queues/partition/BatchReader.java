@@ -134,24 +134,24 @@ final class BatchReader {
   private LogBatch advance(BatchCursor cursor, long from, ReplicaRead read) {
     try {
       if (!cursor.advance()
-          || !cursor.isPlausible(0)
+          || !cursor.isHeaderPlausible(0)
           || cursor.lastOffset() < from
           || cursor.lastOffset() >= read.readableEnd()) {
-        replica.log().verify(from, 1);
+        replica.log().verifyChecksums(from, 1);
         throw new IOException("no valid batch");
       }
     } catch (IOException e) {
       throw new KafkaStorageException(
           "Offset %s of %s cannot be read.".formatted(from, replica.id().topicPartition()), e);
     }
-    ByteBuffer header = cursor.header();
-    int attributes = BatchFormat.attributes(header, cursor.at());
+    ByteBuffer header = cursor.headerBuffer();
+    int attributes = BatchFormat.attributes(header, cursor.bufferIndex());
     boolean isDeliverable =
         (attributes & BatchFormat.CONTROL) == 0
             && cursor.size() > BatchFormat.HEADER_BYTES
             && ((attributes & BatchFormat.TRANSACTIONAL) == 0
                 || !isHidden(
-                    header.getLong(cursor.at() + BatchFormat.PRODUCER_ID),
+                    header.getLong(cursor.bufferIndex() + BatchFormat.PRODUCER_ID),
                     cursor.baseOffset(),
                     read));
     return new LogBatch(

@@ -272,7 +272,7 @@ class DeadLetterWriterTest {
       f.copyIn(compacted.build().buffer());
       ByteBuffer notGzip = MemoryRecords.withRecords(7, Compression.NONE, 0, jobs(2, 1)).buffer();
       notGzip.putShort(BatchFormat.ATTRIBUTES, CompressionType.GZIP.id);
-      f.copyIn(notGzip.putInt(BatchFormat.CRC, BatchFormat.crc(notGzip, 0)));
+      f.copyIn(notGzip.putInt(BatchFormat.CRC, BatchFormat.computeChecksum(notGzip, 0)));
 
       assertThat(f.reject(2, 2)).isEqualTo(2);
       assertThat(f.requests).isZero();

@@ -86,7 +86,7 @@ final class VerifiedBatches {
       throw new NotLeaderOrFollowerException(
           "This node does not lead " + replica.id().topicPartition());
     }
-    VerificationGuard guard = replica.log().guard(start);
+    VerificationGuard guard = replica.log().beginTransactionVerification(start);
     guards.put(batch, guard);
     if (guard.needsCoordinator()) {
       asked.put(batch, replica.id().topicPartition());

@@ -113,8 +113,9 @@ public final class ClusterMembership implements AutoCloseable {
     return new DiskHealth(
         world,
         news.failed(),
-        directories::full,
-        () -> directories.all().stream().mapToLong(LogDirectory::busyNanos).max().orElse(0),
+        directories::fullDirectoryIds,
+        () ->
+            directories.all().stream().mapToLong(LogDirectory::oldestDiskCallNanos).max().orElse(0),
         peers::latenciesNanos,
         directories.all().size());
   }

@@ -70,7 +70,7 @@ public final class MetadataNotes implements AutoCloseable {
   private void awaitWrites() {
     List<CompletableFuture<Void>> pending = new ArrayList<>();
     for (Writer writer : writers) {
-      if (writer.awaited.isDone() && !DiskHealth.isHung(writer.directory.busyNanos())) {
+      if (writer.awaited.isDone() && !DiskHealth.isHung(writer.directory.oldestDiskCallNanos())) {
         writer.awaited = writer.last;
         pending.add(writer.last);
       }
@@ -132,7 +132,7 @@ public final class MetadataNotes implements AutoCloseable {
       ClusterImage image = due.getAndSet(Optional.empty()).orElseThrow();
       try {
         scan(image.topics());
-        directory.seeMetadata(new SeenMetadata(image.version(), highestEpoch));
+        directory.recordSeenMetadata(new SeenMetadata(image.version(), highestEpoch));
         status.succeeded(directory.path().toString());
       } catch (IOException | KafkaStorageException e) {
         status.failed(directory.path().toString(), String.valueOf(e.getMessage()));

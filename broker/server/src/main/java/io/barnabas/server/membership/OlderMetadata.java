@@ -124,11 +124,11 @@ public final class OlderMetadata {
       StrayFolders folders = new StrayFolders(world.disk(), directory.path());
       boolean isOlder =
           directory.seenMetadata().filter(note -> note.version() < image.version()).isPresent();
-      for (StoredPartition stored : directory.stored()) {
+      for (StoredPartition stored : directory.storedPartitions()) {
         TopicIdPartition id =
             image
                 .topicByName(stored.id().topic())
-                .filter(topic -> stored.misspells(topic.id()))
+                .filter(topic -> stored.topicIdDiffersInOneCharacter(topic.id()))
                 .map(topic -> new TopicIdPartition(topic.id(), stored.id().topicPartition()))
                 .orElse(stored.id());
         logs.merge(id, folders.lastLeaderEpoch(stored), Math::max);
@@ -147,11 +147,11 @@ public final class OlderMetadata {
   }
 
   private void refuseIfUnsafe(boolean isMarked, List<RecoveredTopic> newer) throws IOException {
-    if (!newer.isEmpty() && !directories.missing().isEmpty()) {
+    if (!newer.isEmpty() && !directories.missingPaths().isEmpty()) {
       throw new IOException(
           ("%s lacks the newest topics, and some of their partitions may be in %s, which cannot be"
                   + " used. Repair that directory, or remove it from log.dirs")
-              .formatted(quorum, directories.missing().getFirst()));
+              .formatted(quorum, directories.missingPaths().getFirst()));
     }
     if (!isMarked && settings.get(StoreSettings.ENABLED)) {
       throw new IOException(

@@ -29,27 +29,31 @@ record UsedDirectories(
   /** The directories that a broker has used. */
   private List<LogDirectory> used() {
     return directories.all().stream()
-        .filter(each -> each.wasCleanlyClosed() || each.usedWithEpoch() != NONE)
+        .filter(each -> each.wasCleanlyClosed() || each.lastUsedBrokerEpoch() != NONE)
         .toList();
   }
 
   @Override
   public long leftWithEpoch() {
-    List<Long> epochs = used().stream().map(LogDirectory::leftWithEpoch).distinct().toList();
+    List<Long> epochs =
+        used().stream().map(LogDirectory::cleanShutdownBrokerEpoch).distinct().toList();
     return epochs.size() == 1 ? epochs.getFirst() : NONE;
   }
 
   @Override
   public long usedWithEpoch() {
-    return directories.all().stream().mapToLong(LogDirectory::usedWithEpoch).max().orElse(NONE);
+    return directories.all().stream()
+        .mapToLong(LogDirectory::lastUsedBrokerEpoch)
+        .max()
+        .orElse(NONE);
   }
 
   @Override
   public Set<Uuid> begunRegistrations() {
     long newest = usedWithEpoch();
     return directories.all().stream()
-        .filter(each -> each.usedWithEpoch() == newest)
-        .flatMap(each -> each.begunRegistrations().stream())
+        .filter(each -> each.lastUsedBrokerEpoch() == newest)
+        .flatMap(each -> each.unconfirmedRegistrations().stream())
         .collect(Collectors.toSet());
   }
 
@@ -60,8 +64,9 @@ record UsedDirectories(
     directories
         .byId()
         .forEach((id, each) -> {
-          if (each.usedWithEpoch() != NONE && each.usedWithEpoch() < newest) {
-            earlier.put(id, new DirectoryUse(each.usedWithEpoch(), each.begunRegistrations()));
+          if (each.lastUsedBrokerEpoch() != NONE && each.lastUsedBrokerEpoch() < newest) {
+            earlier.put(
+                id, new DirectoryUse(each.lastUsedBrokerEpoch(), each.unconfirmedRegistrations()));
           }
         });
     return earlier;
@@ -69,7 +74,7 @@ record UsedDirectories(
 
   @Override
   public Set<Uuid> failed() {
-    return directories.failed();
+    return directories.failedDirectoryIds();
   }
 
   @Override
@@ -110,7 +115,7 @@ record UsedDirectories(
 
   @Override
   public void useWithEpoch(long epoch) throws IOException {
-    note(each -> each.useWithEpoch(epoch));
+    note(each -> each.recordBrokerEpoch(epoch));
   }
 
   @Override

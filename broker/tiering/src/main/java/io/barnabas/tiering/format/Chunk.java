@@ -49,7 +49,7 @@ public record Chunk(
     long maxTimestampMs = -1;
     while (batch.advance()
         && (size == 0 || batch.size() <= MAX_BYTES - size)
-        && batch.isPlausible(nextOffset)) {
+        && batch.isHeaderPlausible(nextOffset)) {
       size += batch.size();
       nextOffset = batch.lastOffset() + 1;
       maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());

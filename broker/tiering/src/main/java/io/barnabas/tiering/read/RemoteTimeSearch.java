@@ -123,7 +123,8 @@ final class RemoteTimeSearch {
   }
 
   private static MutableRecordBatch batchAt(BatchCursor cursor) throws IOException {
-    ByteBuffer bytes = Objects.requireNonNull(cursor.whole()).slice(cursor.at(), cursor.size());
+    ByteBuffer bytes =
+        Objects.requireNonNull(cursor.readWholeBatch()).slice(cursor.bufferIndex(), cursor.size());
     return MemoryRecords.readableRecords(bytes).batchIterator().next();
   }
 

@@ -20,7 +20,7 @@ public record DirectoryFormat(Disk disk, Path directory) implements JournalMarke
   @Override
   public void clear() throws IOException {
     // Kafka refuses this format too, and must not start here by mistake.
-    if (!KafkaFiles.areIn(disk, directory)) {
+    if (!KafkaFiles.existIn(disk, directory)) {
       write(MetaProperties.PLAIN);
     }
   }
@@ -28,7 +28,7 @@ public record DirectoryFormat(Disk disk, Path directory) implements JournalMarke
   @Override
   public State state() throws IOException {
     Optional<MetaProperties> found = MetaProperties.read(disk, directory);
-    if (found.isEmpty() || KafkaFiles.areIn(disk, directory)) {
+    if (found.isEmpty() || KafkaFiles.existIn(disk, directory)) {
       return State.UNKNOWN;
     }
     return found.get().format() == MetaProperties.JOURNALLED ? State.SET : State.CLEAR;

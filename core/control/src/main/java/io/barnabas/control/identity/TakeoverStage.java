@@ -43,7 +43,7 @@ public enum TakeoverStage {
       }
     }
     if (properties.containsKey(MetaProperties.FORMAT_NAME)) {
-      return KafkaFiles.areIn(disk, directory) ? TAKEN_OVER : OWN;
+      return KafkaFiles.existIn(disk, directory) ? TAKEN_OVER : OWN;
     }
     // The first releases state no format either. Kafka's file begins with the date.
     DirectoryContent content = DirectoryContent.of(disk, directory);

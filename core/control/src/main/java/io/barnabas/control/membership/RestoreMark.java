@@ -37,7 +37,7 @@ public enum RestoreMark {
   public void put(World world, Path directory) throws IOException {
     Disk disk = world.disk();
     if (this == PARTITIONS) {
-      RestoredCopy.declare(disk, directory);
+      RestoredCopy.markAsOlderCopy(disk, directory);
     }
     Path temporary = directory.resolve(file + ".tmp");
     String now = Instant.ofEpochMilli(world.clock().wallTimeMillis()) + "\n";

@@ -98,7 +98,7 @@ final class PartitionReader {
       }
       return batches;
     } catch (IOException | CorruptRecordException e) {
-      replica.log().verify(spec.fetchOffset(), spec.maxBytes());
+      replica.log().verifyChecksums(spec.fetchOffset(), spec.maxBytes());
       throw new IOException("%s could not be read".formatted(replica.id()), e);
     }
   }

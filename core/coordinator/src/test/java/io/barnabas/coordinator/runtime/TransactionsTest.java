@@ -65,7 +65,7 @@ class TransactionsTest {
   /** As if the transaction's coordinator had just confirmed it. */
   private static Optional<VerificationGuard> guard(ExampleMachineNode node, Producer producer) {
     TransactionStart start = new TransactionStart(producer.id(), producer.epoch(), 0, true);
-    return Optional.of(replica(node).log().guard(start));
+    return Optional.of(replica(node).log().beginTransactionVerification(start));
   }
 
   private static Replica replica(ExampleMachineNode node) {

@@ -24,7 +24,7 @@ public final class BatchCursor {
   private ByteBuffer chunk;
   private int chunkStart;
   private int next;
-  private int at;
+  private int bufferIndex;
 
   public BatchCursor(DiskFile file, int start, int end) {
     this(file, start, end, CHUNK_BYTES);
@@ -55,7 +55,7 @@ public final class BatchCursor {
     if (into < 0 || into + BatchFormat.HEADER_BYTES > chunk.limit()) {
       // The batches here are larger than a chunk, and most callers need only their headers.
       boolean small = into > chunkBytes;
-      fill(next, small ? SMALL_BYTES : chunkBytes);
+      readChunk(next, small ? SMALL_BYTES : chunkBytes);
       if (chunk.limit() < BatchFormat.HEADER_BYTES) {
         return false;
       }
@@ -65,12 +65,12 @@ public final class BatchCursor {
     if (size < BatchFormat.HEADER_BYTES || size > end - next) {
       return false;
     }
-    at = into;
+    bufferIndex = into;
     next += size;
     return true;
   }
 
-  private void fill(int from, int bytes) throws IOException {
+  private void readChunk(int from, int bytes) throws IOException {
     int count = Math.min(bytes, end - from);
     if (chunk.capacity() < count) {
       chunk = ByteBuffer.allocate(count);
@@ -85,22 +85,22 @@ public final class BatchCursor {
    * Returns whether the current header has format v2, a valid offset range, and a base offset of at
    * least {@code notBelow}.
    */
-  public boolean isPlausible(long notBelow) {
-    return chunk.get(at + BatchFormat.MAGIC) == 2
+  public boolean isHeaderPlausible(long notBelow) {
+    return chunk.get(bufferIndex + BatchFormat.MAGIC) == 2
         && baseOffset() >= notBelow
         && lastOffset() >= baseOffset();
   }
 
   /**
-   * Reads the whole current batch, and returns the buffer in which it begins at {@link #at}.
-   * Returns null if the file ends before the batch does.
+   * Reads the whole current batch, and returns the buffer in which it begins at {@link
+   * #bufferIndex}. Returns null if the file ends before the batch does.
    */
   @org.jspecify.annotations.Nullable
-  public ByteBuffer whole() throws IOException {
+  public ByteBuffer readWholeBatch() throws IOException {
     int size = size();
-    if (at + size > chunk.limit()) {
-      fill(position(), Math.max(size, chunkBytes));
-      at = 0;
+    if (bufferIndex + size > chunk.limit()) {
+      readChunk(position(), Math.max(size, chunkBytes));
+      bufferIndex = 0;
       if (chunk.limit() < size) {
         return null;
       }
@@ -112,10 +112,10 @@ public final class BatchCursor {
    * Returns whether the current batch matches its checksum, and false if the file ends before the
    * batch does. It reads in small chunks, because a corrupt header can state any size.
    */
-  public boolean crcHolds() throws IOException {
+  public boolean isChecksumValid() throws IOException {
     int size = size();
-    if (at + size <= chunk.limit()) {
-      return BatchFormat.crcHolds(chunk, at);
+    if (bufferIndex + size <= chunk.limit()) {
+      return BatchFormat.isChecksumValid(chunk, bufferIndex);
     }
     CRC32C crc = new CRC32C();
     ByteBuffer part = ByteBuffer.allocate(Math.min(size, PART_BYTES));
@@ -131,39 +131,39 @@ public final class BatchCursor {
       from += part.remaining();
       crc.update(part);
     }
-    return chunk.getInt(at + BatchFormat.CRC) == (int) crc.getValue();
+    return chunk.getInt(bufferIndex + BatchFormat.CRC) == (int) crc.getValue();
   }
 
-  public ByteBuffer header() {
+  public ByteBuffer headerBuffer() {
     return chunk;
   }
 
   /** Returns the index at which the current batch begins in the cursor's buffer. */
-  public int at() {
-    return at;
+  public int bufferIndex() {
+    return bufferIndex;
   }
 
   public int size() {
-    return BatchFormat.size(chunk, at);
+    return BatchFormat.size(chunk, bufferIndex);
   }
 
   public int position() {
-    return chunkStart + at;
+    return chunkStart + bufferIndex;
   }
 
   public long baseOffset() {
-    return BatchFormat.baseOffset(chunk, at);
+    return BatchFormat.baseOffset(chunk, bufferIndex);
   }
 
   public long lastOffset() {
-    return BatchFormat.lastOffset(chunk, at);
+    return BatchFormat.lastOffset(chunk, bufferIndex);
   }
 
   public long maxTimestamp() {
-    return chunk.getLong(at + BatchFormat.MAX_TIMESTAMP);
+    return chunk.getLong(bufferIndex + BatchFormat.MAX_TIMESTAMP);
   }
 
   public int leaderEpoch() {
-    return chunk.getInt(at + BatchFormat.LEADER_EPOCH);
+    return chunk.getInt(bufferIndex + BatchFormat.LEADER_EPOCH);
   }
 }

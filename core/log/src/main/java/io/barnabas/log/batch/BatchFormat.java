@@ -58,7 +58,7 @@ public final class BatchFormat {
     return buffer.getShort(at + ATTRIBUTES);
   }
 
-  public static int crc(ByteBuffer buffer, int at) {
+  public static int computeChecksum(ByteBuffer buffer, int at) {
     CRC32C crc = new CRC32C();
     crc.update(buffer.slice(at + ATTRIBUTES, size(buffer, at) - ATTRIBUTES));
     return (int) crc.getValue();
@@ -91,7 +91,7 @@ public final class BatchFormat {
     return buffer.getInt(at + COUNT) == 0 && buffer.getLong(at + PRODUCER_ID) < 0;
   }
 
-  public static boolean crcHolds(ByteBuffer buffer, int at) {
-    return buffer.getInt(at + CRC) == crc(buffer, at);
+  public static boolean isChecksumValid(ByteBuffer buffer, int at) {
+    return buffer.getInt(at + CRC) == computeChecksum(buffer, at);
   }
 }

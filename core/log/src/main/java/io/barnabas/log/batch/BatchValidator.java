@@ -81,7 +81,7 @@ public final class BatchValidator {
                   + " configured value of %s.")
               .formatted(partition, size, config.maxMessageBytes()));
     }
-    if (!BatchFormat.crcHolds(buffer, at)) {
+    if (!BatchFormat.isChecksumValid(buffer, at)) {
       throw new CorruptRecordException("Record is corrupt in topic-partition " + partition);
     }
     if (origin == Origin.FOLLOWER) {
@@ -123,12 +123,12 @@ public final class BatchValidator {
     CompressionType type = compression(buffer, at);
     try {
       if (type == CompressionType.NONE) {
-        walk(new RecordWalker.OfBuffer(buffer, from, at + size), buffer, at, count);
+        validateEachRecord(new RecordWalker.OfBuffer(buffer, from, at + size), buffer, at, count);
         return;
       }
       ByteBuffer packed = buffer.slice(from, at + size - from);
       try (InputStream stream = Decompression.stream(type, packed)) {
-        walk(
+        validateEachRecord(
             new RecordWalker.OfStream(stream, config.maxDecompressedMessageBytes()),
             buffer,
             at,
@@ -137,7 +137,7 @@ public final class BatchValidator {
     } catch (ApiException e) {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
-      CodecLibraries.check(type, e);
+      CodecLibraries.throwIfLibraryFailedToLoad(type, e);
       // Decompressors throw exceptions of any type on bad input. The checksum is correct, so a
       // retry by the producer cannot help.
       throw new InvalidRecordException(
@@ -153,12 +153,13 @@ public final class BatchValidator {
     return CompressionType.forId(id);
   }
 
-  private void walk(RecordWalker records, ByteBuffer buffer, int at, int count) throws IOException {
+  private void validateEachRecord(RecordWalker records, ByteBuffer buffer, int at, int count)
+      throws IOException {
     boolean stamped = (BatchFormat.attributes(buffer, at) & BatchFormat.LOG_APPEND_TIME) != 0;
     long base = buffer.getLong(at + BatchFormat.BASE_TIMESTAMP);
     long max = -1;
     RecordErrors errors = new RecordErrors();
-    check.ifPresent(records::showTo);
+    check.ifPresent(records::setRecordCheck);
     for (int i = 0; i < count; i++) {
       records.advance();
       long timestamp =
@@ -168,13 +169,13 @@ public final class BatchValidator {
       max = Math.max(max, timestamp);
       String keyOrOffset = keyOrOffsetError(records, i);
       String time = keyOrOffset == null ? timestampError(stamped, timestamp, i) : null;
-      Optional<String> problem = records.problem();
+      Optional<String> problem = records.recordCheckError();
       if (keyOrOffset != null) {
         errors.add(Errors.INVALID_RECORD, i, keyOrOffset);
       } else if (time != null) {
         errors.add(Errors.INVALID_TIMESTAMP, i, time);
       } else if (problem.isPresent()) {
-        errors.addOfCheck(i, problem.get());
+        errors.addRecordCheckError(i, problem.get());
       }
     }
     if (!records.atEnd()) {
@@ -197,7 +198,7 @@ public final class BatchValidator {
       int cleared = attributes & ~BatchFormat.LOG_APPEND_TIME;
       buffer.putShort(at + BatchFormat.ATTRIBUTES, (short) cleared);
       buffer.putLong(at + BatchFormat.MAX_TIMESTAMP, maxTimestamp);
-      buffer.putInt(at + BatchFormat.CRC, BatchFormat.crc(buffer, at));
+      buffer.putInt(at + BatchFormat.CRC, BatchFormat.computeChecksum(buffer, at));
     }
   }
 
@@ -207,7 +208,7 @@ public final class BatchValidator {
       return "Record %s of the batch has the relative offset %s"
           .formatted(index, record.offsetDelta());
     }
-    if (config.compacted() && !record.hasKey()) {
+    if (config.isCompacted() && !record.hasKey()) {
       return "Compacted topic cannot accept message without key in topic partition "
           + partition
           + ".";
@@ -249,7 +250,7 @@ public final class BatchValidator {
      * Adds an error that a {@code RecordCheck} has found. Its text also becomes the batch's error
      * message, because some clients show only that.
      */
-    void addOfCheck(int index, String problem) {
+    void addRecordCheckError(int index, String problem) {
       add(Errors.INVALID_RECORD, index, problem);
       summary = problem;
     }

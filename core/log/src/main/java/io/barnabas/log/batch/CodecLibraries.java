@@ -41,11 +41,11 @@ public final class CodecLibraries {
    *
    * @param dataDirectories the data directories whose locks this process holds
    */
-  public static void place(Disk disk, List<Path> dataDirectories) {
+  public static void chooseUnpackDirectory(Disk disk, List<Path> dataDirectories) {
     List<String> unset =
         PROPERTIES.stream().filter(name -> System.getProperty(name) == null).toList();
     Path usual = Path.of(System.getProperty("java.io.tmpdir"));
-    Optional<Path> found = find(disk, usual, dataDirectories);
+    Optional<Path> found = findUsableDirectory(disk, usual, dataDirectories);
     if (unset.isEmpty() || found.equals(Optional.of(usual))) {
       return;
     }
@@ -66,7 +66,8 @@ public final class CodecLibraries {
    * Returns the first directory from which native libraries can be loaded, preferring the temporary
    * directory. Also removes libraries that a killed process has left in the data directories.
    */
-  static Optional<Path> find(Disk disk, Path usual, Collection<Path> dataDirectories) {
+  static Optional<Path> findUsableDirectory(
+      Disk disk, Path usual, Collection<Path> dataDirectories) {
     Optional<Path> found = disk.canLoadLibrariesFrom(usual) ? Optional.of(usual) : Optional.empty();
     for (Path directory : dataDirectories) {
       Path folder = directory.resolve(FOLDER);
@@ -94,7 +95,7 @@ public final class CodecLibraries {
    * @throws KafkaStorageException if the library cannot be loaded. The producer then retries: its
    *     records are valid, and a node with other JVM options accepts them
    */
-  public static void check(CompressionType type, Throwable failure) {
+  public static void throwIfLibraryFailedToLoad(CompressionType type, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LinkageError) {
         // Only the first failure is logged. From the second on, the JVM throws

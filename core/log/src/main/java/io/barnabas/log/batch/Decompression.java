@@ -12,7 +12,7 @@ public final class Decompression {
    * The magic number of snappy-java's framing. Two version numbers follow it, and then blocks that
    * are each preceded by their length.
    */
-  private static final long FRAMED = 0x82534e4150505900L;
+  private static final long SNAPPY_FRAME_MAGIC = 0x82534e4150505900L;
 
   private static final int FRAME_HEAD_BYTES = 16;
 
@@ -34,7 +34,7 @@ public final class Decompression {
    */
   public static InputStream stream(CompressionType type, ByteBuffer packed) {
     if (type == CompressionType.SNAPPY) {
-      checkSnappy(packed.slice());
+      checkSnappyBlockSizes(packed.slice());
     }
     return Compression.of(type).build().wrapForInput(packed, (byte) 2, BufferSupplier.NO_CACHING);
   }
@@ -44,7 +44,7 @@ public final class Decompression {
    * memory at once. Returns 0 for other codecs, whose data cannot choose that size freely.
    */
   public static long largestBlockBytes(CompressionType type, ByteBuffer packed) {
-    return type == CompressionType.SNAPPY ? checkSnappy(packed.slice()) : 0;
+    return type == CompressionType.SNAPPY ? checkSnappyBlockSizes(packed.slice()) : 0;
   }
 
   /**
@@ -54,9 +54,9 @@ public final class Decompression {
    *
    * @return the largest size in bytes that a block declares
    */
-  private static long checkSnappy(ByteBuffer data) {
-    if (data.remaining() < FRAME_HEAD_BYTES || data.getLong(0) != FRAMED) {
-      return checkAnnounced(data);
+  private static long checkSnappyBlockSizes(ByteBuffer data) {
+    if (data.remaining() < FRAME_HEAD_BYTES || data.getLong(0) != SNAPPY_FRAME_MAGIC) {
+      return checkDeclaredSize(data);
     }
     long largest = 0;
     data.position(FRAME_HEAD_BYTES);
@@ -65,13 +65,13 @@ public final class Decompression {
       if (length < 0 || length > data.remaining()) {
         throw new IllegalArgumentException("a block of %s bytes is truncated".formatted(length));
       }
-      largest = Math.max(largest, checkAnnounced(data.slice(data.position(), length)));
+      largest = Math.max(largest, checkDeclaredSize(data.slice(data.position(), length)));
       data.position(data.position() + length);
     }
     return largest;
   }
 
-  private static long checkAnnounced(ByteBuffer part) {
+  private static long checkDeclaredSize(ByteBuffer part) {
     long length = 0;
     for (int i = 0; i < Math.min(part.remaining(), MAX_VARINT_BYTES); i++) {
       byte next = part.get(i);

@@ -38,7 +38,7 @@ public final class LegacyBatches {
       if (batch.isCompressed()) {
         checkUnpackedSize(batch);
       }
-      return rebuild(batch);
+      return rebuildAsV2(batch);
     } catch (IOException | RuntimeException | LinkageError e) {
       throw new InvalidRecordException(
           "The batch of format v%s at offset %s cannot be converted: %s"
@@ -54,7 +54,7 @@ public final class LegacyBatches {
   private static void checkUnpackedSize(RecordBatch batch) throws IOException {
     ByteBuffer packed = ((Record) batch).value();
     long heapBytes = Decompression.largestBlockBytes(batch.compressionType(), packed);
-    checkHeap(heapBytes);
+    checkFitsHeap(heapBytes);
     try (InputStream in =
         Compression.of(batch.compressionType())
             .build()
@@ -63,20 +63,20 @@ public final class LegacyBatches {
       while (in.readNBytes(head.array(), 0, head.capacity()) == head.capacity()) {
         long sizeBytes = Integer.toUnsignedLong(head.getInt(Records.SIZE_OFFSET));
         heapBytes += sizeBytes + RECORD_BYTES;
-        checkHeap(heapBytes);
+        checkFitsHeap(heapBytes);
         in.skipNBytes(sizeBytes);
       }
     }
   }
 
-  private static void checkHeap(long bytes) throws IOException {
+  private static void checkFitsHeap(long bytes) throws IOException {
     if (bytes > LogDeclarations.MIRRORED_BATCH.bytes()) {
       throw new IOException("its records need a larger heap");
     }
   }
 
-  private static ByteBuffer rebuild(RecordBatch batch) throws IOException {
-    checkHeap(batch.sizeInBytes());
+  private static ByteBuffer rebuildAsV2(RecordBatch batch) throws IOException {
+    checkFitsHeap(batch.sizeInBytes());
     List<Record> records = Utils.toList(batch.iterator());
     boolean isAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     try (MemoryRecordsBuilder builder =

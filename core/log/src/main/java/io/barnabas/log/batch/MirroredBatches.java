@@ -35,14 +35,14 @@ public final class MirroredBatches {
    * @throws LeaderNotAvailableException if a batch has an epoch that belongs to this cluster
    * @throws InvalidRecordException if the log cannot store a batch
    */
-  public static ByteBuffer prepare(
+  public static ByteBuffer prepareForAppend(
       ByteBuffer batches, long logEndOffset, int lastEpoch, int firstOwnEpoch) {
     List<ByteBuffer> parts = new ArrayList<>(0);
     int partStart = batches.position();
     long next = logEndOffset;
     int epoch = lastEpoch;
     for (int at = partStart; at < batches.limit(); at += BatchFormat.size(batches, at)) {
-      check(batches, at);
+      validateBatch(batches, at);
       int own = batches.getInt(at + BatchFormat.LEADER_EPOCH);
       if (own >= 0) {
         epoch = own;
@@ -55,7 +55,7 @@ public final class MirroredBatches {
       }
       while (BatchFormat.lastOffset(batches, at) - next > Integer.MAX_VALUE) {
         if (parts.size() == 2 * MAX_FILLERS) {
-          throw invalid(batches, at, "follows too wide a gap");
+          throw invalidBatchException(batches, at, "follows too wide a gap");
         }
         next = Math.min(next + Integer.MAX_VALUE, BatchFormat.baseOffset(batches, at));
         parts.add(batches.slice(partStart, at - partStart));
@@ -73,7 +73,7 @@ public final class MirroredBatches {
     return bridged.flip();
   }
 
-  private static void check(ByteBuffer batches, int at) {
+  private static void validateBatch(ByteBuffer batches, int at) {
     int left = batches.limit() - at;
     if (left < BatchFormat.HEADER_BYTES
         || BatchFormat.size(batches, at) < BatchFormat.HEADER_BYTES
@@ -88,7 +88,7 @@ public final class MirroredBatches {
         || batches.getInt(at + BatchFormat.COUNT) < 0
         || (attributes & BatchFormat.COMPRESSION_MASK) > CompressionType.ZSTD.id
         || ((attributes & BatchFormat.TRANSACTIONAL) != 0 && !hasProducer)) {
-      throw invalid(batches, at, "has an impossible header");
+      throw invalidBatchException(batches, at, "has an impossible header");
     }
     if ((attributes & BatchFormat.CONTROL) != 0 && hasProducer) {
       checkMarker(batches, at);
@@ -97,7 +97,7 @@ public final class MirroredBatches {
 
   private static void checkMarker(ByteBuffer batches, int at) {
     if ((BatchFormat.attributes(batches, at) & BatchFormat.COMPRESSION_MASK) != 0) {
-      throw invalid(batches, at, "is a compressed transaction marker");
+      throw invalidBatchException(batches, at, "is a compressed transaction marker");
     }
     try {
       MemoryRecords.readableRecords(batches.slice(at, BatchFormat.size(batches, at)))
@@ -105,7 +105,7 @@ public final class MirroredBatches {
           .forEach(EndTransactionMarker::deserialize);
     } catch (RuntimeException e) {
       // The parser throws exceptions of many types on bad input.
-      throw invalid(batches, at, "is no commit or abort marker: " + e.getMessage());
+      throw invalidBatchException(batches, at, "is no commit or abort marker: " + e.getMessage());
     }
   }
 
@@ -113,9 +113,9 @@ public final class MirroredBatches {
    * Creates the exception for an invalid batch. If the checksum is wrong, the exception is
    * retriable, because the batch may have been damaged in transit.
    */
-  private static ApiException invalid(ByteBuffer batches, int at, String problem) {
+  private static ApiException invalidBatchException(ByteBuffer batches, int at, String problem) {
     String batch = "The source's batch at offset " + BatchFormat.baseOffset(batches, at);
-    return BatchFormat.crcHolds(batches, at)
+    return BatchFormat.isChecksumValid(batches, at)
         ? new InvalidRecordException(batch + " " + problem)
         : new CorruptRecordException(batch + " does not match its checksum");
   }

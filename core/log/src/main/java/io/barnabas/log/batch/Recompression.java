@@ -45,14 +45,14 @@ public final class Recompression {
    * @param batches batches that have passed the {@link BatchValidator}
    * @throws RecordTooLargeException if a recompressed batch exceeds {@code max.message.bytes}
    */
-  public static ByteBuffer apply(ByteBuffer batches, LogConfig config, TopicPartition partition)
-      throws IOException {
-    CompressionType wanted = config.recompression();
-    if (wanted == null || !anyDiffers(batches, wanted)) {
+  public static ByteBuffer recompressIfNeeded(
+      ByteBuffer batches, LogConfig config, TopicPartition partition) throws IOException {
+    CompressionType wanted = config.targetCompression();
+    if (wanted == null || !anyNeedsRecompression(batches, wanted)) {
       return batches;
     }
     Compression codec = codec(wanted, config.compressionLevel());
-    return new Recompression(partition, codec, config.maxMessageBytes()).all(batches);
+    return new Recompression(partition, codec, config.maxMessageBytes()).recompressAll(batches);
   }
 
   private static Compression codec(CompressionType type, OptionalInt level) {
@@ -69,31 +69,31 @@ public final class Recompression {
     };
   }
 
-  private static boolean anyDiffers(ByteBuffer batches, CompressionType wanted) {
+  private static boolean anyNeedsRecompression(ByteBuffer batches, CompressionType wanted) {
     int end = batches.limit();
     for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
-      if (differs(batches, at, wanted)) {
+      if (needsRecompression(batches, at, wanted)) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean differs(ByteBuffer buffer, int at, CompressionType wanted) {
+  private static boolean needsRecompression(ByteBuffer buffer, int at, CompressionType wanted) {
     int attributes = BatchFormat.attributes(buffer, at);
     boolean control = (attributes & BatchFormat.CONTROL) != 0;
     return !control && (attributes & BatchFormat.COMPRESSION_MASK) != wanted.id;
   }
 
-  private ByteBuffer all(ByteBuffer batches) throws IOException {
+  private ByteBuffer recompressAll(ByteBuffer batches) throws IOException {
     ByteBufferOutputStream out = new ByteBufferOutputStream(2 * batches.remaining());
     int end = batches.limit();
     for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
       int start = out.position();
-      if (differs(batches, at, wanted)) {
+      if (needsRecompression(batches, at, wanted)) {
         out.write(batches.slice(at, BatchFormat.HEADER_BYTES));
-        pack(batches, at, out, start);
-        complete(out, start);
+        recompressRecords(batches, at, out, start);
+        updateHeader(out, start);
       } else {
         out.write(batches.slice(at, BatchFormat.size(batches, at)));
       }
@@ -101,7 +101,7 @@ public final class Recompression {
     return out.buffer().flip();
   }
 
-  private void pack(ByteBuffer batches, int at, ByteBufferOutputStream out, int start)
+  private void recompressRecords(ByteBuffer batches, int at, ByteBufferOutputStream out, int start)
       throws IOException {
     int from = at + BatchFormat.HEADER_BYTES;
     ByteBuffer packed =
@@ -119,7 +119,7 @@ public final class Recompression {
     } catch (RuntimeException | LinkageError e) {
       // Only the topic's codec can have failed to load: the validator has already used the
       // producer's.
-      CodecLibraries.check(wanted, e);
+      CodecLibraries.throwIfLibraryFailedToLoad(wanted, e);
       throw e;
     }
     checkSize(out.position() - start);
@@ -134,7 +134,7 @@ public final class Recompression {
     }
   }
 
-  private void complete(ByteBufferOutputStream out, int start) {
+  private void updateHeader(ByteBufferOutputStream out, int start) {
     ByteBuffer buffer = out.buffer();
     int attributes =
         (BatchFormat.attributes(buffer, start) & ~BatchFormat.COMPRESSION_MASK) | wanted.id;
@@ -142,6 +142,6 @@ public final class Recompression {
     buffer.putInt(start + BatchFormat.LENGTH, out.position() - start - BatchFormat.LOG_OVERHEAD);
     // The checksum covers bytes beyond the buffer's limit.
     ByteBuffer written = buffer.duplicate().clear();
-    buffer.putInt(start + BatchFormat.CRC, BatchFormat.crc(written, start));
+    buffer.putInt(start + BatchFormat.CRC, BatchFormat.computeChecksum(written, start));
   }
 }

@@ -40,19 +40,19 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   protected abstract long peek();
 
   /** Sets a check that receives the headers, keys and values of all following records. */
-  void showTo(RecordCheck reader) {
+  void setRecordCheck(RecordCheck reader) {
     check = reader;
   }
 
   @Override
   public int next() throws IOException {
-    return take();
+    return readByte();
   }
 
   @Override
   public long nextLong() throws IOException {
     if (!canPeek()) {
-      return takeNumber(Long.BYTES);
+      return readBigEndian(Long.BYTES);
     }
     long number = peek();
     skipTo(consumed + Long.BYTES);
@@ -67,7 +67,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
    * Returns why the record check refuses the last record that was read. Empty if it accepts the
    * record, or if no check is set.
    */
-  Optional<String> problem() {
+  Optional<String> recordCheckError() {
     return check == null ? Optional.empty() : check.endRecord(keyHead, valueHead);
   }
 
@@ -86,7 +86,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
       throw malformed("its length is " + length);
     }
     long end = consumed + length;
-    take();
+    readByte();
     timestampDelta = varlong();
     offsetDelta = varint();
     keyHead = skipField(end);
@@ -96,8 +96,8 @@ abstract class RecordWalker implements RecordCheck.Bytes {
       throw malformed("it has " + headers + " headers");
     }
     for (int i = 0; i < headers; i++) {
-      skipOfHeader(true, end);
-      skipOfHeader(false, end);
+      skipHeaderField(true, end);
+      skipHeaderField(false, end);
     }
     if (consumed != end) {
       throw malformed("its length field is wrong");
@@ -114,24 +114,25 @@ abstract class RecordWalker implements RecordCheck.Bytes {
       return RecordCheck.NULL;
     }
     long fieldEnd = consumed + length;
-    long head = check == null || length < RecordCheck.HEAD_BYTES ? RecordCheck.SHORT : head();
+    long head =
+        check == null || length < RecordCheck.HEAD_BYTES ? RecordCheck.SHORT : readFieldHead();
     skipTo(fieldEnd);
     return head;
   }
 
-  private long head() throws IOException {
-    return canPeek() ? peek() >>> BITS_AFTER_HEAD : takeNumber(RecordCheck.HEAD_BYTES);
+  private long readFieldHead() throws IOException {
+    return canPeek() ? peek() >>> BITS_AFTER_HEAD : readBigEndian(RecordCheck.HEAD_BYTES);
   }
 
-  private long takeNumber(int bytes) throws IOException {
+  private long readBigEndian(int bytes) throws IOException {
     long number = 0;
     for (int i = 0; i < bytes; i++) {
-      number = (number << Byte.SIZE) | (take() & 0xff);
+      number = (number << Byte.SIZE) | (readByte() & 0xff);
     }
     return number;
   }
 
-  private void skipOfHeader(boolean isName, long end) throws IOException {
+  private void skipHeaderField(boolean isName, long end) throws IOException {
     int length = length(isName ? 0 : -1, end);
     long fieldEnd = consumed + length;
     if (check != null && isName) {
@@ -157,7 +158,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     }
   }
 
-  private int take() throws IOException {
+  private int readByte() throws IOException {
     consumed++;
     return nextByte();
   }
@@ -185,7 +186,7 @@ abstract class RecordWalker implements RecordCheck.Bytes {
       if (shift >= maxShift) {
         throw malformed("a number is too long");
       }
-      b = take();
+      b = readByte();
       value |= (b & 0x7fL) << shift;
       shift += 7;
     } while ((b & 0x80) != 0);

@@ -20,8 +20,8 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   private static final int OBJECT_BYTES = 200;
 
   /** Signals that the retained records of a batch exceed the memory limit. */
-  private static final class TooMuchException extends RuntimeException {
-    TooMuchException() {
+  private static final class BatchTooLargeException extends RuntimeException {
+    BatchTooLargeException() {
       super(null, null, false, false);
     }
   }
@@ -29,14 +29,18 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   /**
    * Decides when compaction may remove tombstones and transaction markers.
    *
-   * @param byOthers the offset below which all other replicas are compacted
-   * @param here the offset below which earlier passes have compacted this log
+   * @param compactedEndOfOtherReplicas the offset below which all other replicas are compacted
+   * @param localCompactedEnd the offset below which earlier passes have compacted this log
    */
-  record Expiry(long nowMs, long deleteRetentionMs, long byOthers, long here) {
-    boolean isReached(RecordBatch batch) {
+  record Expiry(
+      long nowMs,
+      long deleteRetentionMs,
+      long compactedEndOfOtherReplicas,
+      long localCompactedEnd) {
+    boolean hasExpired(RecordBatch batch) {
       return batch.deleteHorizonMs().isPresent()
           && batch.deleteHorizonMs().getAsLong() <= nowMs
-          && batch.lastOffset() < byOthers;
+          && batch.lastOffset() < compactedEndOfOtherReplicas;
     }
 
     /**
@@ -44,35 +48,35 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
      * same pass as its key's older records, even if its delete horizon was copied from a leader,
      * because a new replica may be copying those records during the pass.
      */
-    boolean isReachedByTombstone(RecordBatch batch) {
-      return isReached(batch) && batch.lastOffset() < here;
+    boolean haveTombstonesExpired(RecordBatch batch) {
+      return hasExpired(batch) && batch.lastOffset() < localCompactedEnd;
     }
   }
 
   private final Expiry expiry;
   private final OffsetMap newest;
   private final CleanedTransactions transactions;
-  private final long mostBytes;
+  private final long maxRetainedBytes;
   private final BufferSupplier buffers = BufferSupplier.create();
   private Map<Long, ProducerStates.Last> lastOfProducers = Map.of();
   private boolean keepsPlace;
   private long keptBytes;
   private boolean discardsRecords;
-  private boolean endedBatches;
+  private boolean wasMarkerOfNonEmptyTransaction;
 
   /**
    * Creates a filter that begins at the log's first segment.
    *
    * @param newest the offset of each key's newest record
-   * @param mostBytes the memory limit for the retained records of one batch
+   * @param maxRetainedBytes the memory limit for the retained records of one batch
    */
   CleanedBatches(
-      OffsetMap newest, CleanedTransactions transactions, Expiry expiry, long mostBytes) {
+      OffsetMap newest, CleanedTransactions transactions, Expiry expiry, long maxRetainedBytes) {
     super(expiry.nowMs(), expiry.deleteRetentionMs());
     this.expiry = expiry;
     this.newest = newest;
     this.transactions = transactions;
-    this.mostBytes = mostBytes;
+    this.maxRetainedBytes = maxRetainedBytes;
   }
 
   /**
@@ -81,8 +85,8 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
    * @param last the position of each producer's last batch, which is kept even if it has no records
    *     left
    */
-  void begin(Segment segment, Map<Long, ProducerStates.Last> last) {
-    transactions.begin(segment);
+  void beginSegment(Segment segment, Map<Long, ProducerStates.Last> last) {
+    transactions.beginSegment(segment);
     lastOfProducers = last;
   }
 
@@ -92,7 +96,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
    * @param keepPlace whether to keep an empty batch if all of its records are removed
    * @return the target buffer, or a larger copy of it
    */
-  ByteBuffer clean(ByteBuffer batch, boolean keepPlace, ByteBuffer target) {
+  ByteBuffer filterBatch(ByteBuffer batch, boolean keepPlace, ByteBuffer target) {
     keepsPlace = keepPlace;
     keptBytes = 0;
     try {
@@ -101,9 +105,9 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
       return MemoryRecords.readableRecords(batch)
           .filterTo(this, target, buffers, Integer.MAX_VALUE)
           .outputBuffer();
-    } catch (TooMuchException e) {
+    } catch (BatchTooLargeException e) {
       // The target buffer contains nothing of this batch yet.
-      return copied(batch, target);
+      return appendUnchanged(batch, target);
     }
   }
 
@@ -114,11 +118,11 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
    * then hide the producer's later records. The delete horizon cannot distinguish the two kinds,
    * because a follower copies it from its leader.
    */
-  boolean endedBatches() {
-    return endedBatches;
+  boolean wasMarkerOfNonEmptyTransaction() {
+    return wasMarkerOfNonEmptyTransaction;
   }
 
-  private static ByteBuffer copied(ByteBuffer batch, ByteBuffer target) {
+  private static ByteBuffer appendUnchanged(ByteBuffer batch, ByteBuffer target) {
     ByteBuffer room = target;
     if (room.remaining() < batch.remaining()) {
       room = ByteBuffer.allocate(target.position() + batch.remaining());
@@ -130,11 +134,12 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   @Override
   protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
     boolean control = batch.isControlBatch();
-    boolean discardable = control ? transactions.endsNothing(batch) : transactions.isAborted(batch);
-    endedBatches = control && !discardable;
+    boolean discardable =
+        control ? transactions.endsEmptyTransaction(batch) : transactions.isAborted(batch);
+    wasMarkerOfNonEmptyTransaction = control && !discardable;
     // A marker whose transaction has no records left stays until its delete horizon, for consumers
     // that have already read those records.
-    discardsRecords = control ? discardable && expiry.isReached(batch) : discardable;
+    discardsRecords = control ? discardable && expiry.hasExpired(batch) : discardable;
     BatchRetention retention = BatchRetention.DELETE_EMPTY;
     if (keepsPlace || isLastOfProducer(batch)) {
       retention = BatchRetention.RETAIN_EMPTY;
@@ -157,14 +162,14 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
 
   @Override
   protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-    boolean stays = stays(batch, record);
+    boolean stays = isRetained(batch, record);
     if (stays) {
-      hold(record);
+      countRetainedBytes(record);
     }
     return stays;
   }
 
-  private boolean stays(RecordBatch batch, Record record) {
+  private boolean isRetained(RecordBatch batch, Record record) {
     if (discardsRecords) {
       return false;
     }
@@ -175,13 +180,13 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
       return false;
     }
     return record.offset() >= newest.get(record.key())
-        && (record.hasValue() || !expiry.isReachedByTombstone(batch));
+        && (record.hasValue() || !expiry.haveTombstonesExpired(batch));
   }
 
-  private void hold(Record record) {
+  private void countRetainedBytes(Record record) {
     keptBytes += record.sizeInBytes() + OBJECT_BYTES;
-    if (keptBytes > mostBytes) {
-      throw new TooMuchException();
+    if (keptBytes > maxRetainedBytes) {
+      throw new BatchTooLargeException();
     }
   }
 }

@@ -36,7 +36,7 @@ final class CleanedTransactions {
   /**
    * Resets the numbering of transactions. Must be called before the first batch of each segment.
    */
-  void begin(Segment segment) {
+  void beginSegment(Segment segment) {
     baseOffset = segment.baseOffset;
     numbers.clear();
     nextNumber = 0;
@@ -56,7 +56,7 @@ final class CleanedTransactions {
    * Registers a control batch, and returns whether the transaction that it ends has no data batches
    * left.
    */
-  boolean endsNothing(RecordBatch control) {
+  boolean endsEmptyTransaction(RecordBatch control) {
     if (control.isTransactional()) {
       numbers.remove(control.producerId());
     }

@@ -38,7 +38,7 @@ public final class Cleaner {
    * The cap on the cleaner's backoff. A longer backoff means never, and would overflow when added
    * to the current time.
    */
-  private static final long LONGEST_PAUSE_MS = TimeUnit.DAYS.toMillis(365);
+  private static final long MAX_BACKOFF_MS = TimeUnit.DAYS.toMillis(365);
 
   private record Candidate(LogParts log, CleanableRange cleanable) {}
 
@@ -46,11 +46,11 @@ public final class Cleaner {
   private final Path directory;
   private final Iterable<LogParts> logs;
   private volatile CleanerOptions options;
-  private final CleanerThrottle pace;
+  private final CleanerThrottle throttle;
   private final WorldThread thread;
 
   /** The uncleanable logs, each with the cleaner options under which its compaction failed. */
-  private final Map<LogParts, CleanerOptions> aside = new ConcurrentHashMap<>();
+  private final Map<LogParts, CleanerOptions> uncleanable = new ConcurrentHashMap<>();
 
   // Only the cleaner's thread uses the following fields.
   /** The logs that were already tried in the current round, so that no log is retried endlessly. */
@@ -66,21 +66,21 @@ public final class Cleaner {
     this.directory = directory;
     this.logs = logs;
     this.options = options;
-    pace = new CleanerThrottle(world, options.ioMaxBytesPerSecond());
+    throttle = new CleanerThrottle(world, options.ioMaxBytesPerSecond());
     thread = world.threads().startPlatform("barnabas-log-cleaner", this::run);
   }
 
   private void run() {
-    while (pace.await(world.clock().nanoTime() + pauseNanos())) {
+    while (throttle.sleepUntil(world.clock().nanoTime() + pauseNanos())) {
       beginRound();
-      Optional<Candidate> next = dirtiest();
+      Optional<Candidate> next = dirtiestDueLog();
       while (next.isPresent()) {
         tried.add(next.get().log);
-        clean(next.get().log);
-        next = dirtiest();
+        compactLog(next.get().log);
+        next = dirtiestDueLog();
       }
-      aside.keySet().removeIf(log -> !log.lifecycle().isUsable());
-      report();
+      uncleanable.keySet().removeIf(log -> !log.lifecycle().isUsable());
+      reportFailures();
     }
   }
 
@@ -89,8 +89,8 @@ public final class Cleaner {
    * dropped if its log was neither retried in this round nor is uncleanable, because that log is no
    * longer due.
    */
-  private void report() {
-    failures.keySet().removeIf(log -> !tried.contains(log) && !isAside(log));
+  private void reportFailures() {
+    failures.keySet().removeIf(log -> !tried.contains(log) && !isUncleanable(log));
     failures.keySet().removeIf(log -> !isCompacted(log));
     TaskStatus status = world.tasks().of(LogDeclarations.COMPACTION);
     if (failures.isEmpty()) {
@@ -105,10 +105,10 @@ public final class Cleaner {
   }
 
   private static boolean isCompacted(LogParts log) {
-    return log.context().config().compacted() && log.lifecycle().isUsable();
+    return log.context().config().isCompacted() && log.lifecycle().isUsable();
   }
 
-  private void postpone(LogParts log, Throwable reason) {
+  private void postponeCompaction(LogParts log, Throwable reason) {
     LOG.warn("{} is compacted later: {}", log.context().id, reason.getMessage());
     tried.add(log);
     failures.put(log, String.valueOf(reason.getMessage()));
@@ -120,54 +120,57 @@ public final class Cleaner {
   }
 
   private long pauseNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(Math.min(options.backoffMs(), LONGEST_PAUSE_MS));
+    return TimeUnit.MILLISECONDS.toNanos(Math.min(options.backoffMs(), MAX_BACKOFF_MS));
   }
 
   /** Applies changed cleaner options, beginning with the next log. Any thread may call this. */
-  public void change(CleanerOptions changed) {
+  public void updateOptions(CleanerOptions changed) {
     options = changed;
-    pace.change(changed.ioMaxBytesPerSecond());
+    throttle.setRate(changed.ioMaxBytesPerSecond());
   }
 
   /**
    * Returns the log with the highest dirty ratio among those that are due for compaction. Empty if
    * there is none, or if the cleaner is stopping.
    */
-  private Optional<Candidate> dirtiest() {
+  private Optional<Candidate> dirtiestDueLog() {
     Optional<Candidate> found = Optional.empty();
-    if (!pace.isRunning()) {
+    if (!throttle.isRunning()) {
       return found;
     }
     for (LogParts log : logs) {
-      Optional<Candidate> candidate = candidate(log);
+      Optional<Candidate> candidate = candidateIfDue(log);
       if (candidate.isPresent()
-          && (found.isEmpty() || BY_DIRT.compare(candidate.get(), found.get()) > 0)) {
+          && (found.isEmpty() || BY_DIRTY_RATIO.compare(candidate.get(), found.get()) > 0)) {
         found = candidate;
       }
     }
     return found;
   }
 
-  private static final Comparator<Candidate> BY_DIRT =
+  private static final Comparator<Candidate> BY_DIRTY_RATIO =
       Comparator.comparingDouble(candidate -> candidate.cleanable.dirtyRatio());
 
-  private Optional<Candidate> candidate(LogParts log) {
-    if (!isCompacted(log) || log.compaction().isMoving() || isAside(log) || tried.contains(log)) {
+  private Optional<Candidate> candidateIfDue(LogParts log) {
+    if (!isCompacted(log)
+        || log.compaction().isMoving()
+        || isUncleanable(log)
+        || tried.contains(log)) {
       return Optional.empty();
     }
     try {
-      CleanableRange cleanable = log.compaction().cleanable();
+      CleanableRange cleanable = log.compaction().cleanableRange();
       return cleanable.isDue(log.context().config())
           ? Optional.of(new Candidate(log, cleanable))
           : Optional.empty();
     } catch (TooManyFilesException e) {
-      postpone(log, e);
+      postponeCompaction(log, e);
       return Optional.empty();
     } catch (IOException e) {
-      failed(log, e);
+      handleIoError(log, e);
       return Optional.empty();
     } catch (RuntimeException e) {
-      setAside(log, options, e);
+      markUncleanable(log, options, e);
       return Optional.empty();
     }
   }
@@ -176,22 +179,22 @@ public final class Cleaner {
    * Returns whether a log is excluded from compaction because an attempt failed. A change of the
    * dedupe buffer's capacity lifts the exclusion, because the log's keys may then fit.
    */
-  public boolean isAside(LogParts log) {
-    @Nullable CleanerOptions before = aside.get(log);
+  public boolean isUncleanable(LogParts log) {
+    @Nullable CleanerOptions before = uncleanable.get(log);
     return before != null && before.hasCapacityOf(options);
   }
 
-  private void clean(LogParts log) {
+  private void compactLog(LogParts log) {
     CleanerOptions now = options;
     failures.remove(log);
     try {
-      if (CleaningPass.run(log, now, pace)) {
+      if (CleaningPass.run(log, now, throttle)) {
         // The log may need another pass, if not all of its keys fitted into the offset map.
         tried.remove(log);
         // A busy log may keep the round from ever ending, but logs that have failed must still be
         // retried.
         if (world.clock().nanoTime() - roundBeganNanos >= pauseNanos()) {
-          report();
+          reportFailures();
           beginRound();
         }
       }
@@ -199,35 +202,35 @@ public final class Cleaner {
       if (e.getCause() == null) {
         LOG.debug("{} is not compacted now: {}", log.context().id, e.getMessage());
       } else {
-        postpone(log, e);
+        postponeCompaction(log, e);
       }
     } catch (NotWrittenException | TooManyFilesException e) {
-      postpone(log, e);
+      postponeCompaction(log, e);
     } catch (UncleanableException e) {
-      setAside(log, now, e);
+      markUncleanable(log, now, e);
     } catch (CorruptLogException e) {
       LOG.error("{} is not compacted, as it is corrupt: {}", log.context().id, e.getMessage());
     } catch (KafkaStorageException e) {
-      postpone(log, e);
+      postponeCompaction(log, e);
     } catch (IOException e) {
-      failed(log, e);
+      handleIoError(log, e);
     } catch (OutOfMemoryError e) {
       // Memory outside the heap has run out. A full heap would have ended the JVM.
-      postpone(log, e);
+      postponeCompaction(log, e);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
       // The records of a log may provoke such an error on every replica.
-      setAside(log, now, e);
+      markUncleanable(log, now, e);
     }
   }
 
-  private void setAside(LogParts log, CleanerOptions now, Throwable reason) {
+  private void markUncleanable(LogParts log, CleanerOptions now, Throwable reason) {
     LOG.error(
         "{} is not compacted until it is reopened or log.cleaner.dedupe.buffer.size is"
             + " changed",
         log.context().id,
         reason);
-    aside.put(log, now);
+    uncleanable.put(log, now);
     failures.put(log, String.valueOf(reason.getMessage()));
   }
 
@@ -235,15 +238,15 @@ public final class Cleaner {
    * Passes an I/O error of compaction to the log, which fails its data directory or marks itself as
    * corrupt. The error is ignored if the log was closed meanwhile, because its files may be gone.
    */
-  private void failed(LogParts log, IOException e) {
+  private void handleIoError(LogParts log, IOException e) {
     if (log.lifecycle().isUsable()) {
-      log.lifecycle().fail(e);
+      log.lifecycle().handleIoError(e);
     }
   }
 
   /** Aborts the running compaction, and waits until the cleaner's thread has ended. */
   public void stop() {
-    pace.stop();
+    throttle.stop();
     thread.join();
   }
 }

@@ -12,7 +12,7 @@ public final class CleanerThrottle {
   private static final double NANOS = 1e9;
 
   /** The shortest wait that the throttle makes. Shorter delays accumulate until they reach it. */
-  private static final long LEAST_WAIT_NANOS = 1_000_000;
+  private static final long MIN_WAIT_NANOS = 1_000_000;
 
   private final World world;
   private final Monitor monitor;
@@ -28,25 +28,25 @@ public final class CleanerThrottle {
    * The monotonic time at which the bytes processed so far are within the rate limit. Only the
    * cleaner's thread uses it.
    */
-  private long paidNanos;
+  private long allowedAtNanos;
 
   public CleanerThrottle(World world, double bytesPerSecond) {
     this.world = world;
     this.bytesPerSecond = bytesPerSecond;
     monitor = world.threads().newMonitor();
-    paidNanos = world.clock().nanoTime();
+    allowedAtNanos = world.clock().nanoTime();
   }
 
   /**
    * Accounts for bytes that the cleaner reads or writes, and sleeps as long as the rate limit
    * requires. Throws if the cleaner has been stopped.
    */
-  void took(long bytes) throws CleaningAbortedException {
+  void throttle(long bytes) throws CleaningAbortedException {
     long now = world.clock().nanoTime();
-    paidNanos = Math.max(paidNanos, now) + (long) (bytes * NANOS / bytesPerSecond);
-    if (paidNanos - now >= LEAST_WAIT_NANOS) {
-      await(paidNanos);
-      paidNanos = Math.min(paidNanos, world.clock().nanoTime());
+    allowedAtNanos = Math.max(allowedAtNanos, now) + (long) (bytes * NANOS / bytesPerSecond);
+    if (allowedAtNanos - now >= MIN_WAIT_NANOS) {
+      sleepUntil(allowedAtNanos);
+      allowedAtNanos = Math.min(allowedAtNanos, world.clock().nanoTime());
     }
     if (!isRunning()) {
       throw new CleaningAbortedException("the data directory is closed");
@@ -61,7 +61,7 @@ public final class CleanerThrottle {
    * Waits until a monotonic time, or until the rate limit changes. Returns false as soon as the
    * cleaner is stopped.
    */
-  boolean await(long untilNanos) {
+  boolean sleepUntil(long untilNanos) {
     monitor.lock();
     try {
       while (!stopped && !hasChanged && world.clock().nanoTime() < untilNanos) {
@@ -74,7 +74,7 @@ public final class CleanerThrottle {
     }
   }
 
-  void change(double newBytesPerSecond) {
+  void setRate(double newBytesPerSecond) {
     monitor.lock();
     try {
       bytesPerSecond = newBytesPerSecond;

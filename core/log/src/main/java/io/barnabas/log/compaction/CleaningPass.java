@@ -37,7 +37,7 @@ public final class CleaningPass {
    * The minimum memory limit for the retained records of one batch, however small the dedupe buffer
    * is.
    */
-  private static final long LEAST_BATCH_BYTES = 16 << 20;
+  private static final long MIN_BATCH_BYTES = 16 << 20;
 
   private final LogParts log;
   private final LogCompaction compaction;
@@ -47,12 +47,12 @@ public final class CleaningPass {
   private final long truncations;
   private final LogConfig config;
 
-  private CleaningPass(LogParts log, CleanerOptions options, CleanerThrottle pace) {
+  private CleaningPass(LogParts log, CleanerOptions options, CleanerThrottle throttle) {
     this.log = log;
     compaction = log.compaction();
     this.options = options;
-    reader = new SegmentReader(log, pace);
-    truncations = compaction.truncations();
+    reader = new SegmentReader(log, throttle);
+    truncations = compaction.truncationCount();
     config = log.context().config();
   }
 
@@ -62,21 +62,21 @@ public final class CleaningPass {
    *
    * @return whether there was anything to compact
    */
-  public static boolean run(LogParts log, CleanerOptions options, CleanerThrottle pace)
+  public static boolean run(LogParts log, CleanerOptions options, CleanerThrottle throttle)
       throws IOException, CleaningAbortedException, UncleanableException {
-    return new CleaningPass(log, options, pace).run();
+    return new CleaningPass(log, options, throttle).run();
   }
 
   private boolean run() throws IOException, CleaningAbortedException, UncleanableException {
-    CleanableRange cleanable = compaction.cleanable();
-    long durable = compaction.makeDurable();
+    CleanableRange cleanable = compaction.cleanableRange();
+    long durable = compaction.flushAndCheckpoint();
     LogState state = log.segments().state();
     // A crash or a new leader can still remove transaction markers above this offset.
     long kept = Math.min(durable, log.segments().replicatedEnd());
     TransactionOutcomes transactions =
         TransactionOutcomes.read(reader, state.segments(), cleanable.firstDirty(), kept);
-    long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecided());
-    long upTo = CleanableRange.segmentAt(state, limit);
+    long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecidedOffset());
+    long upTo = CleanableRange.baseOffsetOfSegmentAt(state, limit);
     // Retention may have removed segments meanwhile.
     if (upTo <= Math.max(cleanable.firstDirty(), state.segments().getFirst().baseOffset)) {
       return false;
@@ -88,7 +88,7 @@ public final class CleaningPass {
     long end;
     try {
       OffsetMap newest = OffsetMap.of(taken, options.loadFactor(), upTo - from, from);
-      readKeys(state, from, upTo, transactions, newest);
+      buildOffsetMap(state, from, upTo, transactions, newest);
       end = newest.latestOffset() + 1;
       if (end <= from && taken < wanted) {
         heap.refused();
@@ -100,11 +100,11 @@ public final class CleaningPass {
                 .formatted(end),
             null);
       }
-      rewrite(state, newest, end, transactions);
+      rewriteSegments(state, newest, end, transactions);
     } finally {
       heap.add(-taken);
     }
-    compaction.compacted(end, truncations);
+    compaction.recordCompactedEnd(end, truncations);
     return true;
   }
 
@@ -112,19 +112,19 @@ public final class CleaningPass {
    * Fills the offset map with the newest offset of each key between two offsets, and stops early if
    * the map is full.
    */
-  private void readKeys(
+  private void buildOffsetMap(
       LogState state, long from, long upTo, TransactionOutcomes transactions, OffsetMap map)
       throws IOException, CleaningAbortedException, UncleanableException {
     CleanedTransactions seen = new CleanedTransactions(transactions);
     boolean room = true;
     for (int i = state.indexOf(from); room && state.segments().get(i).baseOffset < upTo; i++) {
       Segment segment = state.segments().get(i);
-      seen.begin(segment);
+      seen.beginSegment(segment);
       boolean[] full = new boolean[1];
-      reader.batches(
+      reader.forEachBatch(
           segment,
           (batch, last) -> {
-            full[0] = !takeKeys(segment, batch, from, map, seen);
+            full[0] = !addKeysToMap(segment, batch, from, map, seen);
             return !full[0];
           });
       room = !full[0];
@@ -138,16 +138,16 @@ public final class CleaningPass {
    * Adds a batch's keys to the offset map, unless it is aborted or a control batch. Returns false
    * if the map is full.
    */
-  private boolean takeKeys(
+  private boolean addKeysToMap(
       Segment segment, ByteBuffer batch, long from, OffsetMap map, CleanedTransactions seen)
       throws UncleanableException {
     try {
       boolean room = true;
       for (RecordBatch one : MemoryRecords.readableRecords(batch).batches()) {
         if (one.isControlBatch()) {
-          seen.endsNothing(one);
+          seen.endsEmptyTransaction(one);
         } else if (!seen.isAborted(one)) {
-          room = room && takeKeys(one, from, map);
+          room = room && addKeysToMap(one, from, map);
         }
         if (room && one.lastOffset() >= from) {
           map.updateLatestOffset(one.lastOffset());
@@ -163,7 +163,7 @@ public final class CleaningPass {
     }
   }
 
-  private boolean takeKeys(RecordBatch batch, long from, OffsetMap map) {
+  private boolean addKeysToMap(RecordBatch batch, long from, OffsetMap map) {
     try (CloseableIterator<Record> records = batch.streamingIterator(buffers)) {
       boolean room = true;
       while (room && records.hasNext()) {
@@ -176,7 +176,8 @@ public final class CleaningPass {
     }
   }
 
-  private void rewrite(LogState state, OffsetMap newest, long end, TransactionOutcomes transactions)
+  private void rewriteSegments(
+      LogState state, OffsetMap newest, long end, TransactionOutcomes transactions)
       throws IOException, CleaningAbortedException, UncleanableException {
     CleanedBatches batches =
         new CleanedBatches(
@@ -185,20 +186,20 @@ public final class CleaningPass {
             new CleanedBatches.Expiry(
                 log.context().nowMs(),
                 config.deleteRetentionMs(),
-                compaction.compactedByOthers(),
+                compaction.compactedEndOfOtherReplicas(),
                 compaction.compactedEnd()),
-            Math.max(LEAST_BATCH_BYTES, options.dedupeBufferBytes()));
+            Math.max(MIN_BATCH_BYTES, options.dedupeBufferBytes()));
     long before = 0;
     long after = 0;
-    for (List<Segment> group : groups(state, end)) {
+    for (List<Segment> group : groupSegments(state, end)) {
       Segment cleaned = SegmentRewriter.rewrite(log, reader, batches, group);
       boolean done = false;
       try {
-        compaction.exchange(group, cleaned, truncations);
+        compaction.replaceSegments(group, cleaned, truncations);
         done = true;
       } finally {
         if (!done && log.segments().state().segments().stream().noneMatch(s -> s == cleaned)) {
-          compaction.discard(cleaned);
+          compaction.discardCleanedSegment(cleaned);
         }
       }
       before += group.stream().mapToLong(Segment::size).sum();
@@ -216,7 +217,7 @@ public final class CleaningPass {
    * Divides the segments below an offset into groups that are each merged into one segment. A group
    * respects the limits on a segment's size, index size and offset range.
    */
-  private List<List<Segment>> groups(LogState state, long end) {
+  private List<List<Segment>> groupSegments(LogState state, long end) {
     List<List<Segment>> groups = new ArrayList<>();
     List<Segment> group = new ArrayList<>();
     long bytes = 0;

@@ -14,7 +14,7 @@ final class OffsetMap {
   static final int ENTRY_BYTES = 24;
   private static final int DIGEST_BYTES = 32;
   private static final int LONGS = 3;
-  private static final int MOST_SLOTS = (Integer.MAX_VALUE - 8) / LONGS;
+  private static final int MAX_SLOTS = (Integer.MAX_VALUE - 8) / LONGS;
 
   /**
    * The hash table, with three longs for each slot: two of the key's digest, and the offset plus 1.
@@ -23,16 +23,16 @@ final class OffsetMap {
   private final long[] table;
 
   private final int slots;
-  private final int mostKeys;
+  private final int maxKeys;
   private final MessageDigest digest;
   private final byte[] bytes = new byte[DIGEST_BYTES];
   private final ByteBuffer digested = ByteBuffer.wrap(bytes);
   private int size;
   private long latestOffset;
 
-  private OffsetMap(int slots, int mostKeys, long latestOffset) {
+  private OffsetMap(int slots, int maxKeys, long latestOffset) {
     this.slots = slots;
-    this.mostKeys = mostKeys;
+    this.maxKeys = maxKeys;
     this.latestOffset = latestOffset;
     table = new long[slots * LONGS];
     try {
@@ -45,24 +45,24 @@ final class OffsetMap {
   /**
    * Creates a map that is no larger than the number of offsets requires.
    *
-   * @param mostBytes the maximum size of the table
+   * @param maxBytes the maximum size of the table
    * @param loadFactor the fraction of the table that may be used, above 0 and at most 1
    * @param offsets the number of offsets to read, which bounds the number of keys
    * @param firstOffset the first of these offsets
    */
-  static OffsetMap of(long mostBytes, double loadFactor, long offsets, long firstOffset) {
-    int slots = slots(mostBytes, loadFactor, offsets);
+  static OffsetMap of(long maxBytes, double loadFactor, long offsets, long firstOffset) {
+    int slots = slots(maxBytes, loadFactor, offsets);
     int most = (int) Math.min(slots - 1L, Math.max(1, (long) (slots * loadFactor)));
     return new OffsetMap(Math.max(2, slots), Math.max(1, most), firstOffset - 1);
   }
 
   /** Returns the heap size in bytes of the map that {@link #of} creates for these arguments. */
-  static long bytes(long mostBytes, double loadFactor, long offsets) {
-    return (long) ENTRY_BYTES * slots(mostBytes, loadFactor, offsets);
+  static long bytes(long maxBytes, double loadFactor, long offsets) {
+    return (long) ENTRY_BYTES * slots(maxBytes, loadFactor, offsets);
   }
 
-  private static int slots(long mostBytes, double loadFactor, long offsets) {
-    long bySize = Math.min(MOST_SLOTS, Math.max(2, mostBytes / ENTRY_BYTES));
+  private static int slots(long maxBytes, double loadFactor, long offsets) {
+    long bySize = Math.min(MAX_SLOTS, Math.max(2, maxBytes / ENTRY_BYTES));
     double byKeys = Math.ceil((double) offsets / loadFactor) + 1;
     return (int) Math.min((double) bySize, byKeys);
   }
@@ -81,10 +81,10 @@ final class OffsetMap {
    * already contains the key.
    */
   boolean put(ByteBuffer key, long offset) {
-    if (size >= mostKeys) {
+    if (size >= maxKeys) {
       return false;
     }
-    int at = find(key);
+    int at = findSlot(key);
     if (table[at + 2] == 0) {
       size++;
       table[at] = digested.getLong(0);
@@ -96,11 +96,11 @@ final class OffsetMap {
 
   /** Returns the offset of a key's newest record, or -1 if the map does not contain the key. */
   long get(ByteBuffer key) {
-    return table[find(key) + 2] - 1;
+    return table[findSlot(key) + 2] - 1;
   }
 
   /** Returns the table index of a key's slot, or of the free slot in which the key belongs. */
-  private int find(ByteBuffer key) {
+  private int findSlot(ByteBuffer key) {
     digest.update(key.duplicate());
     try {
       digest.digest(bytes, 0, bytes.length);

@@ -25,7 +25,7 @@ final class SegmentReader {
 
   /** A callback for each batch of a segment, of which only the header has been read. */
   interface Headers {
-    void take(BatchCursor batch) throws IOException, UncleanableException;
+    void accept(BatchCursor batch) throws IOException, UncleanableException;
   }
 
   /** A callback for each complete batch of a segment, whose checksum has been verified. */
@@ -36,7 +36,7 @@ final class SegmentReader {
      * @param last whether this is the segment's last batch
      * @return whether to continue with the next batch
      */
-    boolean take(ByteBuffer batch, boolean last)
+    boolean accept(ByteBuffer batch, boolean last)
         throws IOException, CleaningAbortedException, UncleanableException;
   }
 
@@ -46,7 +46,7 @@ final class SegmentReader {
   }
 
   /** Passes the header of each batch that a segment currently has to a callback. */
-  void headers(Segment segment, Headers headers)
+  void forEachHeader(Segment segment, Headers headers)
       throws IOException, CleaningAbortedException, UncleanableException {
     int size = segment.size();
     read(
@@ -54,41 +54,41 @@ final class SegmentReader {
         segment.cursor(0, size),
         size,
         batch -> {
-          pay(BatchFormat.HEADER_BYTES);
-          headers.take(batch);
+          throttle(BatchFormat.HEADER_BYTES);
+          headers.accept(batch);
           return true;
         });
   }
 
   /** Passes each batch of a rolled segment to a callback, after verifying its checksum. */
-  void batches(Segment segment, Batches batches)
+  void forEachBatch(Segment segment, Batches batches)
       throws IOException, CleaningAbortedException, UncleanableException {
     int size = segment.size();
     read(
         segment,
-        segment.scan(0),
+        segment.scanningCursor(0),
         size,
         batch -> {
-          pay(batch.size());
-          ByteBuffer whole = batch.whole();
-          if (whole == null || !BatchFormat.crcHolds(whole, batch.at())) {
-            throw corrupt(segment, batch.baseOffset());
+          throttle(batch.size());
+          ByteBuffer whole = batch.readWholeBatch();
+          if (whole == null || !BatchFormat.isChecksumValid(whole, batch.bufferIndex())) {
+            throw unreadableBatchException(segment, batch.baseOffset());
           }
           boolean last = batch.position() + batch.size() == size;
-          return batches.take(whole.slice(batch.at(), batch.size()), last);
+          return batches.accept(whole.slice(batch.bufferIndex(), batch.size()), last);
         });
   }
 
   private void read(Segment segment, BatchCursor cursor, int size, Reading reading)
       throws IOException, CleaningAbortedException, UncleanableException {
-    hold(segment);
+    retainSegment(segment);
     try {
       long next = segment.baseOffset;
       int at = 0;
       boolean more = true;
       while (more && at < size) {
-        if (!advance(segment, cursor, next) || !cursor.isPlausible(next)) {
-          throw corrupt(segment, next);
+        if (!advance(segment, cursor, next) || !cursor.isHeaderPlausible(next)) {
+          throw unreadableBatchException(segment, next);
         }
         at += cursor.size();
         next = cursor.lastOffset() + 1;
@@ -99,9 +99,9 @@ final class SegmentReader {
     }
   }
 
-  private static void hold(Segment segment) throws CleaningAbortedException {
+  private static void retainSegment(Segment segment) throws CleaningAbortedException {
     try {
-      if (!segment.hold()) {
+      if (!segment.retain()) {
         throw new CleaningAbortedException("a segment was removed");
       }
     } catch (IOException e) {
@@ -123,8 +123,8 @@ final class SegmentReader {
    * Sleeps as long as the cleaner's rate limit requires for these bytes. Aborts the compaction if
    * the log has been closed.
    */
-  void pay(long bytes) throws CleaningAbortedException {
-    pace.took(bytes);
+  void throttle(long bytes) throws CleaningAbortedException {
+    pace.throttle(bytes);
     if (!log.lifecycle().isUsable()) {
       throw new CleaningAbortedException("the log was closed");
     }
@@ -136,19 +136,19 @@ final class SegmentReader {
    *
    * @throws CorruptLogException if the log is corrupt
    */
-  private UncleanableException corrupt(Segment segment, long offset)
+  private UncleanableException unreadableBatchException(Segment segment, long offset)
       throws CorruptLogException, CleaningAbortedException {
     verify(segment, offset, 1);
     return new UncleanableException(
         segment.path(".log") + " is not readable from offset " + offset + " on", null);
   }
 
-  private void verify(Segment segment, long offset, int mostBytes)
+  private void verify(Segment segment, long offset, int maxBytes)
       throws CorruptLogException, CleaningAbortedException {
     if (!log.lifecycle().isUsable()
         || log.segments().state().segments().stream().noneMatch(s -> s == segment)) {
       throw new CleaningAbortedException("a segment was truncated or removed");
     }
-    var _ = log.verification().verify(offset, mostBytes);
+    var _ = log.verification().verify(offset, maxBytes);
   }
 }

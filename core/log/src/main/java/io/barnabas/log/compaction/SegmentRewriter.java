@@ -56,10 +56,10 @@ final class SegmentRewriter {
   static Segment rewrite(
       LogParts log, SegmentReader reader, CleanedBatches batches, List<Segment> group)
       throws IOException, CleaningAbortedException, UncleanableException {
-    Segment target = log.compaction().begin(group);
+    Segment target = log.compaction().createCleanedSegment(group);
     boolean written = false;
     try {
-      new SegmentRewriter(log, reader, batches, target).all(group);
+      new SegmentRewriter(log, reader, batches, target).copyRetainedBatches(group);
       target.completeTimeIndex();
       target.transactions().prepareSave();
       target.fsync();
@@ -67,30 +67,30 @@ final class SegmentRewriter {
       return target;
     } finally {
       if (!written) {
-        log.compaction().discard(target);
+        log.compaction().discardCleanedSegment(target);
       }
     }
   }
 
-  private void all(List<Segment> group)
+  private void copyRetainedBatches(List<Segment> group)
       throws IOException, CleaningAbortedException, UncleanableException {
     Segment last = group.stream().filter(s -> s.size() > 0).toList().getLast();
     for (Segment segment : group) {
-      batches.begin(segment, log.producers().last());
-      reader.batches(
+      batches.beginSegment(segment, log.producers().lastBatchesByProducer());
+      reader.forEachBatch(
           segment,
           (batch, lastOfSegment) -> {
-            take(segment, batch, lastOfSegment && segment == last);
+            filterBatch(segment, batch, lastOfSegment && segment == last);
             return true;
           });
     }
-    write();
+    writeCollected();
   }
 
-  private void take(Segment segment, ByteBuffer batch, boolean last)
+  private void filterBatch(Segment segment, ByteBuffer batch, boolean last)
       throws IOException, CleaningAbortedException, UncleanableException {
     try {
-      collected = batches.clean(batch, last, collected);
+      collected = batches.filterBatch(batch, last, collected);
     } catch (RuntimeException e) {
       // Decompressors and record parsers throw exceptions of any type.
       throw new UncleanableException(
@@ -98,11 +98,11 @@ final class SegmentRewriter {
               .formatted(segment.path(".log"), BatchFormat.baseOffset(batch, 0)),
           e);
     }
-    if (batches.endedBatches()) {
-      target.noteTransaction(entryOf(segment, BatchFormat.lastOffset(batch, 0)));
+    if (batches.wasMarkerOfNonEmptyTransaction()) {
+      target.addAbortedTransaction(abortedTransactionAt(segment, BatchFormat.lastOffset(batch, 0)));
     }
     if (collected.position() >= WRITE_BYTES) {
-      write();
+      writeCollected();
     }
   }
 
@@ -110,7 +110,7 @@ final class SegmentRewriter {
    * Returns the transaction index entry of the marker at an offset, or null if the segment's index
    * has no entry for that marker.
    */
-  private @Nullable AbortedTransaction entryOf(Segment segment, long marker)
+  private @Nullable AbortedTransaction abortedTransactionAt(Segment segment, long marker)
       throws IOException, CleaningAbortedException {
     while (!ahead.isEmpty() && ahead.element().lastOffset() < marker) {
       ahead.remove();
@@ -122,21 +122,21 @@ final class SegmentRewriter {
             .read(marker, Long.MAX_VALUE, next -> ahead.add(next) && ahead.size() < READ_ENTRIES);
       }
     } catch (MalformedFileException | TooManyFilesException e) {
-      log.transactions().rebuildLost();
+      log.transactions().rebuildLostIndexes();
       throw new CleaningAbortedException(String.valueOf(e.getMessage()));
     }
     return ahead.isEmpty() || ahead.element().lastOffset() > marker ? null : ahead.remove();
   }
 
-  private void write() throws IOException, CleaningAbortedException, UncleanableException {
+  private void writeCollected() throws IOException, CleaningAbortedException, UncleanableException {
     collected.flip();
     int bytes = collected.remaining();
     if (bytes > Integer.MAX_VALUE - target.size()) {
       throw new UncleanableException(target.path(".log") + " would get too large", null);
     }
     if (bytes > 0) {
-      reader.pay(bytes);
-      log.context().directory.room().takeForCopy(bytes);
+      reader.throttle(bytes);
+      log.context().directory.spaceGuard().checkSpaceForCompaction(bytes);
       target.append(collected, log.context().config().indexIntervalBytes());
     }
     collected =

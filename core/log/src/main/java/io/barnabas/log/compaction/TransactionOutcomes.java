@@ -26,7 +26,7 @@ final class TransactionOutcomes {
    * The memory limit for the bit sets of dirty segments. Once it is reached, the pass includes no
    * further segment.
    */
-  private static final int ENOUGH_BYTES = 2 << 20;
+  private static final int MAX_BIT_SET_BYTES = 2 << 20;
 
   /**
    * The part of a transaction that lies in one segment.
@@ -65,17 +65,17 @@ final class TransactionOutcomes {
       throws IOException, CleaningAbortedException, UncleanableException {
     TransactionOutcomes all = new TransactionOutcomes(firstDirty);
     for (Segment segment : segments) {
-      if (all.dirtyBits / Byte.SIZE >= ENOUGH_BYTES) {
+      if (all.dirtyBits / Byte.SIZE >= MAX_BIT_SET_BYTES) {
         all.endOffset = Math.min(all.endOffset, segment.baseOffset);
       }
       if (segment.baseOffset < below
           && (segment.baseOffset < all.endOffset || !all.open.isEmpty())) {
         all.nextNumber = 0;
-        reader.headers(
+        reader.forEachHeader(
             segment,
             batch -> {
               if (batch.lastOffset() < below) {
-                all.note(segment.baseOffset, batch);
+                all.recordBatch(segment.baseOffset, batch);
               }
             });
       }
@@ -84,7 +84,7 @@ final class TransactionOutcomes {
   }
 
   /** Returns the offset below which the outcome of every transaction is known. */
-  long firstUndecided() {
+  long firstUndecidedOffset() {
     return open.values().stream().mapToLong(Part::firstOffset).reduce(endOffset, Math::min);
   }
 
@@ -97,9 +97,10 @@ final class TransactionOutcomes {
     return numbers != null && numbers.get(number);
   }
 
-  private void note(long baseOffset, BatchCursor batch) throws IOException, UncleanableException {
-    int attributes = BatchFormat.attributes(batch.header(), batch.at());
-    long producerId = batch.header().getLong(batch.at() + BatchFormat.PRODUCER_ID);
+  private void recordBatch(long baseOffset, BatchCursor batch)
+      throws IOException, UncleanableException {
+    int attributes = BatchFormat.attributes(batch.headerBuffer(), batch.bufferIndex());
+    long producerId = batch.headerBuffer().getLong(batch.bufferIndex() + BatchFormat.PRODUCER_ID);
     if ((attributes & BatchFormat.TRANSACTIONAL) == 0) {
       return;
     }
@@ -107,7 +108,7 @@ final class TransactionOutcomes {
     if ((attributes & BatchFormat.CONTROL) != 0) {
       open.remove(producerId);
       if (last != null && isAbort(batch)) {
-        abort(last);
+        markAborted(last);
       }
     } else if (baseOffset < endOffset && (last == null || last.baseOffset != baseOffset)) {
       long first = last == null ? batch.baseOffset() : last.firstOffset;
@@ -115,7 +116,7 @@ final class TransactionOutcomes {
     }
   }
 
-  private void abort(Part last) {
+  private void markAborted(Part last) {
     for (Part part = last; part != null; part = part.before) {
       BitSet numbers = aborted.computeIfAbsent(part.baseOffset, base -> new BitSet());
       int bits = numbers.size();
@@ -125,14 +126,16 @@ final class TransactionOutcomes {
   }
 
   private static boolean isAbort(BatchCursor batch) throws IOException, UncleanableException {
-    ByteBuffer whole = batch.whole();
-    if (whole == null || !BatchFormat.crcHolds(whole, batch.at())) {
+    ByteBuffer whole = batch.readWholeBatch();
+    if (whole == null || !BatchFormat.isChecksumValid(whole, batch.bufferIndex())) {
       throw new UncleanableException(
           "The marker at offset %s does not match its checksum".formatted(batch.baseOffset()),
           null);
     }
     Iterator<Record> records =
-        MemoryRecords.readableRecords(whole.slice(batch.at(), batch.size())).records().iterator();
+        MemoryRecords.readableRecords(whole.slice(batch.bufferIndex(), batch.size()))
+            .records()
+            .iterator();
     return records.hasNext()
         && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
   }

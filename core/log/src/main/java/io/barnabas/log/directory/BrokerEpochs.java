@@ -31,11 +31,11 @@ public final class BrokerEpochs {
   /**
    * The broker epoch that marks a data directory as an older copy. No registration has this epoch.
    */
-  private static final long OF_COPY = 0;
+  private static final long OLDER_COPY_EPOCH = 0;
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochs.class);
-  private static final String LEFT = ".kafka_cleanshutdown";
-  private static final String USED = "broker.epoch";
+  private static final String CLEAN_SHUTDOWN_FILE = ".kafka_cleanshutdown";
+  private static final String BROKER_EPOCH_FILE = "broker.epoch";
 
   /**
    * Matches the broker epoch in a file. It accepts digits of any script, because the first release
@@ -50,29 +50,29 @@ public final class BrokerEpochs {
    * The maximum number of unconfirmed registrations that are kept for a broker that crashes
    * repeatedly. The oldest are dropped.
    */
-  private static final int MOST_BEGUN = 64;
+  private static final int MAX_UNCONFIRMED_REGISTRATIONS = 64;
 
   private final Disk disk;
   private final Path directory;
-  private final OptionalLong left;
+  private final OptionalLong cleanShutdownEpoch;
   private final boolean restoredCopy;
-  private volatile long used;
-  private volatile List<Uuid> begun;
+  private volatile long lastUsedEpoch;
+  private volatile List<Uuid> unconfirmedRegistrations;
 
   /** The broker epoch that a clean shutdown would write into its marker file now. */
-  private volatile long leaving;
+  private volatile long shutdownEpoch;
 
   /** Reads the broker epochs of a data directory, and deletes its clean shutdown marker. */
   public BrokerEpochs(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     this.directory = directory;
-    left = read(LEFT);
-    leaving = left();
-    used = read(USED).orElse(NONE);
+    cleanShutdownEpoch = read(CLEAN_SHUTDOWN_FILE);
+    shutdownEpoch = cleanShutdownEpoch();
+    lastUsedEpoch = read(BROKER_EPOCH_FILE).orElse(NONE);
     restoredCopy = disk.exists(directory.resolve(RestoredCopy.MARK));
-    begun = readBegun();
-    if (left.isPresent()) {
-      disk.delete(directory.resolve(LEFT));
+    unconfirmedRegistrations = readUnconfirmedRegistrations();
+    if (cleanShutdownEpoch.isPresent()) {
+      disk.delete(directory.resolve(CLEAN_SHUTDOWN_FILE));
       disk.fsyncDirectory(directory);
     }
   }
@@ -80,16 +80,16 @@ public final class BrokerEpochs {
   /**
    * Returns whether a data directory has a clean shutdown marker, without reading or deleting it.
    */
-  public static boolean isLeftIn(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory.resolve(LEFT));
+  public static boolean hasCleanShutdownMarker(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(CLEAN_SHUTDOWN_FILE));
   }
 
   /**
    * Durably deletes a clean shutdown marker that may be left from another copy of the data
    * directory.
    */
-  public static void forgetCleanStop(Disk disk, Path directory) throws IOException {
-    disk.delete(directory.resolve(LEFT));
+  public static void deleteCleanShutdownMarker(Disk disk, Path directory) throws IOException {
+    disk.delete(directory.resolve(CLEAN_SHUTDOWN_FILE));
     disk.fsyncDirectory(directory);
   }
 
@@ -97,8 +97,8 @@ public final class BrokerEpochs {
    * Returns whether a broker has recorded a registration in a data directory. A standalone node
    * records none.
    */
-  public static boolean areIn(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory.resolve(USED));
+  public static boolean hasRegistrationIn(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(BROKER_EPOCH_FILE));
   }
 
   /**
@@ -118,8 +118,8 @@ public final class BrokerEpochs {
     return OptionalLong.of(Long.parseLong(matcher.group(1)));
   }
 
-  private List<Uuid> readBegun() throws IOException {
-    Path file = directory.resolve(USED);
+  private List<Uuid> readUnconfirmedRegistrations() throws IOException {
+    Path file = directory.resolve(BROKER_EPOCH_FILE);
     return disk.exists(file)
         ? BEGUN
             .matcher(String.join("\n", AtomicFiles.readLines(disk, file)))
@@ -148,41 +148,42 @@ public final class BrokerEpochs {
   }
 
   /** Returns whether the last shutdown was clean. */
-  public boolean isLeft() {
-    return left.isPresent();
+  public boolean wasShutdownClean() {
+    return cleanShutdownEpoch.isPresent();
   }
 
   /**
    * Returns the broker epoch at the last shutdown, or {@link #NONE} if that shutdown was not clean.
    */
-  public long left() {
-    return left.orElse(NONE);
+  public long cleanShutdownEpoch() {
+    return cleanShutdownEpoch.orElse(NONE);
   }
 
   /**
    * Returns the broker epoch under which the directory was last used, or {@link #NONE} if there was
    * none.
    */
-  public long used() {
-    return used;
+  public long lastUsedEpoch() {
+    return lastUsedEpoch;
   }
 
   /**
    * Returns the incarnation IDs of the registrations that were begun after the last recorded broker
    * epoch, and whose outcome is unknown.
    */
-  public Set<Uuid> begun() {
-    return Set.copyOf(begun);
+  public Set<Uuid> unconfirmedRegistrations() {
+    return Set.copyOf(unconfirmedRegistrations);
   }
 
   /** Durably records that this incarnation of the broker is about to register. */
-  public void begin(Uuid incarnation) throws IOException {
-    if (!begun.contains(incarnation)) {
-      List<Uuid> more = new ArrayList<>(begun);
+  public void recordRegistrationAttempt(Uuid incarnation) throws IOException {
+    if (!unconfirmedRegistrations.contains(incarnation)) {
+      List<Uuid> more = new ArrayList<>(unconfirmedRegistrations);
       more.add(incarnation);
-      List<Uuid> newest = more.subList(Math.max(0, more.size() - MOST_BEGUN), more.size());
-      write(USED, used, newest);
-      begun = List.copyOf(newest);
+      List<Uuid> newest =
+          more.subList(Math.max(0, more.size() - MAX_UNCONFIRMED_REGISTRATIONS), more.size());
+      write(BROKER_EPOCH_FILE, lastUsedEpoch, newest);
+      unconfirmedRegistrations = List.copyOf(newest);
     }
   }
 
@@ -190,23 +191,24 @@ public final class BrokerEpochs {
    * Durably records the broker epoch under which the directory is now used, and clears the
    * unconfirmed registrations.
    */
-  public void use(long epoch) throws IOException {
-    if (epoch != used || !begun.isEmpty()) {
-      write(USED, epoch, List.of());
-      used = epoch;
-      begun = List.of();
+  public void recordEpoch(long epoch) throws IOException {
+    if (epoch != lastUsedEpoch || !unconfirmedRegistrations.isEmpty()) {
+      write(BROKER_EPOCH_FILE, epoch, List.of());
+      lastUsedEpoch = epoch;
+      unconfirmedRegistrations = List.of();
     }
-    leaving = epoch;
+    shutdownEpoch = epoch;
   }
 
   /**
    * Writes the clean shutdown marker. After a crash it is written only if the broker has registered
    * since, because an aborted startup has not checked the logs.
    */
-  public void leave() throws IOException {
-    boolean isAsAfterCrash = left.isEmpty() && leaving == NONE && used != NONE;
+  public void writeCleanShutdownMarker() throws IOException {
+    boolean isAsAfterCrash =
+        cleanShutdownEpoch.isEmpty() && shutdownEpoch == NONE && lastUsedEpoch != NONE;
     if (!isAsAfterCrash) {
-      write(LEFT, leaving, List.of());
+      write(CLEAN_SHUTDOWN_FILE, shutdownEpoch, List.of());
     }
   }
 
@@ -214,10 +216,10 @@ public final class BrokerEpochs {
    * Marks the data directory as an older copy by overwriting its broker epochs. A clean shutdown
    * marker is preserved.
    */
-  void becomeCopy() throws IOException {
-    write(USED, OF_COPY, List.of());
-    if (left.isPresent()) {
-      write(LEFT, OF_COPY, List.of());
+  void markAsOlderCopy() throws IOException {
+    write(BROKER_EPOCH_FILE, OLDER_COPY_EPOCH, List.of());
+    if (cleanShutdownEpoch.isPresent()) {
+      write(CLEAN_SHUTDOWN_FILE, OLDER_COPY_EPOCH, List.of());
     }
   }
 }

@@ -19,5 +19,5 @@ public interface CheckpointedLog {
   OptionalLong highWatermark();
 
   /** Notifies the log that this log start offset is now durable in the checkpoint file. */
-  void startCheckpointed(long offset);
+  void onStartOffsetCheckpointed(long offset);
 }

@@ -25,7 +25,7 @@ public final class CleanerCheckpoint extends PartitionOffsetsFile {
    * Returns a log's first offset that has not been compacted, or empty if the log was never
    * compacted.
    */
-  public OptionalLong firstDirty(TopicPartition partition) {
+  public OptionalLong firstDirtyOffset(TopicPartition partition) {
     Long offset = known.get(partition);
     return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
   }
@@ -35,7 +35,7 @@ public final class CleanerCheckpoint extends PartitionOffsetsFile {
    *
    * @throws NotWrittenException if the disk is full, in which case the file keeps the lower value
    */
-  public void set(TopicPartition partition, long offset) throws IOException {
+  public void recordCompactedEnd(TopicPartition partition, long offset) throws IOException {
     lock.lock();
     try {
       known.put(partition, offset);

@@ -26,9 +26,9 @@ public final class ColdReads {
    * The lowest limit on the number of reader threads. That many keep a small machine's disk busy
    * and still leave it time for writes.
    */
-  private static final int LEAST_THREAD_LIMIT = 4;
+  private static final int MIN_THREAD_LIMIT = 4;
 
-  private static final int MOST_THREADS = 32;
+  private static final int MAX_THREADS = 32;
   private static final int BUFFER_BYTES = 128 * 1024;
 
   /** A search for the batches that a read returns. It may wait for the disk. */
@@ -50,7 +50,7 @@ public final class ColdReads {
 
   ColdReads(World world) {
     this.world = world;
-    threadLimit = Math.clamp(world.threads().processors(), LEAST_THREAD_LIMIT, MOST_THREADS);
+    threadLimit = Math.clamp(world.threads().processors(), MIN_THREAD_LIMIT, MAX_THREADS);
     monitor = world.threads().newMonitor();
   }
 
@@ -64,7 +64,7 @@ public final class ColdReads {
    */
   public LogSlice read(Search search, boolean inMemory) throws IOException {
     try {
-      return inMemory ? search.run() : readElsewhere(search);
+      return inMemory ? search.run() : readOnReaderThread(search);
     } catch (OutOfMemoryError e) {
       // A full heap ends the process, so memory outside the heap has run out, which may be
       // temporary. An IOException would make the caller check for corruption, which needs memory
@@ -73,7 +73,7 @@ public final class ColdReads {
     }
   }
 
-  private LogSlice readElsewhere(Search search) throws IOException {
+  private LogSlice readOnReaderThread(Search search) throws IOException {
     Task task = new Task(search, new CompletableFuture<>());
     if (!submit(task)) {
       return search.run();
@@ -113,10 +113,10 @@ public final class ColdReads {
 
   private void run() {
     ByteBuffer buffer = null;
-    for (Task task = next(); task != null; task = next()) {
+    for (Task task = awaitNextTask(); task != null; task = awaitNextTask()) {
       try {
         buffer = buffer == null ? ByteBuffer.allocateDirect(BUFFER_BYTES) : buffer;
-        task.result.complete(load(task.search.run(), buffer));
+        task.result.complete(loadIntoPageCache(task.search.run(), buffer));
       } catch (Throwable e) {
         // Errors are caught too, because the caller waits for the result and later tasks need this
         // thread.
@@ -125,7 +125,7 @@ public final class ColdReads {
     }
   }
 
-  private static LogSlice load(LogSlice found, ByteBuffer buffer) throws IOException {
+  private static LogSlice loadIntoPageCache(LogSlice found, ByteBuffer buffer) throws IOException {
     boolean isLoaded = false;
     try {
       for (FileRegion region : found.regions()) {
@@ -144,7 +144,7 @@ public final class ColdReads {
     }
   }
 
-  private @Nullable Task next() {
+  private @Nullable Task awaitNextTask() {
     monitor.lock();
     try {
       idle++;

@@ -7,5 +7,5 @@ import org.apache.kafka.common.TopicIdPartition;
 @FunctionalInterface
 public interface CorruptionListener {
   /** Is called after a partition's log was found corrupt and taken out of use. */
-  void corrupt(TopicIdPartition id, CorruptLogException corruption);
+  void onCorruptLog(TopicIdPartition id, CorruptLogException corruption);
 }

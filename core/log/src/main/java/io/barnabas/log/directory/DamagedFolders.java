@@ -59,9 +59,9 @@ public final class DamagedFolders {
    * The maximum number of set-aside folders. With their reasons, that many need less than 16 MiB of
    * heap.
    */
-  private static final int MOST_FOLDERS = 10_000;
+  private static final int MAX_FOLDERS = 10_000;
 
-  private static final int MOST_REASON_BYTES = 500;
+  private static final int MAX_REASON_BYTES = 500;
   private static final Pattern TOPIC_ID = Pattern.compile("[A-Za-z0-9_-]{22}");
   private static final String WITHOUT_REASON = "The replica was corrupt.";
 
@@ -89,8 +89,8 @@ public final class DamagedFolders {
       boolean hasRecords,
       List<OffsetRange> unreadable) {
     /** Returns whether the topic's name may have been truncated to fit into the folder's name. */
-    public boolean isNameCut() {
-      return PartitionFolders.isCut(folder);
+    public boolean isTopicNameTruncated() {
+      return PartitionFolders.isNameTruncated(folder);
     }
   }
 
@@ -112,7 +112,8 @@ public final class DamagedFolders {
   private boolean isSearched;
 
   /**
-   * Creates an empty list of set-aside folders. The first {@link #tidy} reads them from the disk.
+   * Creates an empty list of set-aside folders. The first {@link #refreshAndEnforceLimits} reads
+   * them from the disk.
    */
   public DamagedFolders(World world, Disk disk, Path directory, ReservedSpace reserve) {
     this.world = world;
@@ -136,7 +137,7 @@ public final class DamagedFolders {
   public Optional<Path> newestLogOf(TopicIdPartition id) throws IOException {
     for (Damaged each : all()) {
       if (each.partition().filter(named -> named.partition() == id.partition()).isPresent()
-          && folders.isOf(each.folder(), id)) {
+          && folders.belongsTo(each.folder(), id)) {
         return Optional.of(each.folder());
       }
     }
@@ -144,12 +145,12 @@ public final class DamagedFolders {
   }
 
   /** Returns an unused path for a folder into which a partition's files can be set aside. */
-  public Path nextFolder(TopicIdPartition id) throws IOException {
-    Path first = folders.damaged(id, id.topicId());
-    return disk.exists(first) ? folders.damaged(id, unique()) : first;
+  public Path unusedFolderPath(TopicIdPartition id) throws IOException {
+    Path first = folders.damagedFolder(id, id.topicId());
+    return disk.exists(first) ? folders.damagedFolder(id, randomUuid()) : first;
   }
 
-  private Uuid unique() {
+  private Uuid randomUuid() {
     return new Uuid(world.randomness().nextLong(), world.randomness().nextLong());
   }
 
@@ -158,7 +159,7 @@ public final class DamagedFolders {
    * without reporting a loss.
    */
   public SetAsideFiles forPartition(TopicIdPartition id, String reason) throws IOException {
-    return new SetAsideFiles(disk, reserve, nextFolder(id), reason, this::note);
+    return new SetAsideFiles(disk, reserve, unusedFolderPath(id), reason, this::register);
   }
 
   /**
@@ -174,27 +175,28 @@ public final class DamagedFolders {
 
   /** Returns a writer for a new folder into which the journal's files will be set aside. */
   public SetAsideFiles forJournal(String reason) {
-    return new SetAsideFiles(disk, reserve, folders.damagedJournal(unique()), reason, this::note);
+    return new SetAsideFiles(
+        disk, reserve, folders.damagedJournalFolder(randomUuid()), reason, this::register);
   }
 
   /**
-   * Registers a partition's whole folder after it was renamed to {@link #nextFolder}, and writes
-   * the reason into it.
+   * Registers a partition's whole folder after it was renamed to {@link #unusedFolderPath}, and
+   * writes the reason into it.
    */
-  public void renamed(Path folder, String reason) throws IOException {
+  public void registerRenamedFolder(Path folder, String reason) throws IOException {
     try {
       AtomicFiles.replace(disk, folder.resolve(SetAsideFiles.REASON), reason + "\n");
     } catch (NotWrittenException e) {
       LOG.warn("{} does not say why it was set aside: {}", folder, e.getMessage());
     }
-    note(folder);
+    register(folder);
   }
 
   /**
    * Returns the first range of lost offsets that ends above the given offset and whose loss is not
    * accepted yet. Consumers must not read past such a range. Never blocks.
    */
-  public Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset) {
+  public Optional<OffsetRange> nextUnacceptedLoss(TopicIdPartition id, long offset) {
     if (withUnreadable.isEmpty()) {
       return Optional.empty();
     }
@@ -207,7 +209,7 @@ public final class DamagedFolders {
         .min(comparingLong(OffsetRange::fromOffset));
   }
 
-  private void index(Damaged folder) {
+  private void indexUnreadableOffsets(Damaged folder) {
     if (!folder.unreadable().isEmpty()
         && folder.topicId().isPresent()
         && folder.partition().isPresent()) {
@@ -223,18 +225,18 @@ public final class DamagedFolders {
     return Stream.ofNullable(known.get(folder)).anyMatch(it -> !it.unreadable().isEmpty());
   }
 
-  private List<OffsetRange> unreadableIn(Path folder) throws IOException {
+  private List<OffsetRange> readUnreadableOffsets(Path folder) throws IOException {
     Path file = folder.resolve(SetAsideFiles.UNREADABLE_OFFSETS);
     return disk.exists(file)
-        ? textIn(file).lines().flatMap(line -> OffsetRange.parse(line).stream()).toList()
+        ? readText(file).lines().flatMap(line -> OffsetRange.parse(line).stream()).toList()
         : List.of();
   }
 
-  private void note(Path folder) throws IOException {
+  private void register(Path folder) throws IOException {
     read(folder)
         .ifPresent(damaged -> {
           known.put(folder, damaged);
-          index(damaged);
+          indexUnreadableOffsets(damaged);
         });
   }
 
@@ -258,21 +260,21 @@ public final class DamagedFolders {
               PartitionFolders.partitionOfDamaged(folder),
               timeMs,
               bytes,
-              disk.exists(reason) ? textIn(reason) : WITHOUT_REASON,
+              disk.exists(reason) ? readText(reason) : WITHOUT_REASON,
               isLoss,
-              isLoss ? topicIdIn(marker) : Optional.empty(),
+              isLoss ? readTopicId(marker) : Optional.empty(),
               folders.hasSegments(folder),
-              isLoss ? unreadableIn(folder) : List.of()));
+              isLoss ? readUnreadableOffsets(folder) : List.of()));
     } catch (NoSuchFileException | NotDirectoryException e) {
       LOG.info("{} is no folder, or is being removed", folder);
       return Optional.empty();
     }
   }
 
-  private Optional<Uuid> topicIdIn(Path marker) throws IOException {
+  private Optional<Uuid> readTopicId(Path marker) throws IOException {
     // The file has the ID twice, so that a flipped bit cannot make the loss look like that of a
     // deleted topic.
-    List<String> copies = textIn(marker).lines().toList();
+    List<String> copies = readText(marker).lines().toList();
     if (copies.size() == 2
         && copies.getFirst().equals(copies.getLast())
         && TOPIC_ID.matcher(copies.getFirst()).matches()) {
@@ -282,9 +284,9 @@ public final class DamagedFolders {
     return Optional.empty();
   }
 
-  private String textIn(Path file) throws IOException {
+  private String readText(Path file) throws IOException {
     try (DiskFile opened = disk.openForRead(file)) {
-      ByteBuffer text = ByteBuffer.allocate(MOST_REASON_BYTES);
+      ByteBuffer text = ByteBuffer.allocate(MAX_REASON_BYTES);
       opened.read(text, 0);
       return StandardCharsets.UTF_8.decode(text.flip()).toString().strip();
     }
@@ -314,7 +316,8 @@ public final class DamagedFolders {
       if (id.isPresent()
           && each.partition()
               .equals(
-                  PartitionFolders.partitionOfDamaged(folders.damaged(id.get(), Uuid.ZERO_UUID)))) {
+                  PartitionFolders.partitionOfDamaged(
+                      folders.damagedFolder(id.get(), Uuid.ZERO_UUID)))) {
         remove(each.folder());
       }
     }
@@ -329,34 +332,34 @@ public final class DamagedFolders {
    * Finds the set-aside folders on the first call, forgets those that the operator has removed, and
    * enforces the limits on their number and size.
    */
-  public void tidy() throws IOException {
+  public void refreshAndEnforceLimits() throws IOException {
     withUnreadable.values().removeIf(some -> some.stream().noneMatch(this::hasUnreadable));
     if (isSearched && known.isEmpty()) {
       return;
     }
     Set<Path> gone = new HashSet<>(known.keySet());
-    for (Path folder : folders.damaged()) {
+    for (Path folder : folders.listDamagedFolders()) {
       if (!gone.remove(folder) && !isSearched) {
         // Another thread may have completed the folder since it was read here.
         read(folder)
             .ifPresent(damaged -> {
               known.putIfAbsent(folder, damaged);
-              index(damaged);
+              indexUnreadableOffsets(damaged);
             });
       }
     }
     known.keySet().removeAll(gone);
     isSearched = true;
-    limitFolders(all());
-    limitBytes(all());
+    enforceFolderLimit(all());
+    enforceSizeLimit(all());
   }
 
   /**
    * Removes the oldest set-aside folders beyond the limit on their number, those with an unaccepted
    * loss last. Each partition keeps its newest loss, so the number of partitions bounds the excess.
    */
-  private void limitFolders(List<Damaged> newestFirst) throws IOException {
-    if (newestFirst.size() <= MOST_FOLDERS) {
+  private void enforceFolderLimit(List<Damaged> newestFirst) throws IOException {
+    if (newestFirst.size() <= MAX_FOLDERS) {
       return;
     }
     Set<List<Object>> losing = new HashSet<>();
@@ -371,18 +374,18 @@ public final class DamagedFolders {
     for (Damaged each :
         removable.reversed().stream()
             .sorted(comparing(Damaged::isUnacceptedLoss))
-            .limit(newestFirst.size() - MOST_FOLDERS)
+            .limit(newestFirst.size() - MAX_FOLDERS)
             .toList()) {
       LOG.warn(
           "{} is removed: the folders that were set aside are more than {}. {}",
           each.folder(),
-          MOST_FOLDERS,
+          MAX_FOLDERS,
           each.reason());
       remove(each.folder());
     }
   }
 
-  private void limitBytes(List<Damaged> newestFirst) throws IOException {
+  private void enforceSizeLimit(List<Damaged> newestFirst) throws IOException {
     long bytes = newestFirst.stream().mapToLong(Damaged::bytes).sum();
     for (int index = newestFirst.size() - 1; index > 0; index--) {
       Damaged oldest = newestFirst.get(index);
@@ -390,15 +393,15 @@ public final class DamagedFolders {
         continue;
       }
       boolean isYoung = world.clock().wallTimeMillis() - oldest.timeMs() < YOUNG_MS;
-      long mostBytes = disk.totalBytes(directory) / (isYoung ? YOUNG_DISK_PARTS : DISK_PARTS);
-      if (bytes <= mostBytes) {
+      long maxBytes = disk.totalBytes(directory) / (isYoung ? YOUNG_DISK_PARTS : DISK_PARTS);
+      if (bytes <= maxBytes) {
         return;
       }
       LOG.warn(
           "{} is {}: the folders that were set aside take more than {} bytes",
           oldest.folder(),
           oldest.isUnacceptedLoss() ? "emptied of its records" : "removed",
-          mostBytes);
+          maxBytes);
       if (oldest.isUnacceptedLoss()) {
         removeRecords(oldest.folder());
       } else {
@@ -423,6 +426,6 @@ public final class DamagedFolders {
     } catch (NoSuchFileException e) {
       LOG.info("{} has been removed already", folder);
     }
-    note(folder);
+    register(folder);
   }
 }

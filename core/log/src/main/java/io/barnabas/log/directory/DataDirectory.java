@@ -17,5 +17,5 @@ public interface DataDirectory {
    * Returns the first range of a partition's lost offsets that ends above the given offset and
    * whose loss no operator has accepted. Consumers must not read past such a range.
    */
-  Optional<OffsetRange> unreadableFrom(TopicIdPartition id, long offset);
+  Optional<OffsetRange> nextUnacceptedLoss(TopicIdPartition id, long offset);
 }

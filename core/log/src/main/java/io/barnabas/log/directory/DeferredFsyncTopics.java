@@ -28,7 +28,7 @@ public final class DeferredFsyncTopics {
    * The maximum number of topics that the file lists. Beyond that it has one entry that stands for
    * all topics.
    */
-  public static final int MOST = 1_000;
+  public static final int MAX_TOPICS = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(DeferredFsyncTopics.class);
   private static final String FILE = "unforced-topics";
@@ -60,7 +60,7 @@ public final class DeferredFsyncTopics {
     if (disk.exists(file)) {
       try {
         for (String[] entry : AtomicFiles.readEntries(disk, file, 1)) {
-          take(entry[0]);
+          parseEntry(entry[0]);
         }
       } catch (MalformedFileException | IllegalArgumentException e) {
         LOG.warn("After a crash every topic may lack records here: {}", e.getMessage());
@@ -70,7 +70,7 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  private void take(String entry) {
+  private void parseEntry(String entry) {
     if (entry.equals(ALL)) {
       all = true;
     } else if (Uuid.fromString(entry).equals(COMPLETE)) {
@@ -84,7 +84,7 @@ public final class DeferredFsyncTopics {
    * Returns the IDs of the topics that may lack acknowledged records after a crash. An empty
    * Optional means that any topic may.
    */
-  public Optional<Set<Uuid>> known() {
+  public Optional<Set<Uuid>> affectedTopics() {
     lock.lock();
     try {
       return all ? Optional.empty() : Optional.of(Set.copyOf(topics));
@@ -95,9 +95,9 @@ public final class DeferredFsyncTopics {
 
   /**
    * Returns whether a topic may have acknowledged records before they were durable. Unlike {@link
-   * #mayLack}, it ignores a corrupt journal.
+   * #mayLackRecords}, it ignores a corrupt journal.
    */
-  public boolean mayBeDeferred(Uuid topic) {
+  public boolean mayHaveDeferredFsync(Uuid topic) {
     lock.lock();
     try {
       return (all && !isComplete) || topics.contains(topic);
@@ -110,7 +110,7 @@ public final class DeferredFsyncTopics {
    * Returns whether a topic may lack acknowledged records after a crash, because of deferred fsync
    * or a corrupt journal.
    */
-  public boolean mayLack(Uuid topic) {
+  public boolean mayLackRecords(Uuid topic) {
     lock.lock();
     try {
       return all || topics.contains(topic);
@@ -125,13 +125,13 @@ public final class DeferredFsyncTopics {
    *
    * @throws NotWrittenException if the disk is full
    */
-  public void note(Uuid topic, LogConfig config) throws IOException {
+  public void addIfFsyncDeferred(Uuid topic, LogConfig config) throws IOException {
     if (config.flushMessages() == 1) {
       return;
     }
     lock.lock();
     try {
-      if (mayBeDeferred(topic)) {
+      if (mayHaveDeferredFsync(topic)) {
         return;
       }
       Set<Uuid> more = new HashSet<>(topics);
@@ -143,7 +143,7 @@ public final class DeferredFsyncTopics {
   }
 
   /** Durably records that any topic may lack acknowledged records, as after a corrupt journal. */
-  public void noteAll() throws IOException {
+  public void markAllTopicsAffected() throws IOException {
     lock.lock();
     try {
       if (!all) {
@@ -160,14 +160,14 @@ public final class DeferredFsyncTopics {
    *
    * @throws NotWrittenException if the disk is full, in which case the file keeps all topics
    */
-  public void retain(Set<Uuid> unflushed) throws IOException {
+  public void retainOnly(Set<Uuid> unflushed) throws IOException {
     lock.lock();
     try {
       Set<Uuid> fewer = new HashSet<>(unflushed);
       if (!all) {
         fewer.retainAll(topics);
       }
-      if ((all && (isComplete || fewer.size() <= MOST)) || fewer.size() < topics.size()) {
+      if ((all && (isComplete || fewer.size() <= MAX_TOPICS)) || fewer.size() < topics.size()) {
         write(fewer, false);
       }
     } finally {
@@ -176,13 +176,13 @@ public final class DeferredFsyncTopics {
   }
 
   /** Removes a topic from the list because it no longer has logs in this data directory. */
-  public void forget(Uuid topic) throws IOException {
+  public void removeTopic(Uuid topic) throws IOException {
     lock.lock();
     try {
       if (!all && topics.contains(topic)) {
         Set<Uuid> fewer = new HashSet<>(topics);
         fewer.remove(topic);
-        retain(fewer);
+        retainOnly(fewer);
       }
     } catch (NotWrittenException e) {
       LOG.info(
@@ -193,7 +193,7 @@ public final class DeferredFsyncTopics {
   }
 
   private void write(Set<Uuid> some, boolean hasCorruptJournal) throws IOException {
-    boolean fits = some.size() <= MOST;
+    boolean fits = some.size() <= MAX_TOPICS;
     List<Object> entries = new ArrayList<>();
     if (!fits || hasCorruptJournal) {
       entries.add(ALL);

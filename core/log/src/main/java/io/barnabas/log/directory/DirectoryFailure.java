@@ -65,7 +65,7 @@ public final class DirectoryFailure {
   }
 
   /** Waits until the {@code afterFailure} action has finished, if the directory has failed. */
-  public void awaitTold() {
+  public void awaitFailureHandled() {
     thread.get().ifPresent(WorldThread::join);
   }
 
@@ -73,7 +73,7 @@ public final class DirectoryFailure {
    * Handles the error of a read-only call, and returns the exception for the caller to throw. It
    * fails the data directory, unless the cause is that too many files are open.
    */
-  public KafkaStorageException unseen(IOException cause) {
+  public KafkaStorageException handleReadError(IOException cause) {
     return cause instanceof TooManyFilesException
         ? new KafkaStorageException("Too many files are open to read " + path, cause)
         : fail(cause);

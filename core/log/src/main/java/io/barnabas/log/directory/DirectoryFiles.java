@@ -7,18 +7,18 @@ import java.nio.file.Path;
 /**
  * The checkpoints, marker files and folder names of a data directory.
  *
- * @param bounds the log start offsets and recovery points
- * @param cleaned the offsets below which the logs are compacted
- * @param unflushed the topics that may have lost acknowledged records in a crash
+ * @param offsetCheckpoints the log start offsets and recovery points
+ * @param cleanerCheckpoint the offsets below which the logs are compacted
+ * @param deferredFsyncTopics the topics that may have lost acknowledged records in a crash
  * @param failure the marker that shows whether the directory failed when it was last used
  */
 public record DirectoryFiles(
     Disk disk,
     PartitionFolders folders,
-    OffsetCheckpoints bounds,
+    OffsetCheckpoints offsetCheckpoints,
     HighWatermarkCheckpoint watermarks,
-    CleanerCheckpoint cleaned,
-    DeferredFsyncTopics unflushed,
+    CleanerCheckpoint cleanerCheckpoint,
+    DeferredFsyncTopics deferredFsyncTopics,
     FailureMarker failure) {
   public static DirectoryFiles read(Disk disk, Path path, boolean wasCleanlyClosed)
       throws IOException {

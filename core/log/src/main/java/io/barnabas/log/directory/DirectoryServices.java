@@ -28,7 +28,7 @@ public final class DirectoryServices {
   private final DirectoryFiles files;
   private final DirectoryFailure failure;
   private final ReservedSpace reserve;
-  private final DamagedFolders damaged;
+  private final DamagedFolders setAsideFolders;
   private final Iterable<? extends CheckpointedLog> open;
   private final OpenFiles openFiles = new OpenFiles();
   private final HeapBudgets heap;
@@ -37,7 +37,7 @@ public final class DirectoryServices {
   private final Flusher backgroundFlusher;
   private final Journal journal;
   private final Housekeeper housekeeper;
-  private final DiskSpaceGuard room;
+  private final DiskSpaceGuard spaceGuard;
   private final AtomicBoolean isCheckpointDue = new AtomicBoolean();
   private final AtomicBoolean hasNewLogs = new AtomicBoolean();
   private volatile LogDirectoryOptions options;
@@ -66,15 +66,15 @@ public final class DirectoryServices {
     this.failure = failure;
     this.reserve = reserve;
     this.open = open;
-    damaged = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
+    setAsideFolders = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
     heap = HeapBudgets.of(world.heap(), options.heap());
     coldReads = new ColdReads(world);
-    flusher = Flusher.awaited(world);
+    flusher = Flusher.forAcknowledgements(world);
     backgroundFlusher = Flusher.inBackground(world);
     this.journal = journal;
     housekeeper =
         new Housekeeper(world, directory.path(), failure::fail, "barnabas-log-housekeeper");
-    room =
+    spaceGuard =
         new DiskSpaceGuard(disk, world.clock(), directory.path(), housekeeper, journal::usedBytes);
   }
 
@@ -98,15 +98,15 @@ public final class DirectoryServices {
     return files;
   }
 
-  public DamagedFolders damaged() {
-    return damaged;
+  public DamagedFolders setAsideFolders() {
+    return setAsideFolders;
   }
 
   public LogDirectoryOptions options() {
     return options;
   }
 
-  public void change(LogDirectoryOptions changed) {
+  public void updateOptions(LogDirectoryOptions changed) {
     options = changed;
   }
 
@@ -139,12 +139,12 @@ public final class DirectoryServices {
     return housekeeper;
   }
 
-  public DiskSpaceGuard room() {
-    return room;
+  public DiskSpaceGuard spaceGuard() {
+    return spaceGuard;
   }
 
-  public void later(long delayMs, Housekeeper.Task task) {
-    housekeeper.later(delayMs, task);
+  public void schedule(long delayMs, Housekeeper.Task task) {
+    housekeeper.schedule(delayMs, task);
   }
 
   /** Returns the I/O error that made the data directory fail, or empty while it works. */
@@ -167,16 +167,16 @@ public final class DirectoryServices {
     corruptionListener = Optional.of(listener);
   }
 
-  public void foundCorruption(TopicIdPartition id, CorruptLogException corruption) {
-    corruptionListener.ifPresent(listener -> listener.corrupt(id, corruption));
+  public void notifyCorruption(TopicIdPartition id, CorruptLogException corruption) {
+    corruptionListener.ifPresent(listener -> listener.onCorruptLog(id, corruption));
   }
 
   /**
    * Returns whether a folder holds the partition's future log: the copy that an unfinished move
    * between data directories writes.
    */
-  public boolean isFuture(TopicIdPartition id, Path folder) {
-    return files.folders().isFuture(id, folder);
+  public boolean isFutureLog(TopicIdPartition id, Path folder) {
+    return files.folders().isFutureFolder(id, folder);
   }
 
   /**
@@ -186,9 +186,9 @@ public final class DirectoryServices {
    * @throws KafkaStorageException if that cannot be recorded, so that the log must not use the
    *     settings
    */
-  public void noteSettings(TopicIdPartition id, LogConfig config) {
+  public void recordFlushSettings(TopicIdPartition id, LogConfig config) {
     try {
-      files.unflushed().note(id.topicId(), config);
+      files.deferredFsyncTopics().addIfFsyncDeferred(id.topicId(), config);
     } catch (NotWrittenException e) {
       throw new KafkaStorageException("The disk is too full for flush.messages of " + id, e);
     } catch (IOException e) {
@@ -203,16 +203,16 @@ public final class DirectoryServices {
    */
   public void checkpoint() throws IOException {
     checkNotFailed();
-    reserve.write(() -> files.bounds().write(open));
+    reserve.writeUsingReserveIfFull(() -> files.offsetCheckpoints().write(open));
   }
 
   /**
    * Asks the housekeeper to checkpoint the recovery points and log start offsets now. Requests that
    * arrive before it begins share one checkpoint.
    */
-  public void checkpointSoon() {
+  public void scheduleCheckpoint() {
     if (isCheckpointDue.compareAndSet(false, true)) {
-      later(
+      schedule(
           0,
           () -> {
             isCheckpointDue.set(false);
@@ -227,7 +227,7 @@ public final class DirectoryServices {
    */
   public void checkpointNewLogs(long delayMs) {
     if (hasNewLogs.compareAndSet(false, true)) {
-      later(
+      schedule(
           delayMs,
           () -> {
             hasNewLogs.set(false);
@@ -242,10 +242,11 @@ public final class DirectoryServices {
    *
    * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
-  public void persistStarts(Collection<? extends CheckpointedLog> raised) {
+  public void checkpointStartOffsets(Collection<? extends CheckpointedLog> raised) {
     try {
       checkNotFailed();
-      reserve.write(() -> files.bounds().writeStarts(raised, open));
+      reserve.writeUsingReserveIfFull(
+          () -> files.offsetCheckpoints().writeIfStartsChanged(raised, open));
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(
           "The disk is too full to checkpoint the log start offsets", e);

@@ -43,10 +43,10 @@ public final class DirectoryStamp {
    * of two copies.
    */
   public boolean isMixed() throws IOException {
-    return all().size() > 1;
+    return listStamps().size() > 1;
   }
 
-  private List<Path> all() throws IOException {
+  private List<Path> listStamps() throws IOException {
     return disk.list(directory).stream()
         .filter(DirectoryStamp::isStamp)
         .map(directory::resolve)
@@ -62,7 +62,7 @@ public final class DirectoryStamp {
     Path next =
         directory.resolve(PREFIX + HexFormat.of().toHexDigits(world.randomness().nextLong()));
     try {
-      List<Path> stamps = all();
+      List<Path> stamps = listStamps();
       if (stamps.isEmpty()) {
         disk.openForAppend(next).close();
         return;

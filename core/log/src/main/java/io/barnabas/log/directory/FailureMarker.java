@@ -23,7 +23,7 @@ public final class FailureMarker {
   }
 
   /** Returns whether the failure marker existed when the data directory was opened. */
-  public boolean isFound() {
+  public boolean existedAtStartup() {
     return found;
   }
 

@@ -22,7 +22,7 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
   }
 
   /** Returns the checkpointed high watermark of a log, or 0 if there is none. */
-  public long of(TopicIdPartition id) {
+  public long highWatermarkOf(TopicIdPartition id) {
     return known.getOrDefault(id.topicPartition(), 0L);
   }
 
@@ -40,7 +40,7 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
    * Returns the checkpointed high watermark of a log that is being opened, limited to its start and
    * end offsets. A stored value above the end offset is lowered.
    */
-  public long recover(TopicPartition partition, long start, long end) {
+  public long recoverHighWatermark(TopicPartition partition, long start, long end) {
     lock.lock();
     try {
       long kept = known.getOrDefault(partition, start);
@@ -68,7 +68,7 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
    * Rewrites the checkpoint file if it still has an entry for a removed log. Must be called before
    * a new log gets the same name.
    */
-  public void writeForgotten(TopicPartition partition) throws IOException {
+  public void removeFromFile(TopicPartition partition) throws IOException {
     lock.lock();
     try {
       if (isInFile(partition)) {

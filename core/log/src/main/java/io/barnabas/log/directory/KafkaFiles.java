@@ -14,7 +14,7 @@ public final class KafkaFiles {
 
   private KafkaFiles() {}
 
-  public static boolean areIn(Disk disk, Path directory) throws IOException {
+  public static boolean existIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(FOLDER));
   }
 }

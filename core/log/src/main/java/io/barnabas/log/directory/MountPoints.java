@@ -62,7 +62,7 @@ public final class MountPoints {
     this.disk = disk;
     this.directories = directories;
     for (Path directory : used) {
-      for (String line : lines(directory.resolve(NOTE))) {
+      for (String line : readLinesOrEmpty(directory.resolve(NOTE))) {
         String[] fields = line.split("\t", -1);
         if (fields.length == 2 && isAbsolutePath(fields[0]) && isAbsolutePath(fields[1])) {
           noted.put(Path.of(fields[0]), Path.of(fields[1]));
@@ -78,7 +78,7 @@ public final class MountPoints {
    *
    * @throws IOException if the disk is not mounted, with a message for the operator
    */
-  public void checkNew(Path directory) throws IOException {
+  public void checkNewDirectoryIsMounted(Path directory) throws IOException {
     if (disk.exists(directory.resolve(ACCEPTANCE))) {
       return;
     }
@@ -86,7 +86,7 @@ public final class MountPoints {
     Path present = disk.mountPoint(directory);
     List<Path> expected = new ArrayList<>();
     Optional.ofNullable(noted.get(absolute(directory))).ifPresent(expected::add);
-    expected.addAll(inFstab());
+    expected.addAll(fstabMountPoints());
     for (Path mountPoint : expected) {
       if (location.startsWith(mountPoint) && !present.startsWith(mountPoint)) {
         throw new IOException(
@@ -102,8 +102,8 @@ public final class MountPoints {
    * Returns the mount points in {@code /etc/fstab}. It omits tmpfs, which is not a disk, and bind
    * mounts, which may be on their parent's device.
    */
-  private List<Path> inFstab() {
-    return lines(FSTAB).stream()
+  private List<Path> fstabMountPoints() {
+    return readLinesOrEmpty(FSTAB).stream()
         .map(line -> line.strip().split("\\s+", -1))
         .filter(fields -> fields.length > 3 && !fields[0].startsWith("#"))
         .filter(fields -> !fields[2].equals("tmpfs") && !fields[3].matches("(.*,)?r?bind(,.*)?"))
@@ -136,7 +136,7 @@ public final class MountPoints {
    * Returns the lines of a small file, or an empty list if the file is missing, unreadable or too
    * large.
    */
-  private List<String> lines(Path file) {
+  private List<String> readLinesOrEmpty(Path file) {
     try {
       return disk.exists(file) && disk.size(file) <= MAX_FILE_BYTES
           ? StandardCharsets.UTF_8.decode(Disk.read(disk, file)).toString().lines().toList()
@@ -155,7 +155,7 @@ public final class MountPoints {
    * operator's acceptance file, which counts only once. A directory that is not in use keeps its
    * entry. An error is only logged, because a node must start on a full disk.
    */
-  public void note(Collection<Path> inUse) {
+  public void recordMountPoints(Collection<Path> inUse) {
     for (Path directory : inUse) {
       try {
         disk.delete(directory.resolve(ACCEPTANCE));
@@ -172,7 +172,7 @@ public final class MountPoints {
     for (Path directory : inUse) {
       Path file = directory.resolve(NOTE);
       try {
-        if (!lines(file).equals(entries)) {
+        if (!readLinesOrEmpty(file).equals(entries)) {
           AtomicFiles.replace(
               disk, file, entries.stream().map(line -> line + "\n").collect(Collectors.joining()));
         }

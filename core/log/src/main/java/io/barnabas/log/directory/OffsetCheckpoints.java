@@ -46,7 +46,8 @@ public final class OffsetCheckpoints {
    * The key of a placeholder entry which shows that the file uses topic IDs, even while no log has
    * an entry by ID.
    */
-  private static final TopicPartition HAS_IDS = byId(new TopicIdPartition(Uuid.ZERO_UUID, 0, ""));
+  private static final TopicPartition HAS_IDS =
+      keyById(new TopicIdPartition(Uuid.ZERO_UUID, 0, ""));
 
   private final Disk disk;
   private final Path directory;
@@ -75,7 +76,9 @@ public final class OffsetCheckpoints {
    */
   private final Map<TopicPartition, Long> editedStarts = new HashMap<>();
 
-  /** The log start offsets by topic ID and partition, under the keys that {@link #byId} creates. */
+  /**
+   * The log start offsets by topic ID and partition, under the keys that {@link #keyById} creates.
+   */
   private final Map<TopicPartition, Long> startsById = new HashMap<>();
 
   /**
@@ -103,9 +106,9 @@ public final class OffsetCheckpoints {
     points
         .orElse(Map.of())
         .forEach((key, offset) ->
-            (AtomicFiles.isOfTopic(key) ? recoveryPoints : startsById).put(key, offset));
+            (AtomicFiles.isTopicEntry(key) ? recoveryPoints : startsById).put(key, offset));
     for (String name : List.of(LOG_STARTS, LOG_STARTS_COPY)) {
-      read(name).orElse(Map.of()).forEach(this::takeStart);
+      read(name).orElse(Map.of()).forEach(this::mergeStartOffset);
     }
     if (!lowerStarts.isEmpty() && AtomicFiles.lacksChecksum(disk, directory.resolve(LOG_STARTS))) {
       read(LOG_STARTS).ifPresent(editedStarts::putAll);
@@ -116,7 +119,7 @@ public final class OffsetCheckpoints {
     startsById.remove(HAS_IDS);
     // After a crash, a missing file may never have been written.
     if (points.isEmpty() && (wasCleanlyClosed || disk.exists(directory.resolve(RECOVERY_POINTS)))) {
-      for (StoredPartition stored : folders.stored()) {
+      for (StoredPartition stored : folders.listStored()) {
         assumedPoints.put(stored.id().topicPartition(), lastBaseOffset(stored));
       }
     }
@@ -135,8 +138,8 @@ public final class OffsetCheckpoints {
     }
   }
 
-  private void takeStart(TopicPartition partition, long offset) {
-    Long other = AtomicFiles.isOfTopic(partition) ? starts.put(partition, offset) : null;
+  private void mergeStartOffset(TopicPartition partition, long offset) {
+    Long other = AtomicFiles.isTopicEntry(partition) ? starts.put(partition, offset) : null;
     if (other != null && other != offset) {
       starts.put(partition, Math.max(other, offset));
       lowerStarts.put(partition, Math.min(other, offset));
@@ -158,19 +161,20 @@ public final class OffsetCheckpoints {
     return last;
   }
 
-  private static TopicPartition byId(TopicIdPartition id) {
-    return new TopicPartition(AtomicFiles.IN_NO_TOPIC + id.topicId().toString(), id.partition());
+  private static TopicPartition keyById(TopicIdPartition id) {
+    return new TopicPartition(
+        AtomicFiles.NON_TOPIC_PREFIX + id.topicId().toString(), id.partition());
   }
 
   /**
    * Returns a log's checkpointed start offset and recovery point, combined with the given high
    * watermark.
    */
-  public CheckpointedOffsets of(TopicIdPartition id, long highWatermark) {
+  public CheckpointedOffsets offsetsOf(TopicIdPartition id, long highWatermark) {
     TopicPartition name = id.topicPartition();
     lock.lock();
     try {
-      Long ownStart = startsById.get(byId(id));
+      Long ownStart = startsById.get(keyById(id));
       long start = starts.getOrDefault(name, 0L);
       if (ownStart != null) {
         // One file alone does not override the entry by ID, because it may be an old copy with an
@@ -196,19 +200,19 @@ public final class OffsetCheckpoints {
   }
 
   /** Returns whether the checkpoints have an entry for this log under its topic ID. */
-  public boolean has(TopicIdPartition id) {
-    return lock.locked(() -> startsById.containsKey(byId(id)));
+  public boolean hasEntryById(TopicIdPartition id) {
+    return lock.locked(() -> startsById.containsKey(keyById(id)));
   }
 
   /**
    * Attributes an old checkpoint entry without a topic ID to this log. Call this only for a log
    * that existed before this startup, because a new log may have the name of a stray.
    */
-  public void claim(TopicIdPartition id) {
+  public void adoptEntryWithoutId(TopicIdPartition id) {
     lock.lock();
     try {
       if (withoutIds.remove(id.topicPartition())) {
-        startsById.putIfAbsent(byId(id), starts.getOrDefault(id.topicPartition(), 0L));
+        startsById.putIfAbsent(keyById(id), starts.getOrDefault(id.topicPartition(), 0L));
       }
     } finally {
       lock.unlock();
@@ -224,10 +228,10 @@ public final class OffsetCheckpoints {
    * Durably replaces the checkpoint entries of an earlier log with the same name by a recovery
    * point for this folder.
    */
-  public void replace(StoredPartition stored) throws IOException {
+  public void resetEntries(StoredPartition stored) throws IOException {
     lock.lock();
     try {
-      forget(stored.id());
+      removeEntries(stored.id());
       recoveryPoints.put(stored.id().topicPartition(), lastBaseOffset(stored));
       write(List.of());
     } finally {
@@ -246,7 +250,7 @@ public final class OffsetCheckpoints {
       starts.put(id.topicPartition(), startOffset);
       lowerStarts.remove(id.topicPartition());
       editedStarts.remove(id.topicPartition());
-      startsById.put(byId(id), startOffset);
+      startsById.put(keyById(id), startOffset);
       withoutIds.remove(id.topicPartition());
       outdated = true;
     } finally {
@@ -259,7 +263,7 @@ public final class OffsetCheckpoints {
    * clean. Called before a clean shutdown: such a log has not been checked since the crash, so it
    * may still be torn.
    */
-  public void noteUnchecked(Collection<TopicPartition> stored) {
+  public void addMissingRecoveryPoints(Collection<TopicPartition> stored) {
     lock.lock();
     try {
       for (TopicPartition each : wasCleanlyClosed ? List.<TopicPartition>of() : stored) {
@@ -274,7 +278,7 @@ public final class OffsetCheckpoints {
    * Removes a deleted log's entries from memory. Returns whether the checkpoint files are now
    * outdated.
    */
-  public boolean forget(TopicIdPartition id) {
+  public boolean removeEntries(TopicIdPartition id) {
     lock.lock();
     try {
       outdated |= recoveryPoints.remove(id.topicPartition()) != null;
@@ -282,7 +286,7 @@ public final class OffsetCheckpoints {
       assumedPoints.remove(id.topicPartition());
       lowerStarts.remove(id.topicPartition());
       editedStarts.remove(id.topicPartition());
-      disown(id);
+      removeEntryById(id);
       return outdated;
     } finally {
       lock.unlock();
@@ -293,10 +297,10 @@ public final class OffsetCheckpoints {
    * Removes a log's entry by topic ID, so that its missing folder does not count as a loss. Its
    * offsets stay, because the folder may be put back.
    */
-  public void disown(TopicIdPartition id) {
+  public void removeEntryById(TopicIdPartition id) {
     lock.lock();
     try {
-      outdated |= startsById.remove(byId(id)) != null;
+      outdated |= startsById.remove(keyById(id)) != null;
       withoutIds.remove(id.topicPartition());
     } finally {
       lock.unlock();
@@ -327,14 +331,14 @@ public final class OffsetCheckpoints {
         first.put(HAS_IDS, 0L);
       }
       first.putAll(startsById);
-      ByteBuffer startsText = AtomicFiles.offsets(starts);
+      ByteBuffer startsText = AtomicFiles.encodeOffsets(starts);
       Map<Path, ByteBuffer> files = new LinkedHashMap<>();
-      files.put(directory.resolve(RECOVERY_POINTS), AtomicFiles.offsets(first));
+      files.put(directory.resolve(RECOVERY_POINTS), AtomicFiles.encodeOffsets(first));
       files.put(directory.resolve(LOG_STARTS), startsText.duplicate());
       files.put(directory.resolve(LOG_STARTS_COPY), startsText);
       AtomicFiles.replace(disk, files);
       outdated = false;
-      written.forEach((log, start) -> log.startCheckpointed(start));
+      written.forEach((log, start) -> log.onStartOffsetCheckpointed(start));
     } finally {
       lock.unlock();
     }
@@ -344,12 +348,12 @@ public final class OffsetCheckpoints {
    * Writes the checkpoint files, but only if they are outdated or lack the current start offset of
    * one of the {@code raised} logs.
    */
-  void writeStarts(
+  void writeIfStartsChanged(
       Collection<? extends CheckpointedLog> raised, Iterable<? extends CheckpointedLog> logs)
       throws IOException {
     lock.lock();
     try {
-      if (outdated || raised.stream().anyMatch(this::isRaised)) {
+      if (outdated || raised.stream().anyMatch(this::hasUnwrittenStart)) {
         write(logs);
       }
     } finally {
@@ -357,7 +361,7 @@ public final class OffsetCheckpoints {
     }
   }
 
-  private boolean isRaised(CheckpointedLog log) {
+  private boolean hasUnwrittenStart(CheckpointedLog log) {
     return starts.getOrDefault(log.id().topicPartition(), 0L) != log.startOffset();
   }
 }

@@ -41,7 +41,7 @@ public final class PartitionFolders {
 
   /**
    * The name suffix that replaces {@link #OBSOLETE} after a restore, so that the stray is kept. It
-   * has the same length, so {@link #isCut} still works.
+   * has the same length, so {@link #isNameTruncated} still works.
    */
   private static final String RESTORED = "-restored" + STRAY;
 
@@ -68,12 +68,12 @@ public final class PartitionFolders {
   }
 
   /** Lists the partitions that have a regular folder with a valid {@code partition.metadata}. */
-  public List<StoredPartition> stored() throws IOException {
-    return stored(PARTITION);
+  public List<StoredPartition> listStored() throws IOException {
+    return listStored(PARTITION);
   }
 
   /** Lists the partitions that have a regular folder, judging by the folder names alone. */
-  public List<TopicPartition> named() throws IOException {
+  public List<TopicPartition> listPartitionsByName() throws IOException {
     return disk.list(directory).stream()
         .flatMap(name -> partitionNamed(name.toString()).stream())
         .toList();
@@ -83,22 +83,22 @@ public final class PartitionFolders {
    * Lists the partitions that have a future log: the copy from an unfinished move between data
    * directories.
    */
-  public List<StoredPartition> futures() throws IOException {
-    return stored(COPY);
+  public List<StoredPartition> listFutureLogs() throws IOException {
+    return listStored(COPY);
   }
 
   /**
    * Lists the partitions whose folders were set aside as strays. A very long topic name is
    * truncated, as in the folder's name.
    */
-  public List<StoredPartition> setAside() throws IOException {
-    return stored(SET_ASIDE);
+  public List<StoredPartition> listStrayPartitions() throws IOException {
+    return listStored(SET_ASIDE);
   }
 
   /**
    * Lists all stray folders by their name suffix alone, including those that Kafka has set aside.
    */
-  List<Path> strays() throws IOException {
+  List<Path> listStrayFolders() throws IOException {
     return disk.list(directory).stream()
         .filter(name -> name.toString().endsWith(STRAY))
         .sorted()
@@ -110,8 +110,8 @@ public final class PartitionFolders {
    * Lists the folders of future logs that have no valid topic ID, because their creation was
    * interrupted or they are corrupt.
    */
-  public List<Path> unusableFutures() throws IOException {
-    Set<Path> usable = futures().stream().map(StoredPartition::folder).collect(toSet());
+  public List<Path> listUnusableFutureFolders() throws IOException {
+    Set<Path> usable = listFutureLogs().stream().map(StoredPartition::folder).collect(toSet());
     return disk.list(directory).stream()
         .filter(name -> name.toString().endsWith(FUTURE))
         .map(directory::resolve)
@@ -119,15 +119,15 @@ public final class PartitionFolders {
         .toList();
   }
 
-  private List<StoredPartition> stored(Pattern pattern) throws IOException {
+  private List<StoredPartition> listStored(Pattern pattern) throws IOException {
     List<StoredPartition> stored = new ArrayList<>();
     for (Path name : disk.list(directory)) {
       Path folder = directory.resolve(name);
       Matcher matcher = pattern.matcher(name.toString());
-      if (matcher.matches() && isMarked(folder)) {
+      if (matcher.matches() && hasMetadataFile(folder)) {
         try {
           int partition = Integer.parseInt(matcher.group(2));
-          Uuid topicId = topicId(folder);
+          Uuid topicId = readTopicId(folder);
           stored.add(
               new StoredPartition(
                   new TopicIdPartition(topicId, partition, matcher.group(1)), folder));
@@ -139,25 +139,25 @@ public final class PartitionFolders {
     return stored;
   }
 
-  public Path of(TopicIdPartition id) {
+  public Path folderOf(TopicIdPartition id) {
     return directory.resolve(id.topic() + "-" + id.partition());
   }
 
   /** Returns the path of a folder into which files of a partition are set aside. */
-  Path damaged(TopicIdPartition id, Uuid unique) {
-    return renamed(of(id), "." + unique + CORRUPT);
+  Path damagedFolder(TopicIdPartition id, Uuid unique) {
+    return withSuffix(folderOf(id), "." + unique + CORRUPT);
   }
 
   /**
    * Returns the path of a folder into which a journal's files are set aside. Its name does not
    * begin with {@code journal}, so that patterns for journal files do not match it.
    */
-  Path damagedJournal(Uuid unique) {
+  Path damagedJournalFolder(Uuid unique) {
     return directory.resolve("write-ahead." + unique + CORRUPT);
   }
 
   /** Lists all folders with set-aside files of partitions or journals. */
-  List<Path> damaged() throws IOException {
+  List<Path> listDamagedFolders() throws IOException {
     return disk.list(directory).stream()
         .filter(name -> name.toString().endsWith(CORRUPT))
         .filter(name -> DAMAGED.matcher(name.toString()).matches())
@@ -181,29 +181,29 @@ public final class PartitionFolders {
         : Optional.empty();
   }
 
-  public Path future(TopicIdPartition id) {
-    return renamed(of(id), "." + id.topicId() + FUTURE);
+  public Path futureFolderOf(TopicIdPartition id) {
+    return withSuffix(folderOf(id), "." + id.topicId() + FUTURE);
   }
 
   /**
    * Returns whether a folder is that of the partition's future log, the copy that a move between
    * data directories writes.
    */
-  boolean isFuture(TopicIdPartition id, Path folder) {
-    return folder.toString().endsWith(FUTURE) && folder.equals(future(id));
+  boolean isFutureFolder(TopicIdPartition id, Path folder) {
+    return folder.toString().endsWith(FUTURE) && folder.equals(futureFolderOf(id));
   }
 
   /** Returns the path to which a partition's folder is renamed when it is set aside as a stray. */
-  public Path aside(Path folder, Uuid unique) {
-    return renamed(folder, "." + unique + STRAY);
+  public Path strayPath(Path folder, Uuid unique) {
+    return withSuffix(folder, "." + unique + STRAY);
   }
 
   /**
    * Returns the path to which a partition's folder is renamed when it becomes an obsolete stray,
    * which the node deletes later.
    */
-  public Path asideAsObsolete(Path folder, Uuid unique) {
-    return renamed(folder, "." + unique + OBSOLETE);
+  public Path obsoleteStrayPath(Path folder, Uuid unique) {
+    return withSuffix(folder, "." + unique + OBSOLETE);
   }
 
   /**
@@ -217,7 +217,7 @@ public final class PartitionFolders {
    * Returns the path to which an obsolete stray is renamed after a restore, so that it is not
    * deleted.
    */
-  public Path asRestored(Path obsolete) {
+  public Path restoredStrayPath(Path obsolete) {
     String name = obsolete.getFileName().toString();
     return directory.resolve(name.substring(0, name.length() - OBSOLETE.length()) + RESTORED);
   }
@@ -226,20 +226,20 @@ public final class PartitionFolders {
    * Returns whether a folder's {@code partition.metadata} names this partition's topic. A corrupt
    * file counts as a match, and a missing file does not.
    */
-  public boolean isOf(Path folder, TopicIdPartition id) throws IOException {
-    return isOf(folder, id.topicId());
+  public boolean belongsTo(Path folder, TopicIdPartition id) throws IOException {
+    return belongsTo(folder, id.topicId());
   }
 
-  private boolean isOf(Path folder, Uuid topicId) throws IOException {
+  private boolean belongsTo(Path folder, Uuid topicId) throws IOException {
     try {
-      if (!isMarked(folder)) {
+      if (!hasMetadataFile(folder)) {
         return false;
       }
-      if (isMarkedAs(folder, topicId)) {
+      if (hasMetadataFor(folder, topicId)) {
         return true;
       }
-      Uuid owner = topicId(folder);
-      return owner.equals(topicId) || isMisspelt(owner, topicId);
+      Uuid owner = readTopicId(folder);
+      return owner.equals(topicId) || differsInOneCharacter(owner, topicId);
     } catch (MalformedFileException e) {
       LOG.warn("{} is taken for a folder of topic {}: {}", folder, topicId, e.getMessage());
       return true;
@@ -251,8 +251,8 @@ public final class PartitionFolders {
    * partition.metadata}. A journal replay also writes into such a folder, because the journal is
    * gone by the time that file is restored.
    */
-  public boolean mayBeOf(Path folder, Uuid topicId) throws IOException {
-    return isOf(folder, topicId) || (!isMarked(folder) && hasSegments(folder));
+  public boolean mayBelongTo(Path folder, Uuid topicId) throws IOException {
+    return belongsTo(folder, topicId) || (!hasMetadataFile(folder) && hasSegments(folder));
   }
 
   public boolean hasSegments(Path folder) throws IOException {
@@ -293,7 +293,7 @@ public final class PartitionFolders {
    *
    * @throws NotWrittenException if the disk is full, or too many files are open
    */
-  public void make(Path folder) throws IOException {
+  public void createFolder(Path folder) throws IOException {
     try {
       disk.createDirectories(folder);
     } catch (DiskFullException | TooManyFilesException e) {
@@ -302,20 +302,20 @@ public final class PartitionFolders {
   }
 
   /** Returns whether a folder has a {@code partition.metadata} file. */
-  public boolean isMarked(Path folder) throws IOException {
-    return disk.exists(mark(folder));
+  public boolean hasMetadataFile(Path folder) throws IOException {
+    return disk.exists(metadataFile(folder));
   }
 
-  public Path mark(Path folder) {
+  public Path metadataFile(Path folder) {
     return folder.resolve(METADATA);
   }
 
   /** Durably writes a folder's {@code partition.metadata} with the partition's topic ID. */
-  public void mark(Path folder, TopicIdPartition id) throws IOException {
-    AtomicFiles.replace(disk, mark(folder), marking(id.topicId()));
+  public void writeMetadataFile(Path folder, TopicIdPartition id) throws IOException {
+    AtomicFiles.replace(disk, metadataFile(folder), metadataText(id.topicId()));
   }
 
-  private static String marking(Uuid topicId) {
+  private static String metadataText(Uuid topicId) {
     return "version: 0\ntopic_id: " + topicId;
   }
 
@@ -323,51 +323,52 @@ public final class PartitionFolders {
    * Returns whether a folder's {@code partition.metadata} has exactly the text that Barnabas writes
    * for this topic ID.
    */
-  public boolean isMarkedAs(Path folder, Uuid topicId) throws IOException {
-    return AtomicFiles.readText(disk, mark(folder)).equals(marking(topicId));
+  public boolean hasMetadataFor(Path folder, Uuid topicId) throws IOException {
+    return AtomicFiles.readText(disk, metadataFile(folder)).equals(metadataText(topicId));
   }
 
   /**
    * Returns whether a folder's {@code partition.metadata} differs from this partition's correct
    * text in exactly one character.
    */
-  public boolean isMisspelt(Path folder, TopicIdPartition id) throws IOException {
-    return isMisspelt(
-        String.join("\n", AtomicFiles.readLines(disk, mark(folder))), marking(id.topicId()));
+  public boolean differsInOneCharacter(Path folder, TopicIdPartition id) throws IOException {
+    return differsInOneCharacter(
+        String.join("\n", AtomicFiles.readLines(disk, metadataFile(folder))),
+        metadataText(id.topicId()));
   }
 
   /**
    * Returns whether two topic IDs differ in exactly one character, as after a flipped bit. IDs are
    * random, so those of two topics differ in more.
    */
-  static boolean isMisspelt(Uuid one, Uuid other) {
-    return isMisspelt(one.toString(), other.toString());
+  static boolean differsInOneCharacter(Uuid one, Uuid other) {
+    return differsInOneCharacter(one.toString(), other.toString());
   }
 
-  private static boolean isMisspelt(String text, String right) {
+  private static boolean differsInOneCharacter(String text, String right) {
     return text.length() == right.length()
         && IntStream.range(0, text.length()).filter(i -> text.charAt(i) != right.charAt(i)).count()
             == 1;
   }
 
-  public Uuid topicId(Path folder) throws IOException {
-    for (String line : AtomicFiles.readLines(disk, mark(folder))) {
+  public Uuid readTopicId(Path folder) throws IOException {
+    for (String line : AtomicFiles.readLines(disk, metadataFile(folder))) {
       if (line.startsWith("topic_id: ")) {
         try {
           return Uuid.fromString(line.substring("topic_id: ".length()));
         } catch (IllegalArgumentException e) {
-          throw new MalformedFileException(mark(folder) + " has no topic id");
+          throw new MalformedFileException(metadataFile(folder) + " has no topic id");
         }
       }
     }
-    throw new MalformedFileException(mark(folder) + " has no topic id");
+    throw new MalformedFileException(metadataFile(folder) + " has no topic id");
   }
 
   /**
    * Returns whether a renamed folder's name has the maximum length, so that its topic name may be
    * truncated.
    */
-  public static boolean isCut(Path folder) {
+  public static boolean isNameTruncated(Path folder) {
     return folder.getFileName().toString().length() == MAX_NAME_BYTES;
   }
 
@@ -375,7 +376,7 @@ public final class PartitionFolders {
    * Returns a partition folder's path with a suffix appended. The topic name is truncated if the
    * name would be too long.
    */
-  public Path renamed(Path folder, String suffix) {
+  public Path withSuffix(Path folder, String suffix) {
     String name = folder.getFileName().toString();
     int dash = name.lastIndexOf('-');
     String end = name.substring(dash) + suffix;

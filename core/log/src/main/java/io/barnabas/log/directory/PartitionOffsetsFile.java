@@ -53,7 +53,7 @@ abstract class PartitionOffsetsFile {
    * @throws NotWrittenException if the disk is full, in which case the file keeps a value that is
    *     too high
    */
-  public void truncate(TopicPartition partition, long end) throws IOException {
+  public void lowerOffset(TopicPartition partition, long end) throws IOException {
     lock.lock();
     try {
       if (Math.max(known.getOrDefault(partition, 0L), written.getOrDefault(partition, 0L)) > end) {
@@ -65,7 +65,7 @@ abstract class PartitionOffsetsFile {
     }
   }
 
-  public void forget(TopicPartition partition) {
+  public void removePartition(TopicPartition partition) {
     lock.runLocked(() -> known.remove(partition));
   }
 

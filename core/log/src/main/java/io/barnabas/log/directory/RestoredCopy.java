@@ -18,7 +18,7 @@ public final class RestoredCopy {
    * Durably marks a data directory as an older copy. The broker's next registration then reports
    * that its data is old, even if the broker has not registered since the backup.
    */
-  public static void declare(Disk disk, Path directory) throws IOException {
-    new BrokerEpochs(disk, directory).becomeCopy();
+  public static void markAsOlderCopy(Disk disk, Path directory) throws IOException {
+    new BrokerEpochs(disk, directory).markAsOlderCopy();
   }
 }

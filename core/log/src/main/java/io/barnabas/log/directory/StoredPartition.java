@@ -16,7 +16,7 @@ public record StoredPartition(TopicIdPartition id, Path folder) {
    * after a flipped bit in {@code partition.metadata}. IDs are random, so those of two topics
    * differ in more.
    */
-  public boolean misspells(Uuid topicId) {
-    return PartitionFolders.isMisspelt(id.topicId(), topicId);
+  public boolean topicIdDiffersInOneCharacter(Uuid topicId) {
+    return PartitionFolders.differsInOneCharacter(id.topicId(), topicId);
   }
 }

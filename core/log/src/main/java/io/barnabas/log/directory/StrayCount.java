@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StrayCount {
   private static final Logger LOG = LoggerFactory.getLogger(StrayCount.class);
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_NAMED = 3;
 
   /**
    * The number and total size of the stray folders, whose partitions the metadata did not assign to
@@ -30,35 +30,36 @@ public final class StrayCount {
   private final Disk disk;
   private final PartitionFolders folders;
   private final AtomicBoolean mayHaveMore = new AtomicBoolean(true);
-  private volatile Strays last = new Strays(0, 0, List.of());
+  private volatile Strays lastCount = new Strays(0, 0, List.of());
 
   public StrayCount(Disk disk, Path directory) {
     this.disk = disk;
     folders = new PartitionFolders(disk, directory);
   }
 
-  public void added() {
+  public void onStrayAdded() {
     mayHaveMore.set(true);
   }
 
   /** Returns the stray folders as of the last count. */
-  public Strays last() {
-    return last;
+  public Strays lastCount() {
+    return lastCount;
   }
 
   /**
    * Updates the count of stray folders. It does not read the disk if there were none and none was
    * added.
    */
-  public void count() throws IOException {
+  public void recount() throws IOException {
     boolean isNew = mayHaveMore.getAndSet(false);
-    if (!isNew && last.folders() == 0) {
+    if (!isNew && lastCount.folders() == 0) {
       return;
     }
     try {
-      List<Path> found = folders.strays();
-      if (isNew || found.size() != last.folders()) {
-        last = new Strays(found.size(), bytes(found), found.stream().limit(MOST_NAMED).toList());
+      List<Path> found = folders.listStrayFolders();
+      if (isNew || found.size() != lastCount.folders()) {
+        lastCount =
+            new Strays(found.size(), totalBytes(found), found.stream().limit(MAX_NAMED).toList());
       }
     } catch (IOException e) {
       mayHaveMore.set(true);
@@ -66,7 +67,7 @@ public final class StrayCount {
     }
   }
 
-  private long bytes(List<Path> strays) throws IOException {
+  private long totalBytes(List<Path> strays) throws IOException {
     long bytes = 0;
     for (Path folder : strays) {
       try {

@@ -26,7 +26,7 @@ public final class AtomicFiles {
    * The first character of checkpoint entries that do not belong to a topic. Kafka parses these
    * entries but never looks them up.
    */
-  public static final char IN_NO_TOPIC = '#';
+  public static final char NON_TOPIC_PREFIX = '#';
 
   /**
    * The prefix of a checkpoint's checksum entry. It has two characters that are illegal in topic
@@ -106,7 +106,7 @@ public final class AtomicFiles {
 
   public static void writeOffsets(Disk disk, Path path, Map<TopicPartition, Long> offsets)
       throws IOException {
-    replace(disk, path, offsets(offsets));
+    replace(disk, path, encodeOffsets(offsets));
   }
 
   /**
@@ -114,9 +114,9 @@ public final class AtomicFiles {
    * of "topic partition offset". The last entry holds the checksum of the preceding text, under a
    * name that no topic can have, so Kafka ignores it.
    */
-  public static ByteBuffer offsets(Map<TopicPartition, Long> offsets) {
+  public static ByteBuffer encodeOffsets(Map<TopicPartition, Long> offsets) {
     StringBuilder text = new StringBuilder("0\n").append(offsets.size() + 1).append('\n');
-    named(offsets).forEach((n, o) -> text.append(n).append(o).append('\n'));
+    byEntryPrefix(offsets).forEach((n, o) -> text.append(n).append(o).append('\n'));
     long checksum = crc(text.toString());
     text.append(CHECKSUM).append(checksum).append('\n');
     return ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
@@ -132,14 +132,14 @@ public final class AtomicFiles {
    * Verifies the checksum entry of a checkpoint's text. A checkpoint without that entry is
    * accepted, because Kafka or an operator wrote it.
    */
-  private static void check(Path path, String text) throws MalformedFileException {
+  private static void verifyChecksum(Path path, String text) throws MalformedFileException {
     int at = text.lastIndexOf(CHECKSUM);
     if (at >= 0 && !text.substring(at).equals(CHECKSUM + crc(text.substring(0, at)) + "\n")) {
       throw new MalformedFileException(path + " does not match its checksum");
     }
   }
 
-  private static Map<String, Long> named(Map<TopicPartition, Long> offsets) {
+  private static Map<String, Long> byEntryPrefix(Map<TopicPartition, Long> offsets) {
     Map<String, Long> named = new TreeMap<>();
     offsets.forEach((p, o) -> named.put(p.topic() + " " + p.partition() + " ", o));
     return named;
@@ -154,7 +154,7 @@ public final class AtomicFiles {
   public static Map<TopicPartition, Long> readOffsets(Disk disk, Path path) throws IOException {
     Map<TopicPartition, Long> offsets =
         disk.exists(path) ? readAllOffsets(disk, path) : new HashMap<>();
-    offsets.keySet().removeIf(key -> !isOfTopic(key));
+    offsets.keySet().removeIf(key -> !isTopicEntry(key));
     return offsets;
   }
 
@@ -163,11 +163,11 @@ public final class AtomicFiles {
    * operator wrote it.
    */
   public static boolean lacksChecksum(Disk disk, Path path) throws IOException {
-    return readText(disk, path).indexOf(IN_NO_TOPIC) < 0;
+    return readText(disk, path).indexOf(NON_TOPIC_PREFIX) < 0;
   }
 
-  public static boolean isOfTopic(TopicPartition entry) {
-    return entry.topic().indexOf(IN_NO_TOPIC) < 0;
+  public static boolean isTopicEntry(TopicPartition entry) {
+    return entry.topic().indexOf(NON_TOPIC_PREFIX) < 0;
   }
 
   /**
@@ -178,9 +178,9 @@ public final class AtomicFiles {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     try {
       String text = readText(disk, path);
-      check(path, text);
-      for (String[] entry : entries(path, text, 3)) {
-        if (entry[0].lastIndexOf(IN_NO_TOPIC) > 0) {
+      verifyChecksum(path, text);
+      for (String[] entry : parseEntries(path, text, 3)) {
+        if (entry[0].lastIndexOf(NON_TOPIC_PREFIX) > 0) {
           continue;
         }
         long offset = Long.parseLong(entry[2]);
@@ -202,10 +202,10 @@ public final class AtomicFiles {
    * @throws MalformedFileException if the file does not have that format
    */
   public static List<String[]> readEntries(Disk disk, Path path, int fields) throws IOException {
-    return entries(path, readText(disk, path), fields);
+    return parseEntries(path, readText(disk, path), fields);
   }
 
-  private static List<String[]> entries(Path path, String text, int fields)
+  private static List<String[]> parseEntries(Path path, String text, int fields)
       throws MalformedFileException {
     List<String> lines = text.lines().toList();
     if (lines.size() < 2 || !lines.get(0).equals("0")) {

@@ -18,7 +18,7 @@ public final class ChecksummedFile {
   /**
    * Appends the checksum of the buffer's content, and flips the buffer so that it can be written.
    */
-  public static ByteBuffer complete(ByteBuffer file) {
+  public static ByteBuffer appendChecksum(ByteBuffer file) {
     return file.putInt(crc(file, file.position())).flip();
   }
 

@@ -31,18 +31,18 @@ public final class DiskSpaceGuard {
    * The interval between two checks of the free space. Checks are needed because other programs may
    * write to the same disk.
    */
-  private static final long LOOK_MS = 1_000;
+  private static final long CHECK_INTERVAL_MS = 1_000;
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(LOOK_MS);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(CHECK_INTERVAL_MS);
 
   /** The maximum number of bytes that are written between two checks of the free space. */
-  private static final long MOST_BYTES = 64L << 20;
+  private static final long MAX_BYTES_BETWEEN_CHECKS = 64L << 20;
 
   /**
    * How long a full disk must have had free space before it stops being reported as full. Without
    * this delay, each deletion would clear that state for a moment.
    */
-  private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MIN_FULL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Disk disk;
   private final Clock clock;
@@ -51,8 +51,8 @@ public final class DiskSpaceGuard {
   private final LongSupplier journalledBytes;
   private final AtomicLong granted = new AtomicLong();
   private final AtomicBoolean refuses = new AtomicBoolean();
-  private final AtomicBoolean looking = new AtomicBoolean();
-  private volatile long lookedNanos;
+  private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+  private volatile long lastCheckNanos;
   private volatile boolean full;
   private volatile long fullUntilNanos;
 
@@ -68,14 +68,14 @@ public final class DiskSpaceGuard {
     this.clock = clock;
     this.directory = directory;
     this.housekeeper = housekeeper;
-    look();
+    checkFreeSpace();
   }
 
   /**
    * Returns how many bytes of the disk records must leave free. That includes space for the records
    * that a replay of the journal may have to write.
    */
-  private long reserved() throws IOException {
+  private long reservedBytes() throws IOException {
     long least = Math.min(RESERVED_BYTES, disk.totalBytes(directory) / RESERVED_PART);
     return Math.max(least, journalledBytes.getAsLong());
   }
@@ -84,8 +84,8 @@ public final class DiskSpaceGuard {
    * Returns whether the disk's free space exceeds four times the amount that records must leave
    * free.
    */
-  public boolean isAmple() throws IOException {
-    return disk.usableBytes(directory) > 4 * reserved();
+  public boolean hasAmpleSpace() throws IOException {
+    return disk.usableBytes(directory) > 4 * reservedBytes();
   }
 
   /** Returns whether the disk currently counts as too full for records. Never blocks. */
@@ -98,33 +98,33 @@ public final class DiskSpaceGuard {
    * may stop sending, so no append would notice new space. The housekeeper therefore repeats the
    * check until the disk has had twice the reserved space for a while.
    */
-  private void look() {
-    looking.set(false);
+  private void checkFreeSpace() {
+    isCheckScheduled.set(false);
     boolean isFree;
     try {
-      isFree = disk.usableBytes(directory) > (full ? 2 : 1) * reserved();
+      isFree = disk.usableBytes(directory) > (full ? 2 : 1) * reservedBytes();
     } catch (IOException e) {
       // The state stays as it is. The next write will reveal a real problem.
       isFree = !full;
     }
     if (!isFree) {
-      distrust();
+      markFull();
     } else if (full && clock.nanoTime() - fullUntilNanos < 0) {
-      lookAgain();
+      scheduleCheck();
     } else {
       full = false;
     }
   }
 
-  private void distrust() {
-    fullUntilNanos = clock.nanoTime() + DISTRUST_NANOS;
+  private void markFull() {
+    fullUntilNanos = clock.nanoTime() + MIN_FULL_NANOS;
     full = true;
-    lookAgain();
+    scheduleCheck();
   }
 
-  private void lookAgain() {
-    if (looking.compareAndSet(false, true)) {
-      housekeeper.later(LOOK_MS, this::look);
+  private void scheduleCheck() {
+    if (isCheckScheduled.compareAndSet(false, true)) {
+      housekeeper.schedule(CHECK_INTERVAL_MS, this::checkFreeSpace);
     }
   }
 
@@ -134,9 +134,9 @@ public final class DiskSpaceGuard {
    *
    * @throws NotWrittenException if the disk has too little space
    */
-  public void takeForCopy(int bytes) throws IOException {
-    if (disk.usableBytes(directory) - bytes <= 2 * reserved()) {
-      throw refusal("the disk is almost full");
+  public void checkSpaceForCompaction(int bytes) throws IOException {
+    if (disk.usableBytes(directory) - bytes <= 2 * reservedBytes()) {
+      throw noSpaceException("the disk is almost full");
     }
   }
 
@@ -146,13 +146,13 @@ public final class DiskSpaceGuard {
    *
    * @throws NotWrittenException if the disk has too little space
    */
-  public void takeFromReserve(int bytes) throws IOException {
-    if (disk.usableBytes(directory) - bytes <= reserved() / 2) {
-      throw refusal("the disk is full");
+  public void checkSpaceInReserve(int bytes) throws IOException {
+    if (disk.usableBytes(directory) - bytes <= reservedBytes() / 2) {
+      throw noSpaceException("the disk is full");
     }
   }
 
-  private NotWrittenException refusal(String why) {
+  private NotWrittenException noSpaceException(String why) {
     return new NotWrittenException(
         directory, new FileSystemException(directory.toString(), null, why));
   }
@@ -163,20 +163,20 @@ public final class DiskSpaceGuard {
    *
    * @throws NotWrittenException if the disk has too little space
    */
-  public void take(int bytes) throws NotWrittenException {
+  public void claimSpaceForRecords(int bytes) throws NotWrittenException {
     long now = clock.nanoTime();
-    if (granted.addAndGet(-bytes) >= 0 && now - lookedNanos < LOOK_NANOS) {
+    if (granted.addAndGet(-bytes) >= 0 && now - lastCheckNanos < CHECK_INTERVAL_NANOS) {
       return;
     }
-    lookedNanos = now;
+    lastCheckNanos = now;
     long free;
     try {
-      free = disk.usableBytes(directory) - reserved();
+      free = disk.usableBytes(directory) - reservedBytes();
     } catch (IOException e) {
       // The write itself will reveal a real problem.
       return;
     }
-    granted.set(Math.clamp(free / 2 - bytes, 0, MOST_BYTES));
+    granted.set(Math.clamp(free / 2 - bytes, 0, MAX_BYTES_BETWEEN_CHECKS));
     boolean isRefused = free < bytes;
     if (refuses.compareAndSet(!isRefused, isRefused)) {
       if (isRefused) {
@@ -187,8 +187,8 @@ public final class DiskSpaceGuard {
       }
     }
     if (isRefused) {
-      distrust();
-      throw refusal("the disk is full");
+      markFull();
+      throw noSpaceException("the disk is full");
     }
   }
 }

@@ -22,17 +22,17 @@ public final class Flusher {
    */
   private static final int THREADS_PER_PROCESSOR = 4;
 
-  private static final int LEAST_THREAD_LIMIT = 8;
-  private static final int MOST_THREADS = 64;
+  private static final int MIN_THREAD_LIMIT = 8;
+  private static final int MAX_THREADS = 64;
 
   /**
    * Up to this many logs may wait while one background thread fsyncs them in turn. More waiting
    * logs start further threads.
    */
-  private static final int FEW_LOGS = 8;
+  private static final int MAX_QUEUED_BACKGROUND_LOGS = 8;
 
   /** The scheduling state of a log in a flusher. */
-  public enum Turn {
+  public enum FlushState {
     /** The log needs no fsync and is not being fsynced. */
     NONE,
     /** The log is queued for a flusher thread. */
@@ -51,7 +51,7 @@ public final class Flusher {
      * Returns the log's scheduling state in the flusher. It is initially {@code NONE}, and only the
      * flusher changes it.
      */
-    AtomicReference<Turn> turn();
+    AtomicReference<FlushState> flushState();
 
     /** Fsyncs everything that was appended before this call. */
     void flush();
@@ -59,7 +59,7 @@ public final class Flusher {
 
   private final World world;
   private final String name;
-  private final int mostInTurn;
+  private final int maxQueuedForOneThread;
   private final int threadLimit;
   private final Monitor monitor;
   private final Deque<Flushable> queue = new ArrayDeque<>();
@@ -68,15 +68,15 @@ public final class Flusher {
   private int fsyncing;
   private boolean stopped;
 
-  private Flusher(World world, String name, int mostInTurn) {
+  private Flusher(World world, String name, int maxQueuedForOneThread) {
     this.world = world;
     this.name = name;
-    this.mostInTurn = mostInTurn;
+    this.maxQueuedForOneThread = maxQueuedForOneThread;
     threadLimit =
         Math.clamp(
             (long) THREADS_PER_PROCESSOR * world.threads().processors(),
-            LEAST_THREAD_LIMIT,
-            MOST_THREADS);
+            MIN_THREAD_LIMIT,
+            MAX_THREADS);
     monitor = world.threads().newMonitor();
   }
 
@@ -84,7 +84,7 @@ public final class Flusher {
    * Creates a flusher for fsyncs that producers wait for. Each fsync begins as soon as a thread is
    * free.
    */
-  public static Flusher awaited(World world) {
+  public static Flusher forAcknowledgements(World world) {
     return new Flusher(world, "barnabas-flusher", 0);
   }
 
@@ -94,21 +94,22 @@ public final class Flusher {
    * journal can write between them.
    */
   public static Flusher inBackground(World world) {
-    return new Flusher(world, "barnabas-background-flusher", FEW_LOGS);
+    return new Flusher(world, "barnabas-background-flusher", MAX_QUEUED_BACKGROUND_LOGS);
   }
 
   /** Schedules an fsync that covers everything appended to the log so far. */
-  public void add(Flushable log) {
+  public void scheduleFlush(Flushable log) {
     while (true) {
-      Turn turn = log.turn().get();
-      if (turn == Turn.WAITS || turn == Turn.FLUSHING_AND_WAITS) {
+      FlushState turn = log.flushState().get();
+      if (turn == FlushState.WAITS || turn == FlushState.FLUSHING_AND_WAITS) {
         return;
       }
-      if (turn == Turn.NONE && log.turn().compareAndSet(turn, Turn.WAITS)) {
+      if (turn == FlushState.NONE && log.flushState().compareAndSet(turn, FlushState.WAITS)) {
         enqueue(log);
         return;
       }
-      if (turn == Turn.FLUSHING && log.turn().compareAndSet(turn, Turn.FLUSHING_AND_WAITS)) {
+      if (turn == FlushState.FLUSHING
+          && log.flushState().compareAndSet(turn, FlushState.FLUSHING_AND_WAITS)) {
         return;
       }
     }
@@ -118,7 +119,7 @@ public final class Flusher {
     monitor.lock();
     try {
       queue.add(log);
-      if (!mayBegin()) {
+      if (!mayStartFsync()) {
         return;
       }
       if (queue.size() > idle && threads.size() < threadLimit && !stopped) {
@@ -131,17 +132,17 @@ public final class Flusher {
     }
   }
 
-  private boolean mayBegin() {
-    return queue.size() > (fsyncing == 0 ? 0 : mostInTurn);
+  private boolean mayStartFsync() {
+    return queue.size() > (fsyncing == 0 ? 0 : maxQueuedForOneThread);
   }
 
   private void run() {
-    for (Flushable log = take(0); log != null; log = take(1)) {
+    for (Flushable log = awaitNextLog(0); log != null; log = awaitNextLog(1)) {
       // The state is set before the flush, so that any later append causes another fsync.
-      log.turn().set(Turn.FLUSHING);
+      log.flushState().set(FlushState.FLUSHING);
       log.flush();
-      if (!log.turn().compareAndSet(Turn.FLUSHING, Turn.NONE)) {
-        log.turn().set(Turn.WAITS);
+      if (!log.flushState().compareAndSet(FlushState.FLUSHING, FlushState.NONE)) {
+        log.flushState().set(FlushState.WAITS);
         enqueue(log);
       }
     }
@@ -153,16 +154,16 @@ public final class Flusher {
    *
    * @param ended the number of fsyncs that this thread has just finished
    */
-  private @Nullable Flushable take(int ended) {
+  private @Nullable Flushable awaitNextLog(int ended) {
     monitor.lock();
     try {
       fsyncing -= ended;
       idle++;
-      while (!mayBegin() && !stopped) {
+      while (!mayStartFsync() && !stopped) {
         monitor.await();
       }
       idle--;
-      if (!mayBegin()) {
+      if (!mayStartFsync()) {
         return null;
       }
       fsyncing++;

@@ -20,7 +20,7 @@ public final class HeapBudget {
    * A log may always use an equal share of the budget, computed as if there were at least this many
    * logs.
    */
-  private static final int LEAST_LOGS = 1_024;
+  private static final int MIN_LOGS = 1_024;
 
   private final HeapAllowance heap;
   private final long maxBytes;
@@ -38,7 +38,7 @@ public final class HeapBudget {
     this.maxBytes = maxBytes;
   }
 
-  public Account open() {
+  public Account openAccount() {
     accounts.incrementAndGet();
     return new Account();
   }
@@ -51,7 +51,7 @@ public final class HeapBudget {
     private Account() {}
 
     /** Records how many bytes of heap the log currently uses. */
-    public void set(long nowBytes) {
+    public void setUsedBytes(long nowBytes) {
       if (nowBytes != bytes && !closed) {
         usedBytes.addAndGet(nowBytes - bytes);
         heap.add(nowBytes - bytes);
@@ -64,32 +64,32 @@ public final class HeapBudget {
      * heap shares use more.
      */
     public long allowedBytes() {
-      long leastBytes = equalPart(heap.limitBytes());
-      return Math.min(partBytes(), Math.max(bytes + heap.freeBytes(), leastBytes));
+      long leastBytes = equalShareOf(heap.limitBytes());
+      return Math.min(directoryShareBytes(), Math.max(bytes + heap.freeBytes(), leastBytes));
     }
 
     /**
      * Returns how many bytes the log may use of its data directory's budget, regardless of how much
      * heap the node's other shares use.
      */
-    public long partBytes() {
+    public long directoryShareBytes() {
       long left = maxBytes - (usedBytes.get() - bytes);
-      return Math.max(left / PARTS, equalPart(maxBytes));
+      return Math.max(left / PARTS, equalShareOf(maxBytes));
     }
 
-    private long equalPart(long ofBytes) {
-      return ofBytes / Math.max(accounts.get(), LEAST_LOGS);
+    private long equalShareOf(long ofBytes) {
+      return ofBytes / Math.max(accounts.get(), MIN_LOGS);
     }
 
     /** Records that something was refused because this heap share was exhausted. */
-    public void refused() {
+    public void recordRefusal() {
       heap.refused();
     }
 
     /** Returns the log's heap to the budget. Further calls do nothing. */
     public void close() {
       if (!closed) {
-        set(0);
+        setUsedBytes(0);
         closed = true;
         accounts.decrementAndGet();
       }

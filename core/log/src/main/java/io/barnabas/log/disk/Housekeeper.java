@@ -61,7 +61,7 @@ public final class Housekeeper {
    * Runs a task once after a delay. The task is retried if it fails because too many files are
    * open.
    */
-  public void later(long delayMs, Task task) {
+  public void schedule(long delayMs, Task task) {
     long now = world.clock().nanoTime();
     long delay = TimeUnit.MILLISECONDS.toNanos(delayMs);
     long at = delay > Long.MAX_VALUE - Math.max(0, now) ? Long.MAX_VALUE : now + delay;
@@ -79,10 +79,10 @@ public final class Housekeeper {
    *
    * @param part distinguishes the task from others of its kind in this data directory
    */
-  public void every(long pauseMs, BackgroundTask kind, String part, Task task) {
+  public void schedulePeriodically(long pauseMs, BackgroundTask kind, String part, Task task) {
     TaskStatus status = world.tasks().of(kind);
     String subject = "%s in %s".formatted(part, directory);
-    later(
+    schedule(
         pauseMs,
         () -> {
           try {
@@ -95,20 +95,20 @@ public final class Housekeeper {
             status.failed(subject, String.valueOf(e.getMessage()));
             throw e;
           } finally {
-            every(pauseMs, kind, part, task);
+            schedulePeriodically(pauseMs, kind, part, task);
           }
         });
   }
 
   private void run() {
-    for (Task task = next(); task != null; task = next()) {
+    for (Task task = awaitNextTask(); task != null; task = awaitNextTask()) {
       try {
         task.run();
       } catch (NotWrittenException e) {
         LOG.warn("A write to the data directory is postponed: {}", e.getMessage());
       } catch (TooManyFilesException e) {
         LOG.warn("A task of the data directory is tried again soon: {}", e.getMessage());
-        later(RETRY_MS, task);
+        schedule(RETRY_MS, task);
       } catch (KafkaStorageException e) {
         LOG.warn("The directory has failed: {}", e.getMessage());
       } catch (IOException e) {
@@ -117,7 +117,7 @@ public final class Housekeeper {
     }
   }
 
-  private @Nullable Task next() {
+  private @Nullable Task awaitNextTask() {
     monitor.lock();
     try {
       while (!stopped) {

@@ -36,16 +36,16 @@ public final class ReservedSpace {
     file = directory.resolve(FILE);
   }
 
-  private long bytes() throws IOException {
+  private long reserveBytes() throws IOException {
     return Math.min(BYTES, disk.totalBytes(directory) / PART);
   }
 
   /**
    * Releases the reserved space at startup if the disk's free space is smaller than the reserve.
    */
-  public void open() throws IOException {
-    if (disk.usableBytes(directory) < bytes()) {
-      var _ = giveBack();
+  public void releaseIfDiskIsFull() throws IOException {
+    if (disk.usableBytes(directory) < reserveBytes()) {
+      var _ = release();
     }
   }
 
@@ -59,11 +59,11 @@ public final class ReservedSpace {
    * Runs a write that startup, a truncation or a deletion needs. If the disk is full, releases the
    * reserved space and retries once.
    */
-  public void write(Writing writing) throws IOException {
+  public void writeUsingReserveIfFull(Writing writing) throws IOException {
     try {
       writing.run();
     } catch (NotWrittenException e) {
-      if (!isForLackOfSpace(e) || !giveBack()) {
+      if (!isForLackOfSpace(e) || !release()) {
         throw e;
       }
       writing.run();
@@ -75,7 +75,7 @@ public final class ReservedSpace {
   }
 
   /** Releases the reserved space by deleting its file. Returns false if it was already released. */
-  public boolean giveBack() throws IOException {
+  public boolean release() throws IOException {
     lock.lock();
     try {
       if (!disk.exists(file)) {
@@ -99,18 +99,18 @@ public final class ReservedSpace {
     lock.lock();
     try {
       if (!disk.exists(file)) {
-        make();
+        createReserveFile();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void make() throws IOException {
+  private void createReserveFile() throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     long noise = 1;
     try (DiskFile made = disk.openForAppend(file)) {
-      for (long left = bytes(); left > 0; left -= CHUNK_BYTES) {
+      for (long left = reserveBytes(); left > 0; left -= CHUNK_BYTES) {
         // The file gets pseudo-random bytes (xorshift), because a file system that compresses or
         // deduplicates would reserve little space for a pattern.
         for (chunk.clear(); chunk.hasRemaining(); chunk.putLong(noise)) {

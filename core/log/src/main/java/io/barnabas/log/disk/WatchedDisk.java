@@ -30,12 +30,12 @@ public final class WatchedDisk implements Disk {
   }
 
   /** Returns how long the oldest pending disk call has been running, or 0 if there is none. */
-  public long busyNanos() {
-    return calls.nanos();
+  public long oldestCallNanos() {
+    return calls.oldestCallNanos();
   }
 
   /** Returns the duration of the slowest disk call that is running or has ended recently. */
-  public long slowestNanos() {
+  public long slowestCallNanos() {
     return calls.slowestNanos();
   }
 
@@ -51,12 +51,12 @@ public final class WatchedDisk implements Disk {
    * Runs code that waits for another thread's disk call, and measures the wait as if it were a disk
    * call itself.
    */
-  public <T> T await(java.util.function.Supplier<T> waiting) {
-    int begun = calls.begin();
+  public <T> T measureWait(java.util.function.Supplier<T> waiting) {
+    int begun = calls.beginCall();
     try {
       return waiting.get();
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
@@ -64,23 +64,23 @@ public final class WatchedDisk implements Disk {
     T run() throws IOException;
   }
 
-  private <T> T watch(Call<T> call) throws IOException {
-    int begun = calls.begin();
+  private <T> T measureCall(Call<T> call) throws IOException {
+    int begun = calls.beginCall();
     try {
       return call.run();
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public WatchedFile openForRead(Path path) throws IOException {
-    return new WatchedFile(watch(() -> disk.openForRead(path)), calls);
+    return new WatchedFile(measureCall(() -> disk.openForRead(path)), calls);
   }
 
   @Override
   public WatchedFile openForAppend(Path path) throws IOException {
-    return new WatchedFile(watch(() -> disk.openForAppend(path)), calls);
+    return new WatchedFile(measureCall(() -> disk.openForAppend(path)), calls);
   }
 
   @Override
@@ -92,96 +92,96 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void createDirectories(Path path) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       disk.createDirectories(path);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public List<Path> list(Path directory) throws IOException {
-    return watch(() -> disk.list(directory));
+    return measureCall(() -> disk.list(directory));
   }
 
   @Override
   public boolean exists(Path path) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       return disk.exists(path);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public Path realPath(Path path) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       return disk.realPath(path);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public Path mountPoint(Path path) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       return disk.mountPoint(path);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public boolean isSymbolicLink(Path path) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       return disk.isSymbolicLink(path);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public boolean isDirectory(Path path) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       return disk.isDirectory(path);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public long size(Path path) throws IOException {
-    return watch(() -> disk.size(path));
+    return measureCall(() -> disk.size(path));
   }
 
   @Override
   public long lastModifiedMillis(Path path) throws IOException {
-    return watch(() -> disk.lastModifiedMillis(path));
+    return measureCall(() -> disk.lastModifiedMillis(path));
   }
 
   @Override
   public void setLastModifiedMillis(Path path, long millis) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       disk.setLastModifiedMillis(path, millis);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       disk.rename(from, to);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
@@ -207,22 +207,22 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void fsyncDirectory(Path directory) throws IOException {
-    int begun = calls.begin();
+    int begun = calls.beginCall();
     try {
       disk.fsyncDirectory(directory);
     } finally {
-      calls.end(begun);
+      calls.endCall(begun);
     }
   }
 
   @Override
   public long usableBytes(Path path) throws IOException {
-    return watch(() -> disk.usableBytes(path));
+    return measureCall(() -> disk.usableBytes(path));
   }
 
   @Override
   public long totalBytes(Path path) throws IOException {
-    return watch(() -> disk.totalBytes(path));
+    return measureCall(() -> disk.totalBytes(path));
   }
 
   @Override
@@ -232,7 +232,7 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public Optional<Closeable> tryLock(Path path) throws IOException {
-    return watch(() -> disk.tryLock(path));
+    return measureCall(() -> disk.tryLock(path));
   }
 
   /** A write-through file whose writes are measured, because other threads wait for them. */
@@ -240,11 +240,11 @@ public final class WatchedDisk implements Disk {
       implements WriteThroughFile {
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
-      int begun = calls.begin();
+      int begun = calls.beginCall();
       try {
         file.write(source, position);
       } finally {
-        calls.end(begun);
+        calls.endCall(begun);
       }
     }
 
@@ -278,11 +278,11 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-      int begun = calls.begin();
+      int begun = calls.beginCall();
       try {
         return file.read(target, position);
       } finally {
-        calls.end(begun);
+        calls.endCall(begun);
       }
     }
 
@@ -293,11 +293,11 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void append(ByteBuffer... sources) throws IOException {
-      int begun = calls.begin();
+      int begun = calls.beginCall();
       try {
         file.append(sources);
       } finally {
-        calls.end(begun);
+        calls.endCall(begun);
       }
     }
 
@@ -318,21 +318,21 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void fsync() throws IOException {
-      int begun = calls.begin();
+      int begun = calls.beginCall();
       try {
         file.fsync();
       } finally {
-        calls.end(begun);
+        calls.endCall(begun);
       }
     }
 
     @Override
     public void close() throws IOException {
-      int begun = calls.begin();
+      int begun = calls.beginCall();
       try {
         file.close();
       } finally {
-        calls.end(begun);
+        calls.endCall(begun);
       }
     }
   }

@@ -45,7 +45,7 @@ final class AbortCheck implements Closeable {
   }
 
   /** Begins to check a segment against its transaction index file, which need not exist. */
-  void segment(Path file) throws IOException {
+  void beginSegment(Path file) throws IOException {
     close();
     index = file;
     try {
@@ -61,7 +61,7 @@ final class AbortCheck implements Closeable {
     entry = reader == null ? null : reader.next().orElse(null);
   }
 
-  void batch(BatchHeader batch, BatchReader batches) throws IOException {
+  void checkBatch(BatchHeader batch, BatchReader batches) throws IOException {
     long offset = batch.lastOffset();
     boolean hasRecords = batch.isControl() && open.remove(batch.producerId());
     if (batch.isTransactional()
@@ -72,27 +72,27 @@ final class AbortCheck implements Closeable {
     }
     if (index != null && offset < endOffset) {
       try {
-        compare(index, offset, batch.isControl() && isAbort(batch, batches), hasRecords);
+        compareWithIndex(index, offset, batch.isControl() && isAbort(batch, batches), hasRecords);
       } catch (CorruptFileException e) {
         close();
       }
     }
   }
 
-  private void compare(Path file, long offset, boolean isAbort, boolean hasRecords)
+  private void compareWithIndex(Path file, long offset, boolean isAbort, boolean hasRecords)
       throws IOException {
     IndexEntry.OfAborted next = entry;
     if (next != null && next.lastOffset() == offset && isAbort) {
       advance();
     } else if (next != null && next.lastOffset() <= offset) {
-      say(file, next.at(), "is a transaction without an abort marker", next.lastOffset());
+      reportError(file, next.at(), "is a transaction without an abort marker", next.lastOffset());
     } else if (isAbort && hasRecords) {
       long position = next != null ? next.at() : disk.exists(file) ? disk.size(file) : 0;
-      say(file, position, "lacks the transaction that was aborted", offset);
+      reportError(file, position, "lacks the transaction that was aborted", offset);
     }
   }
 
-  private void say(Path file, long position, String what, long offset) throws IOException {
+  private void reportError(Path file, long position, String what, long offset) throws IOException {
     String text = "%s at offset %s (a restart rebuilds the file)".formatted(what, offset);
     found.accept(Corruption.of(file, position, text));
     close();
@@ -100,7 +100,7 @@ final class AbortCheck implements Closeable {
 
   private static boolean isAbort(BatchHeader batch, BatchReader batches) throws IOException {
     boolean[] aborts = new boolean[1];
-    batches.records(
+    batches.forEachRecord(
         batch,
         record -> {
           aborts[0] =
@@ -114,7 +114,7 @@ final class AbortCheck implements Closeable {
   /**
    * Ends the current segment's check because of corrupt bytes, which may have contained any marker.
    */
-  void gap() throws IOException {
+  void skipCorruptRegion() throws IOException {
     open.clear();
     close();
   }

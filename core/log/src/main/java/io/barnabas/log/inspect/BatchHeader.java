@@ -77,7 +77,7 @@ public record BatchHeader(
    * Returns whether this header is plausible for a segment with the given base offset and number of
    * remaining bytes.
    */
-  boolean isPossible(long segmentBase, long bytesLeft) {
+  boolean isPlausible(long segmentBase, long bytesLeft) {
     return magic == MAGIC
         && sizeBytes >= BYTES
         && sizeBytes <= bytesLeft

@@ -29,7 +29,7 @@ public final class BatchReader implements Closeable {
    * The search for a valid batch stops after it has checksummed this many bytes without a match. A
    * record's value can look like any number of large batches.
    */
-  private static final long MOST_CHECKED_BYTES = 1L << 30;
+  private static final long MAX_CHECKED_BYTES = 1L << 30;
 
   private final Path path;
   private final DiskFile file;
@@ -72,20 +72,22 @@ public final class BatchReader implements Closeable {
       return Optional.empty();
     }
     BatchHeader header = headerAt(next);
-    if (header != null && header.isPossible(segmentBase, end - next) && crcHolds(header)) {
+    if (header != null && header.isPlausible(segmentBase, end - next) && isChecksumValid(header)) {
       next += header.sizeBytes();
       long expected = notBelow;
       notBelow = header.lastOffset() + 1;
-      return Optional.of(header.baseOffset() >= expected ? header : disorder(header, expected));
+      return Optional.of(
+          header.baseOffset() >= expected ? header : outOfOrderCorruption(header, expected));
     }
-    return Optional.of(OldFormat.isAt(file, next) ? oldFormat() : broken(header));
+    return Optional.of(
+        OldFormat.isAt(file, next) ? skipOldFormatMessages() : skipCorruptBytes(header));
   }
 
   /**
    * Skips consecutive messages in Kafka's formats v0 and v1, and returns them as one corrupt
    * region. Each message begins with its last offset and its size.
    */
-  private Corruption oldFormat() throws IOException {
+  private Corruption skipOldFormatMessages() throws IOException {
     long position = next;
     long first = notBelow;
     ByteBuffer start = ByteBuffer.allocate(Records.LOG_OVERHEAD);
@@ -98,7 +100,7 @@ public final class BatchReader implements Closeable {
     return new Corruption(path, position, next - position, first, notBelow - 1, what);
   }
 
-  private Corruption disorder(BatchHeader header, long expected) {
+  private Corruption outOfOrderCorruption(BatchHeader header, long expected) {
     return new Corruption(
         path,
         header.position(),
@@ -110,18 +112,18 @@ public final class BatchReader implements Closeable {
   }
 
   /** Skips to the next valid batch or to the end of the file, and describes the skipped bytes. */
-  private Corruption broken(@Nullable BatchHeader header) throws IOException {
+  private Corruption skipCorruptBytes(@Nullable BatchHeader header) throws IOException {
     long position = next;
-    boolean possible = header != null && header.isPossible(segmentBase, end - next);
+    boolean possible = header != null && header.isPlausible(segmentBase, end - next);
     BatchHeader later = null;
     if (header != null && possible) {
       // First tries the position after the corrupt batch. Its length may be correct, and its
       // records may look like batches.
-      later = goodAt(position + header.sizeBytes());
+      later = validBatchAt(position + header.sizeBytes());
       next = position + header.sizeBytes();
     }
     if (later == null && next != end) {
-      later = search(position + 1);
+      later = findNextValidBatch(position + 1);
       next = later == null ? end : later.position();
     }
     long lastOffset = later == null ? -1 : Math.max(notBelow, later.baseOffset()) - 1;
@@ -140,15 +142,15 @@ public final class BatchReader implements Closeable {
     return new Corruption(path, position, next - position, firstOffset, lastOffset, what);
   }
 
-  private @Nullable BatchHeader search(long from) throws IOException {
+  private @Nullable BatchHeader findNextValidBatch(long from) throws IOException {
     long checked = 0;
-    for (long at = from; checked < MOST_CHECKED_BYTES; at++) {
+    for (long at = from; checked < MAX_CHECKED_BYTES; at++) {
       BatchHeader header = headerAt(at);
       if (header == null) {
         return null;
       }
       if (mayFollow(header)) {
-        if (crcHolds(header)) {
+        if (isChecksumValid(header)) {
           return header;
         }
         checked += header.sizeBytes();
@@ -159,12 +161,12 @@ public final class BatchReader implements Closeable {
 
   private boolean mayFollow(BatchHeader header) {
     return header.baseOffset() >= notBelow
-        && header.isPossible(segmentBase, end - header.position());
+        && header.isPlausible(segmentBase, end - header.position());
   }
 
-  private @Nullable BatchHeader goodAt(long position) throws IOException {
+  private @Nullable BatchHeader validBatchAt(long position) throws IOException {
     BatchHeader header = headerAt(position);
-    return header != null && mayFollow(header) && crcHolds(header) ? header : null;
+    return header != null && mayFollow(header) && isChecksumValid(header) ? header : null;
   }
 
   private @Nullable BatchHeader headerAt(long position) throws IOException {
@@ -172,7 +174,7 @@ public final class BatchReader implements Closeable {
       return null;
     }
     if (position < chunkStart || position + BatchHeader.BYTES > chunkStart + chunk.limit()) {
-      fill(chunk, position, CHUNK_BYTES);
+      readChunk(chunk, position, CHUNK_BYTES);
       chunkStart = position;
       if (chunk.limit() < BatchHeader.BYTES) {
         return null;
@@ -181,13 +183,13 @@ public final class BatchReader implements Closeable {
     return BatchHeader.read(chunk.duplicate().position((int) (position - chunkStart)), position);
   }
 
-  private void fill(ByteBuffer buffer, long from, long bytes) throws IOException {
+  private void readChunk(ByteBuffer buffer, long from, long bytes) throws IOException {
     buffer.clear().limit((int) Math.min(Math.min(buffer.capacity(), bytes), end - from));
     file.read(buffer, from);
     buffer.flip();
   }
 
-  private boolean crcHolds(BatchHeader header) throws IOException {
+  private boolean isChecksumValid(BatchHeader header) throws IOException {
     long from = header.position() + BatchHeader.BEFORE_CHECKED;
     long stop = header.position() + header.sizeBytes();
     CRC32C crc = new CRC32C();
@@ -197,7 +199,7 @@ public final class BatchReader implements Closeable {
     }
     ByteBuffer part = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, stop - from));
     while (from < stop) {
-      fill(part, from, stop - from);
+      readChunk(part, from, stop - from);
       if (!part.hasRemaining()) {
         return false;
       }
@@ -208,13 +210,13 @@ public final class BatchReader implements Closeable {
   }
 
   @FunctionalInterface
-  public interface RecordTaker {
+  public interface RecordVisitor {
     /**
      * Processes a record, which is valid only during this call.
      *
      * @return whether to continue with the next record
      */
-    boolean take(Record record);
+    boolean accept(Record record);
   }
 
   /**
@@ -223,7 +225,7 @@ public final class BatchReader implements Closeable {
    * @throws CorruptFileException if a record is corrupt. The callback has received the records
    *     before it
    */
-  public void records(BatchHeader header, RecordTaker taker) throws IOException {
+  public void forEachRecord(BatchHeader header, RecordVisitor taker) throws IOException {
     ByteBuffer batch = ByteBuffer.allocate(header.sizeBytes());
     file.read(batch, header.position());
     RecordBatch whole = MemoryRecords.readableRecords(batch.flip()).batches().iterator().next();
@@ -232,16 +234,17 @@ public final class BatchReader implements Closeable {
       while (records.hasNext()) {
         Record record = records.next();
         given++;
-        if (!taker.take(record)) {
+        if (!taker.accept(record)) {
           return;
         }
       }
     } catch (KafkaException e) {
-      throw unreadable(header, given, e);
+      throw unreadableRecordsException(header, given, e);
     }
   }
 
-  private CorruptFileException unreadable(BatchHeader header, int given, Exception cause) {
+  private CorruptFileException unreadableRecordsException(
+      BatchHeader header, int given, Exception cause) {
     return new CorruptFileException(
         new Corruption(
             path,

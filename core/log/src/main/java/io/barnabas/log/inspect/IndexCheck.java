@@ -32,21 +32,21 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   /**
    * Returns an error text if two consecutive index entries are out of order, and otherwise null.
    */
-  protected abstract @Nullable String disorder(E before, E next);
+  protected abstract @Nullable String orderError(E before, E next);
 
-  abstract void batch(BatchHeader batch) throws IOException;
+  abstract void checkBatch(BatchHeader batch) throws IOException;
 
   /** Processes a corrupt region of the segment, against which no index entry can be checked. */
-  abstract void gap(Corruption gap) throws IOException;
+  abstract void skipCorruptRegion(Corruption gap) throws IOException;
 
   /**
    * Returns the error text for an index entry that points beyond the segment's last batch, or null
    * if the entry may be correct.
    */
-  protected abstract @Nullable String surplus(E left);
+  protected abstract @Nullable String errorBeyondLastBatch(E left);
 
   /** Reads the first entry of the index. */
-  void begin() throws IOException {
+  void readFirstEntry() throws IOException {
     advance();
   }
 
@@ -55,9 +55,9 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     entry = null;
     try {
       E next = reader.next().orElse(null);
-      String wrong = before == null || next == null ? null : disorder(before, next);
+      String wrong = before == null || next == null ? null : orderError(before, next);
       if (next != null && wrong != null) {
-        say(next, wrong);
+        reportError(next, wrong);
       } else {
         entry = next;
       }
@@ -67,16 +67,16 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   }
 
   /** Reports an index entry as corrupt, and ends the check of this index. */
-  protected final void say(E wrong, String what) {
+  protected final void reportError(E wrong, String what) {
     found.accept(Corruption.of(path, wrong.at(), what));
     entry = null;
   }
 
-  final void end() {
+  final void checkRemainingEntries() {
     E left = entry;
-    String wrong = left == null ? null : surplus(left);
+    String wrong = left == null ? null : errorBeyondLastBatch(left);
     if (left != null && wrong != null) {
-      say(left, wrong);
+      reportError(left, wrong);
     }
   }
 
@@ -91,22 +91,22 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
 
     @Override
-    protected @Nullable String disorder(IndexEntry.OfOffset before, IndexEntry.OfOffset next) {
+    protected @Nullable String orderError(IndexEntry.OfOffset before, IndexEntry.OfOffset next) {
       return next.offset() > before.offset() && next.position() > before.position()
           ? null
           : "is an entry that is not above the one before it";
     }
 
     @Override
-    void batch(BatchHeader batch) throws IOException {
+    void checkBatch(BatchHeader batch) throws IOException {
       IndexEntry.OfOffset at = entry;
       if (at != null && at.position() < batch.position()) {
-        say(at, "says that a batch begins at byte %s of the log".formatted(at.position()));
+        reportError(at, "says that a batch begins at byte %s of the log".formatted(at.position()));
       } else if (at != null && at.position() == batch.position()) {
         if (at.offset() == batch.lastOffset()) {
           advance();
         } else {
-          say(
+          reportError(
               at,
               "says that offset %s is at byte %s of the log, where the offsets %s to %s are"
                   .formatted(at.offset(), at.position(), batch.baseOffset(), batch.lastOffset()));
@@ -115,14 +115,14 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
 
     @Override
-    void gap(Corruption gap) throws IOException {
+    void skipCorruptRegion(Corruption gap) throws IOException {
       while (entry != null && entry.position() < gap.position() + gap.bytes()) {
         advance();
       }
     }
 
     @Override
-    protected String surplus(IndexEntry.OfOffset left) {
+    protected String errorBeyondLastBatch(IndexEntry.OfOffset left) {
       return "says that offset %s is at byte %s of the log, which ends before"
           .formatted(left.offset(), left.position());
     }
@@ -138,18 +138,18 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
 
     @Override
-    protected @Nullable String disorder(IndexEntry.OfTime before, IndexEntry.OfTime next) {
+    protected @Nullable String orderError(IndexEntry.OfTime before, IndexEntry.OfTime next) {
       return next.timestampMs() > before.timestampMs() && next.offset() >= before.offset()
           ? null
           : "is an entry that is not above the one before it";
     }
 
     @Override
-    void batch(BatchHeader batch) throws IOException {
+    void checkBatch(BatchHeader batch) throws IOException {
       maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestampMs());
       while (entry != null && entry.offset() <= batch.lastOffset()) {
         if (!hasGap && entry.timestampMs() != maxTimestampMs) {
-          say(
+          reportError(
               entry,
               "says that the greatest timestamp up to offset %s is %s, which is %s"
                   .formatted(entry.offset(), entry.timestampMs(), maxTimestampMs));
@@ -160,12 +160,12 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
 
     @Override
-    void gap(Corruption gap) {
+    void skipCorruptRegion(Corruption gap) {
       hasGap = true;
     }
 
     @Override
-    protected @Nullable String surplus(IndexEntry.OfTime left) {
+    protected @Nullable String errorBeyondLastBatch(IndexEntry.OfTime left) {
       return hasGap
           ? null
           : "says that the log has offset %s, before which it ends".formatted(left.offset());

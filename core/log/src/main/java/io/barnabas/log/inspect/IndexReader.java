@@ -67,7 +67,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     IndexReader<IndexEntry.OfAborted> reader =
         new IndexReader<>(disk, path, ABORTED_BYTES, (in, at, base) -> aborted(in, at));
     try {
-      reader.checkAborted();
+      reader.verifyTrailingChecksum();
       return reader;
     } catch (IOException e) {
       reader.close();
@@ -79,15 +79,16 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
    * Verifies the checksum that earlier releases wrote after a transaction index's entries, if the
    * file has one.
    */
-  private void checkAborted() throws IOException {
+  private void verifyTrailingChecksum() throws IOException {
     long bytes = end / ABORTED_BYTES * ABORTED_BYTES;
     if (end - bytes != Integer.BYTES) {
       return;
     }
     ByteBuffer stored = ByteBuffer.allocate(Integer.BYTES);
     file.read(stored, bytes);
-    if (stored.hasRemaining() || !beginsWith(bytes / ABORTED_BYTES, stored.getInt(0))) {
-      throw damaged("does not match its checksum");
+    if (stored.hasRemaining()
+        || !firstEntriesMatchChecksum(bytes / ABORTED_BYTES, stored.getInt(0))) {
+      throw corruptionException("does not match its checksum");
     }
     end = bytes;
   }
@@ -96,7 +97,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
    * Returns whether the index file has at least this many entries, and those entries have the given
    * CRC-32C.
    */
-  boolean beginsWith(long entries, int checksum) throws IOException {
+  boolean firstEntriesMatchChecksum(long entries, int checksum) throws IOException {
     long bytes = entries * entryBytes;
     CRC32C crc = new CRC32C();
     ByteBuffer part = ByteBuffer.allocate(chunk.capacity());
@@ -128,14 +129,14 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
       return Optional.empty();
     }
     if (end - next < entryBytes) {
-      throw damaged("is the beginning of an entry");
+      throw corruptionException("is the beginning of an entry");
     }
     if (!chunk.hasRemaining()) {
       chunk.clear().limit((int) Math.min(chunk.capacity(), (end - next) / entryBytes * entryBytes));
       file.read(chunk, next);
       chunk.flip();
       if (chunk.limit() < entryBytes) {
-        throw damaged("cannot be read");
+        throw corruptionException("cannot be read");
       }
     }
     ByteBuffer entry = chunk.slice(chunk.position(), entryBytes);
@@ -145,7 +146,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     }
     E decoded = decoder.decode(entry, next, base);
     if (decoded == null) {
-      throw damaged("is an entry of an unknown version");
+      throw corruptionException("is an entry of an unknown version");
     }
     chunk.position(chunk.position() + entryBytes);
     next += entryBytes;
@@ -161,7 +162,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     return true;
   }
 
-  private CorruptFileException damaged(String what) {
+  private CorruptFileException corruptionException(String what) {
     return new CorruptFileException(new Corruption(path, next, end - next, -1, -1, what));
   }
 

@@ -61,14 +61,14 @@ public final class Inspection {
     return new Totals(files, batches, records, bytes, damaged);
   }
 
-  private void found(Corruption damage) {
+  private void reportCorruption(Corruption damage) {
     damaged++;
     isIndexReported |= damage.file().toString().endsWith(TransactionIndex.SUFFIX);
     listener.accept(damage);
   }
 
   /** Inspects all log files in a folder, but not those in its subfolders. */
-  public void folder(Path folder) throws IOException {
+  public void inspectFolder(Path folder) throws IOException {
     NavigableSet<Long> logs = new TreeSet<>();
     List<Path> others = new ArrayList<>();
     for (Path name : disk.list(folder)) {
@@ -81,30 +81,31 @@ public final class Inspection {
       }
     }
     try (AbortCheck aborts = abortCheck(folder, others)) {
-      segments(folder, logs, aborts);
+      inspectSegments(folder, logs, aborts);
     }
     for (Path file : others) {
       FileKind kind = FileKind.of(file).orElseThrow();
       if (!kind.isOfSegment()) {
-        other(file, kind);
+        inspectSmallFile(file, kind);
       } else if (!logs.contains(FileKind.baseOffset(file).orElseThrow())) {
-        withoutLog(file);
+        reportMissingSegment(file);
       }
     }
   }
 
-  private void segments(Path folder, NavigableSet<Long> logs, AbortCheck aborts)
+  private void inspectSegments(Path folder, NavigableSet<Long> logs, AbortCheck aborts)
       throws IOException {
-    boolean isKafkas = isKafkas(folder);
+    boolean isKafkas = wasWrittenByKafka(folder);
     checksums = checksumsIn(folder);
     int lastEpoch = -1;
     for (long base : logs) {
       Long next = logs.higher(base);
-      lastEpoch = segment(folder, base, next == null ? Long.MAX_VALUE : next, lastEpoch, aborts);
+      lastEpoch =
+          inspectSegment(folder, base, next == null ? Long.MAX_VALUE : next, lastEpoch, aborts);
       if (next != null && endOffset < next && !isKafkas) {
         Path log = path(folder, base, ".log");
         String what = "is not followed by the next offsets: a file is gone";
-        found(new Corruption(log, disk.size(log), -1, endOffset, next - 1, what));
+        reportCorruption(new Corruption(log, disk.size(log), -1, endOffset, next - 1, what));
       }
     }
   }
@@ -120,7 +121,7 @@ public final class Inspection {
     try {
       if (newestSnapshot > 0 && disk.exists(starts)) {
         start =
-            SmallFiles.offsets(disk, starts).stream()
+            SmallFiles.readOffsetCheckpoint(disk, starts).stream()
                 .filter(noted -> folder.endsWith(noted.partition().toString()))
                 .mapToLong(SmallFiles.PartitionOffset::offset)
                 .reduce(0, Math::max);
@@ -130,17 +131,17 @@ public final class Inspection {
       // may have been deleted.
       start = Long.MAX_VALUE;
     }
-    return new AbortCheck(disk, this::found, start, newestSnapshot);
+    return new AbortCheck(disk, this::reportCorruption, start, newestSnapshot);
   }
 
   /**
    * Returns whether Apache Kafka wrote the folder last, by the same rule as recovery. Kafka's
    * compaction leaves gaps between segments.
    */
-  private boolean isKafkas(Path folder) throws IOException {
+  private boolean wasWrittenByKafka(Path folder) throws IOException {
     try {
       return EpochCache.load(disk, folder.resolve(EpochCache.FILE))
-          .filter(EpochCache::isKafkas)
+          .filter(EpochCache::wasWrittenByKafka)
           .isPresent();
     } catch (MalformedFileException e) {
       // The inspection of the checkpoint file itself reports this corruption.
@@ -153,39 +154,41 @@ public final class Inspection {
    * the folder last, because Kafka does not update them.
    */
   private Map<Long, Checksum> checksumsIn(Path folder) throws IOException {
-    return isKafkas(folder) ? Map.of() : TransactionCheckpoint.read(disk, folder).checksums();
+    return wasWrittenByKafka(folder)
+        ? Map.of()
+        : TransactionCheckpoint.read(disk, folder).checksums();
   }
 
-  private void withoutLog(Path file) {
+  private void reportMissingSegment(Path file) {
     String name = String.valueOf(file.getFileName());
     Path log = file.resolveSibling(name.substring(0, name.indexOf('.')) + ".log");
     long base = FileKind.baseOffset(file).orElseThrow();
-    found(new Corruption(log, 0, -1, base, -1, "is gone, as " + name + " says"));
+    reportCorruption(new Corruption(log, 0, -1, base, -1, "is gone, as " + name + " says"));
   }
 
   /**
    * Inspects one file. A segment is inspected together with its indexes, and an index together with
    * its segment.
    */
-  public void file(Path file) throws IOException {
+  public void inspectFile(Path file) throws IOException {
     FileKind kind =
         FileKind.of(file)
             .orElseThrow(() -> new IllegalArgumentException(file + " is no file of a log"));
     if (!kind.isOfSegment()) {
-      other(file, kind);
+      inspectSmallFile(file, kind);
       return;
     }
     Path folder = file.toAbsolutePath().getParent();
     long base = FileKind.baseOffset(file).orElseThrow();
     Path inFolder = file.getParent() == null ? Path.of("") : file.getParent();
     if (folder == null || !disk.exists(path(inFolder, base, ".log"))) {
-      withoutLog(file);
+      reportMissingSegment(file);
     } else {
       checksums = checksumsIn(inFolder);
       // Without the earlier segments, it is unknown which transactions have records, so the markers
       // are not checked.
-      try (AbortCheck none = new AbortCheck(disk, this::found, 0, 0)) {
-        segment(inFolder, base, Long.MAX_VALUE, -1, none);
+      try (AbortCheck none = new AbortCheck(disk, this::reportCorruption, 0, 0)) {
+        inspectSegment(inFolder, base, Long.MAX_VALUE, -1, none);
       }
     }
   }
@@ -194,14 +197,14 @@ public final class Inspection {
     return folder.resolve(String.format(java.util.Locale.ROOT, "%020d%s", base, suffix));
   }
 
-  private void other(Path file, FileKind kind) throws IOException {
+  private void inspectSmallFile(Path file, FileKind kind) throws IOException {
     files++;
     try {
       switch (kind) {
-        case PRODUCERS -> producers(file);
-        case LEADER_EPOCHS -> SmallFiles.epochs(disk, file);
-        case OFFSETS -> SmallFiles.offsets(disk, file);
-        case PROPERTIES -> properties(file);
+        case PRODUCERS -> inspectProducerSnapshot(file);
+        case LEADER_EPOCHS -> SmallFiles.readLeaderEpochs(disk, file);
+        case OFFSETS -> SmallFiles.readOffsetCheckpoint(disk, file);
+        case PROPERTIES -> inspectProperties(file);
         case JOURNAL -> {
           // Journal files are skipped: only recovery can tell a torn round from an overwritten
           // round.
@@ -209,15 +212,15 @@ public final class Inspection {
         default -> throw new IllegalArgumentException(file + " is of a segment");
       }
     } catch (CorruptFileException e) {
-      found(e.damage());
+      reportCorruption(e.damage());
     }
   }
 
-  private void producers(Path file) throws IOException {
+  private void inspectProducerSnapshot(Path file) throws IOException {
     long offset = FileKind.baseOffset(file).orElseThrow();
-    for (SmallFiles.Producer producer : SmallFiles.producers(disk, file)) {
+    for (SmallFiles.Producer producer : SmallFiles.readProducerSnapshot(disk, file)) {
       if (producer.lastOffset() >= offset) {
-        found(
+        reportCorruption(
             Corruption.of(
                 file,
                 0,
@@ -228,12 +231,12 @@ public final class Inspection {
     }
   }
 
-  private void properties(Path file) throws IOException {
+  private void inspectProperties(Path file) throws IOException {
     boolean isOfPartition = file.endsWith("partition.metadata");
     String wanted = isOfPartition ? "topic_id" : "cluster.id";
-    String value = SmallFiles.properties(disk, file).get(wanted);
+    String value = SmallFiles.readProperties(disk, file).get(wanted);
     if (value == null || (isOfPartition && !value.matches("[A-Za-z0-9_-]{22}"))) {
-      found(Corruption.of(file, 0, "has no " + wanted));
+      reportCorruption(Corruption.of(file, 0, "has no " + wanted));
     }
   }
 
@@ -241,7 +244,8 @@ public final class Inspection {
    * Inspects a segment with its indexes, and returns its last leader epoch. {@code epochBefore} is
    * the last leader epoch of the previous segment.
    */
-  private int segment(Path folder, long base, long nextBase, int epochBefore, AbortCheck aborts)
+  private int inspectSegment(
+      Path folder, long base, long nextBase, int epochBefore, AbortCheck aborts)
       throws IOException {
     int lastEpoch;
     Path log = path(folder, base, ".log");
@@ -249,35 +253,37 @@ public final class Inspection {
     Path times = path(folder, base, ".timeindex");
     Path aborted = path(folder, base, ".txnindex");
     isIndexReported = false;
-    aborts.segment(aborted);
+    aborts.beginSegment(aborted);
     try (BatchReader reader = BatchReader.open(disk, log);
         SegmentChecks checks =
-            new SegmentChecks(epochs(folder.resolve(EpochCache.FILE)), epochBefore)) {
+            new SegmentChecks(readEpochs(folder.resolve(EpochCache.FILE)), epochBefore)) {
       files++;
       bytes += reader.sizeBytes();
       if (disk.exists(offsets)) {
         files++;
         checks.add(
-            new IndexCheck.OfOffsets(offsets, IndexReader.offsets(disk, offsets), this::found));
+            new IndexCheck.OfOffsets(
+                offsets, IndexReader.offsets(disk, offsets), this::reportCorruption));
       }
       if (disk.exists(times)) {
         files++;
-        checks.add(new IndexCheck.OfTimes(times, IndexReader.times(disk, times), this::found));
+        checks.add(
+            new IndexCheck.OfTimes(times, IndexReader.times(disk, times), this::reportCorruption));
       }
       endOffset = base;
-      walk(log, reader, checks, aborts, nextBase);
+      inspectBatches(log, reader, checks, aborts, nextBase);
       lastEpoch = checks.lastEpoch();
     }
     if (disk.exists(aborted)) {
       files++;
       if (!isIndexReported) {
-        aborted(aborted, base, nextBase);
+        inspectTransactionIndex(aborted, base, nextBase);
       }
     }
     return lastEpoch;
   }
 
-  private void walk(
+  private void inspectBatches(
       Path log, BatchReader reader, SegmentChecks checks, AbortCheck aborts, long nextBase)
       throws IOException {
     boolean hasPassed = false;
@@ -286,9 +292,9 @@ public final class Inspection {
         piece = reader.next().orElse(null)) {
       switch (piece) {
         case Corruption damage -> {
-          found(damage);
-          checks.gap(damage);
-          aborts.gap();
+          reportCorruption(damage);
+          checks.skipCorruptRegion(damage);
+          aborts.skipCorruptRegion();
           // The end offset is unknown, unless a valid batch follows.
           endOffset = Long.MAX_VALUE;
         }
@@ -296,12 +302,12 @@ public final class Inspection {
           batches++;
           records += batch.count();
           endOffset = batch.lastOffset() + 1;
-          checks.batch(log, batch, this::found);
-          aborts.batch(batch, reader);
+          checks.checkBatch(log, batch, this::reportCorruption);
+          aborts.checkBatch(batch, reader);
           if (batch.lastOffset() >= nextBase && !hasPassed) {
             hasPassed = true;
             String what = "is a batch with offsets that the next file begins with";
-            found(
+            reportCorruption(
                 new Corruption(
                     log, batch.position(), batch.sizeBytes(), nextBase, batch.lastOffset(), what));
           }
@@ -309,7 +315,7 @@ public final class Inspection {
       }
     }
     if (disk.size(log) <= reader.sizeBytes()) {
-      checks.end();
+      checks.checkRemainingEntries();
     }
     // If the file has grown, a node is writing to it, and its indexes may have later entries.
   }
@@ -318,15 +324,15 @@ public final class Inspection {
    * Reads a leader epoch checkpoint. Returns an empty list if the file is missing or corrupt, which
    * is reported when that file is inspected.
    */
-  private List<SmallFiles.EpochStart> epochs(Path file) throws IOException {
+  private List<SmallFiles.EpochStart> readEpochs(Path file) throws IOException {
     try {
-      return disk.exists(file) ? SmallFiles.epochs(disk, file) : List.of();
+      return disk.exists(file) ? SmallFiles.readLeaderEpochs(disk, file) : List.of();
     } catch (CorruptFileException e) {
       return List.of();
     }
   }
 
-  private void aborted(Path file, long base, long nextBase) throws IOException {
+  private void inspectTransactionIndex(Path file, long base, long nextBase) throws IOException {
     long last = -1;
     try (IndexReader<IndexEntry.OfAborted> reader = IndexReader.aborted(disk, file)) {
       for (var entry = reader.next(); entry.isPresent(); entry = reader.next()) {
@@ -335,7 +341,7 @@ public final class Inspection {
             || aborted.lastOffset() < base
             || aborted.lastOffset() >= nextBase
             || aborted.firstOffset() > aborted.lastOffset()) {
-          found(
+          reportCorruption(
               Corruption.of(
                   file,
                   aborted.at(),
@@ -346,8 +352,8 @@ public final class Inspection {
         last = aborted.lastOffset();
       }
       Checksum noted = checksums.getOrDefault(base, Checksum.NONE);
-      if (!reader.beginsWith(noted.entries(), noted.crc())) {
-        found(
+      if (!reader.firstEntriesMatchChecksum(noted.entries(), noted.crc())) {
+        reportCorruption(
             Corruption.of(
                 file,
                 0,
@@ -355,7 +361,7 @@ public final class Inspection {
                     .formatted(TransactionCheckpoint.FILE)));
       }
     } catch (CorruptFileException e) {
-      found(e.damage());
+      reportCorruption(e.damage());
     }
   }
 }

@@ -79,7 +79,7 @@ public record RecordPosition(Path file, BatchHeader batch, long offset, long tim
       BatchReader reader, Path file, BatchHeader batch, Predicate<Record> wanted)
       throws IOException {
     RecordPosition[] place = new RecordPosition[1];
-    reader.records(
+    reader.forEachRecord(
         batch,
         record -> {
           if (wanted.test(record)) {

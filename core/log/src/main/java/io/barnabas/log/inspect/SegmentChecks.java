@@ -29,12 +29,12 @@ final class SegmentChecks implements Closeable {
 
   void add(IndexCheck<?> check) throws IOException {
     indexes.add(check);
-    check.begin();
+    check.readFirstEntry();
   }
 
-  void batch(Path log, BatchHeader batch, Consumer<Corruption> found) throws IOException {
+  void checkBatch(Path log, BatchHeader batch, Consumer<Corruption> found) throws IOException {
     for (IndexCheck<?> index : indexes) {
-      index.batch(batch);
+      index.checkBatch(batch);
     }
     if (!hasOtherEpoch) {
       checkEpoch(log, batch, found);
@@ -48,11 +48,11 @@ final class SegmentChecks implements Closeable {
    */
   private void checkEpoch(Path log, BatchHeader batch, Consumer<Corruption> found) {
     int epoch = batch.leaderEpoch();
-    int least = leastEpochAt(batch.baseOffset());
+    int least = minEpochAt(batch.baseOffset());
     String wrong = null;
     if (epoch < lastEpoch) {
       wrong = "is a batch of leader epoch %s behind one of %s".formatted(epoch, lastEpoch);
-    } else if (epoch < least || epoch > mostEpochAt(batch.baseOffset(), least)) {
+    } else if (epoch < least || epoch > maxEpochAt(batch.baseOffset(), least)) {
       wrong =
           "is a batch of leader epoch %s, where leader-epoch-checkpoint has %s"
               .formatted(epoch, least);
@@ -70,7 +70,7 @@ final class SegmentChecks implements Closeable {
     }
   }
 
-  private int leastEpochAt(long offset) {
+  private int minEpochAt(long offset) {
     int least = -1;
     for (SmallFiles.EpochStart start : epochs) {
       least = start.startOffset() <= offset ? start.epoch() : least;
@@ -82,19 +82,19 @@ final class SegmentChecks implements Closeable {
    * Returns the highest leader epoch that a batch at an offset can have. There is no limit before
    * the checkpoint's first entry or from its last entry on, because it may lack those epochs.
    */
-  private int mostEpochAt(long offset, int least) {
+  private int maxEpochAt(long offset, int least) {
     boolean isBetween = least >= 0 && offset < epochs.getLast().startOffset();
     return isBetween ? least : Integer.MAX_VALUE;
   }
 
-  void gap(Corruption gap) throws IOException {
+  void skipCorruptRegion(Corruption gap) throws IOException {
     for (IndexCheck<?> index : indexes) {
-      index.gap(gap);
+      index.skipCorruptRegion(gap);
     }
   }
 
-  void end() {
-    indexes.forEach(IndexCheck::end);
+  void checkRemainingEntries() {
+    indexes.forEach(IndexCheck::checkRemainingEntries);
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class SmallFiles {
    * The maximum size of a small file, which is enough for more than a million entries. A larger
    * file counts as corrupt.
    */
-  private static final int MOST_BYTES = 64 << 20;
+  private static final int MAX_BYTES = 64 << 20;
 
   private static final String CHECKSUM = "#crc32c#";
   private static final int PRODUCERS_VERSION = 1;
@@ -58,23 +58,25 @@ public final class SmallFiles {
 
   public record PartitionOffset(TopicPartition partition, long offset) {}
 
-  public static List<Producer> producers(Disk disk, Path path) throws IOException {
+  public static List<Producer> readProducerSnapshot(Disk disk, Path path) throws IOException {
     ByteBuffer file = read(disk, path);
     if (file.remaining() < PRODUCERS_HEADER_BYTES) {
-      throw damaged(path, 0, "is too short for a producer snapshot");
+      throw corruptionException(path, 0, "is too short for a producer snapshot");
     }
     int version = file.getShort();
     if (version != PRODUCERS_VERSION) {
-      throw damaged(path, 0, "is a producer snapshot of the unknown version " + version);
+      throw corruptionException(
+          path, 0, "is a producer snapshot of the unknown version " + version);
     }
     CRC32C crc = new CRC32C();
     crc.update(file.slice(PRODUCERS_CHECKED_FROM, file.limit() - PRODUCERS_CHECKED_FROM));
     if (file.getInt() != (int) crc.getValue()) {
-      throw damaged(path, 0, "is a producer snapshot that does not match its checksum");
+      throw corruptionException(path, 0, "is a producer snapshot that does not match its checksum");
     }
     int count = file.getInt();
     if (count < 0 || count > file.remaining() / PRODUCER_BYTES) {
-      throw damaged(path, PRODUCERS_CHECKED_FROM, "says that it has " + count + " producers");
+      throw corruptionException(
+          path, PRODUCERS_CHECKED_FROM, "says that it has " + count + " producers");
     }
     List<Producer> producers = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -106,7 +108,7 @@ public final class SmallFiles {
     if (file.hasRemaining()
         && (file.remaining() < Integer.BYTES
             || file.getInt() * (long) EARLIER_BYTES != file.remaining())) {
-      throw damaged(path, position, "has more behind its producers than it says");
+      throw corruptionException(path, position, "has more behind its producers than it says");
     }
   }
 
@@ -114,15 +116,15 @@ public final class SmallFiles {
    * Reads the entries of a {@code leader-epoch-checkpoint} in order. Barnabas writes each entry
    * twice, and the two copies must match.
    */
-  public static List<EpochStart> epochs(Disk disk, Path path) throws IOException {
+  public static List<EpochStart> readLeaderEpochs(Disk disk, Path path) throws IOException {
     List<EpochStart> epochs = new ArrayList<>();
-    List<Line> lines = entries(disk, path, 2);
+    List<Line> lines = readEntries(disk, path, 2);
     boolean twice = lines.size() > 1 && lines.get(0).text.equals(lines.get(1).text);
     for (int i = 0; i < lines.size(); i++) {
       Line line = lines.get(i);
       if (twice && i % 2 == 1) {
         if (!line.text.equals(lines.get(i - 1).text)) {
-          throw damaged(path, line.position, "has an epoch that is not there twice");
+          throw corruptionException(path, line.position, "has an epoch that is not there twice");
         }
         continue;
       }
@@ -130,7 +132,7 @@ public final class SmallFiles {
       if (!epochs.isEmpty()
           && (epochs.getLast().epoch() >= start.epoch()
               || epochs.getLast().startOffset() > start.startOffset())) {
-        throw damaged(path, line.position, "has epochs that are not in order");
+        throw corruptionException(path, line.position, "has epochs that are not in order");
       }
       epochs.add(start);
     }
@@ -141,19 +143,20 @@ public final class SmallFiles {
    * Reads the entries of an offset checkpoint in order. If the file has the checksum entry that
    * Barnabas adds, it is verified and omitted from the result.
    */
-  public static List<PartitionOffset> offsets(Disk disk, Path path) throws IOException {
+  public static List<PartitionOffset> readOffsetCheckpoint(Disk disk, Path path)
+      throws IOException {
     List<PartitionOffset> offsets = new ArrayList<>();
-    for (Line line : entries(disk, path, 3)) {
+    for (Line line : readEntries(disk, path, 3)) {
       if (line.fields.getFirst().equals(CHECKSUM)) {
         if (line.offset(2) != checksum(disk, path, line.position)) {
-          throw damaged(path, 0, "does not match its checksum");
+          throw corruptionException(path, 0, "does not match its checksum");
         }
         continue;
       }
       TopicPartition partition =
           new TopicPartition(line.fields.getFirst(), (int) line.number(1, Integer.MAX_VALUE));
       long offset = line.offset(2);
-      if (AtomicFiles.isOfTopic(partition)) {
+      if (AtomicFiles.isTopicEntry(partition)) {
         offsets.add(new PartitionOffset(partition, offset));
       }
     }
@@ -167,15 +170,17 @@ public final class SmallFiles {
   }
 
   /** Reads the names and values of a properties file in order, without its comments. */
-  public static SequencedMap<String, String> properties(Disk disk, Path path) throws IOException {
+  public static SequencedMap<String, String> readProperties(Disk disk, Path path)
+      throws IOException {
     SequencedMap<String, String> properties = new LinkedHashMap<>();
-    for (Line line : lines(disk, path)) {
+    for (Line line : readLines(disk, path)) {
       if (line.text.isBlank() || line.text.startsWith("#")) {
         continue;
       }
       String[] parts = line.text.split("[:=]", 2);
       if (parts.length != 2 || properties.containsKey(parts[0].strip())) {
-        throw damaged(path, line.position, "has no line with a name of its own and a value");
+        throw corruptionException(
+            path, line.position, "has no line with a name of its own and a value");
       }
       properties.put(parts[0].strip(), parts[1].strip());
     }
@@ -192,34 +197,36 @@ public final class SmallFiles {
       if (digits.matches("[0-9]{1,18}") && Long.parseLong(digits) <= most) {
         return Long.parseLong(digits);
       }
-      throw damaged(path, position, "has '%s' where a number must be".formatted(digits));
+      throw corruptionException(
+          path, position, "has '%s' where a number must be".formatted(digits));
     }
   }
 
-  private static List<Line> entries(Disk disk, Path path, int fields) throws IOException {
-    List<Line> lines = lines(disk, path);
+  private static List<Line> readEntries(Disk disk, Path path, int fields) throws IOException {
+    List<Line> lines = readLines(disk, path);
     if (lines.isEmpty()) {
       // Apache Kafka creates an empty file before it writes the first entry.
       return List.of();
     }
     if (lines.size() < 2 || !lines.getFirst().text.equals("0")) {
-      throw damaged(path, 0, "is no checkpoint of version 0");
+      throw corruptionException(path, 0, "is no checkpoint of version 0");
     }
     if (!lines.get(1).text.equals(Integer.toString(lines.size() - 2))) {
-      throw damaged(path, lines.get(1).position, "says that it has another number of entries");
+      throw corruptionException(
+          path, lines.get(1).position, "says that it has another number of entries");
     }
     List<Line> entries = new ArrayList<>(lines.size());
     for (Line line : lines.subList(2, lines.size())) {
       List<String> parts = List.of(line.text.split(" ", -1));
       if (parts.size() != fields) {
-        throw damaged(path, line.position, "has a line without " + fields + " fields");
+        throw corruptionException(path, line.position, "has a line without " + fields + " fields");
       }
       entries.add(new Line(path, line.position, line.text, parts));
     }
     return List.copyOf(entries);
   }
 
-  private static List<Line> lines(Disk disk, Path path) throws IOException {
+  private static List<Line> readLines(Disk disk, Path path) throws IOException {
     ByteBuffer file = read(disk, path);
     List<Line> lines = new ArrayList<>();
     int start = 0;
@@ -238,14 +245,14 @@ public final class SmallFiles {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException e) {
-      throw damaged(path, position, "is no text");
+      throw corruptionException(path, position, "is no text");
     }
   }
 
   private static ByteBuffer read(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.openForRead(path)) {
-      if (file.size() > MOST_BYTES) {
-        throw damaged(path, 0, "is larger than any such file");
+      if (file.size() > MAX_BYTES) {
+        throw corruptionException(path, 0, "is larger than any such file");
       }
       ByteBuffer content = ByteBuffer.allocate((int) file.size());
       file.read(content, 0);
@@ -253,7 +260,7 @@ public final class SmallFiles {
     }
   }
 
-  private static CorruptFileException damaged(Path path, long position, String what) {
+  private static CorruptFileException corruptionException(Path path, long position, String what) {
     return new CorruptFileException(Corruption.of(path, position, what));
   }
 }

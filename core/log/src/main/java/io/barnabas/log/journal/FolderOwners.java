@@ -8,5 +8,5 @@ import org.apache.kafka.common.Uuid;
 @FunctionalInterface
 public interface FolderOwners {
   /** Returns whether the folder exists and belongs to the topic with this ID. */
-  boolean isOf(Path folder, Uuid topicId) throws IOException;
+  boolean belongsTo(Path folder, Uuid topicId) throws IOException;
 }

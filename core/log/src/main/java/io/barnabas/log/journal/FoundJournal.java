@@ -27,14 +27,15 @@ record FoundJournal(
   /**
    * Determines which journal files in a data directory must be replayed, without changing anything.
    */
-  static FoundJournal in(Disk disk, Path directory, JournalMarker.State mark) throws IOException {
+  static FoundJournal findIn(Disk disk, Path directory, JournalMarker.State mark)
+      throws IOException {
     if (JournalFiles.isSpent(disk, directory)) {
       return withoutFiles(/* isMixed= */ false);
     }
     // The checkpoint is read first, so that a running node's files contain everything that it
     // names.
     Optional<JournalCheckpoint> checkpoint = JournalCheckpoint.read(disk, directory);
-    List<Path> all = JournalFiles.in(disk, directory);
+    List<Path> all = JournalFiles.listFilesToReplay(disk, directory);
     boolean hasCleanStop = disk.exists(directory.resolve(CLEAN_STOP));
     if (hasCleanStop && (all.isEmpty() || mark == JournalMarker.State.CLEAR)) {
       return withoutFiles(!all.isEmpty());
@@ -48,7 +49,7 @@ record FoundJournal(
     }
     List<Path> files =
         checkpoint
-            .map(found -> all.stream().filter(found::names).toList())
+            .map(found -> all.stream().filter(found::describesFile).toList())
             .orElse(isOneJournal ? all : List.of());
     boolean isUnproven =
         !files.isEmpty()
@@ -81,7 +82,7 @@ record FoundJournal(
       JournalCheckpoint checkpoint, Path file, JournalMarker.State mark) {
     return checkpoint.equals(JournalCheckpoint.NO_JOURNAL)
         ? mark == JournalMarker.State.SET
-        : checkpoint.files() > 0 && !checkpoint.names(file);
+        : checkpoint.files() > 0 && !checkpoint.describesFile(file);
   }
 
   /**
@@ -93,6 +94,6 @@ record FoundJournal(
     return mark == JournalMarker.State.SET
         && !checkpoint.equals(JournalCheckpoint.NO_JOURNAL)
         && checkpoint.files() == 0
-        && !checkpoint.names(file);
+        && !checkpoint.describesFile(file);
   }
 }

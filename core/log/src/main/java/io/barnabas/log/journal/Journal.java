@@ -40,7 +40,7 @@ public final class Journal {
   private final WatchedDisk disk;
   private final JournalRing ring;
   private final JournalFiles files;
-  private final JournalSpaceManager keeper;
+  private final JournalSpaceManager spaceManager;
   private final Consumer<IOException> onFailure;
   private final long id;
   private final Durations writeTimes;
@@ -53,13 +53,13 @@ public final class Journal {
   private final Map<Key, JournalledLog> logs = new HashMap<>();
   private final Deque<JournalRound> spare = new ArrayDeque<>();
   private Optional<WorldThread> writer = Optional.empty();
-  private @Nullable JournalRound filling;
+  private @Nullable JournalRound currentRound;
   private boolean isWriterIdle;
 
   /**
    * Whether the writer thread has been asked to write the current round. Written under the monitor.
    */
-  private volatile boolean isUrgent;
+  private volatile boolean isWriteRequested;
 
   private boolean ended;
 
@@ -70,7 +70,7 @@ public final class Journal {
    * The empty round that marks journal files as reusable. It is allocated in advance, because a
    * full journal cannot continue without it. Only the thread with the write turn uses it.
    */
-  private final JournalRound announcement = new JournalRound(WriteThroughFile.BLOCK_BYTES);
+  private final JournalRound emptyRound = new JournalRound(WriteThroughFile.BLOCK_BYTES);
 
   /**
    * The sequence number of the newest durable round. Only the thread with the write turn uses it.
@@ -95,12 +95,12 @@ public final class Journal {
     this.world = world;
     this.disk = disk;
     writeTimes = world.counters().durations("journal-write-time");
-    this.options = options.onDisk(disk.totalBytes(directory));
+    this.options = options.scaledToDisk(disk.totalBytes(directory));
     this.onFailure = onFailure;
     id = world.randomness().nextLong();
     ring = new JournalRing(this.options);
     files = new JournalFiles(disk, directory, this.options, id);
-    keeper =
+    spaceManager =
         new JournalSpaceManager(
             world, options.delayMs(), files, mark, ring, this::knownLogs, this::fail);
     monitor = world.threads().newMonitor();
@@ -111,7 +111,7 @@ public final class Journal {
    * Returns the journal's state for a log, and creates it if necessary. It is the same object for
    * as long as the journal may have entries of that log.
    */
-  public JournalledLog log(Uuid topicId, String folder) {
+  public JournalledLog stateOf(Uuid topicId, String folder) {
     monitor.lock();
     try {
       return logs.computeIfAbsent(
@@ -125,7 +125,7 @@ public final class Journal {
   public JournalledLog open(Uuid topicId, String folder, JournalledLog.Owner owner) {
     monitor.lock();
     try {
-      JournalledLog log = log(topicId, folder);
+      JournalledLog log = stateOf(topicId, folder);
       log.open(owner);
       return log;
     } finally {
@@ -149,18 +149,18 @@ public final class Journal {
       ByteBuffer bytes,
       JournalledLog.End end,
       boolean soon) {
-    if (options.isNone() || !keeper.isReady()) {
+    if (options.isNone() || !spaceManager.isReady()) {
       return false;
     }
     monitor.lock();
     try {
-      JournalRound round = filling();
+      JournalRound round = currentRound();
       if (ended || !round.add(log.prefix, baseOffset, position, bytes)) {
         return false;
       }
-      log.added(round, end);
+      log.onEntryAdded(round, end);
       if (soon) {
-        hurry();
+        wakeWriter();
       }
       return true;
     } catch (OutOfMemoryError e) {
@@ -171,52 +171,52 @@ public final class Journal {
     }
   }
 
-  private JournalRound filling() {
-    JournalRound round = filling;
+  private JournalRound currentRound() {
+    JournalRound round = currentRound;
     if (round == null) {
-      round = spare.isEmpty() ? new JournalRound(options.mostRoundBytes()) : spare.pop();
+      round = spare.isEmpty() ? new JournalRound(options.maxRoundBytes()) : spare.pop();
       round.clear(rounds);
       rounds = round.number() + 1;
-      filling = round;
+      currentRound = round;
     }
     return round;
   }
 
   /** Asks the journal's writer thread to write the waiting entries. Returns without waiting. */
-  public void writeSoon() {
-    if (isUrgent) {
+  public void scheduleWrite() {
+    if (isWriteRequested) {
       return;
     }
     monitor.lock();
     try {
-      if (filling != null) {
-        hurry();
+      if (currentRound != null) {
+        wakeWriter();
       }
     } finally {
       monitor.unlock();
     }
   }
 
-  private void hurry() {
-    isUrgent = true;
+  private void wakeWriter() {
+    isWriteRequested = true;
     if (writer.isEmpty()) {
-      writer = Optional.of(world.threads().startPlatform("barnabas-journal", this::run));
+      writer = Optional.of(world.threads().startPlatform("barnabas-journal", this::runWriter));
     } else if (isWriterIdle) {
       monitor.signal();
     }
   }
 
-  private void run() {
-    while (awaitUrgent()) {
+  private void runWriter() {
+    while (awaitWriteRequest()) {
       write();
     }
   }
 
-  private boolean awaitUrgent() {
+  private boolean awaitWriteRequest() {
     monitor.lock();
     try {
       isWriterIdle = true;
-      while (!isUrgent && !ended) {
+      while (!isWriteRequested && !ended) {
         monitor.await();
       }
       isWriterIdle = false;
@@ -231,39 +231,39 @@ public final class Journal {
    * When it returns, all earlier entries are durable, unless the journal has failed.
    */
   public void write() {
-    if (!turns.take(rounds)) {
+    if (!turns.awaitTurn(rounds)) {
       return;
     }
     JournalRound round;
     long written = 0;
     try {
-      round = take();
+      round = takeCurrentRound();
       if (round == null || !write(round)) {
         return;
       }
       written = round.number() + 1;
     } finally {
-      turns.end(written);
+      turns.endTurn(written);
     }
     for (JournalRound.Part part : round.parts()) {
-      part.acknowledge();
+      part.notifyOwner();
     }
-    giveBack(round);
+    recycle(round);
   }
 
-  private @Nullable JournalRound take() {
+  private @Nullable JournalRound takeCurrentRound() {
     monitor.lock();
     try {
-      JournalRound taken = ended ? null : filling;
-      filling = null;
-      isUrgent = false;
+      JournalRound taken = ended ? null : currentRound;
+      currentRound = null;
+      isWriteRequested = false;
       return taken;
     } finally {
       monitor.unlock();
     }
   }
 
-  private void giveBack(JournalRound round) {
+  private void recycle(JournalRound round) {
     monitor.lock();
     try {
       spare.push(round);
@@ -278,12 +278,12 @@ public final class Journal {
    */
   private boolean write(JournalRound round) {
     try {
-      Optional<JournalRing.Place> place = ring.place(round.blockBytes(), newestRound + 1);
+      Optional<JournalRing.Place> place = ring.allocate(round.blockBytes(), newestRound + 1);
       while (place.isEmpty()) {
-        if (!announce() && !disk.await(keeper::awaitSpace)) {
+        if (!releaseFsyncedFiles() && !disk.measureWait(spaceManager::awaitSpace)) {
           return false;
         }
-        place = ring.place(round.blockBytes(), newestRound + 1);
+        place = ring.allocate(round.blockBytes(), newestRound + 1);
       }
       write(round, place.get());
       return true;
@@ -294,7 +294,7 @@ public final class Journal {
   }
 
   private void fail(IOException cause) {
-    end();
+    stopAcceptingEntries();
     onFailure.accept(cause);
   }
 
@@ -306,9 +306,9 @@ public final class Journal {
         .write(round.finish(id, sequence, newestRound, place.oldestRound()), place.position());
     writeTimes.add(world.clock().nanoTime() - beganNanos);
     newestRound = sequence;
-    ring.written(round, sequence);
+    ring.onRoundWritten(round, sequence);
     if (place.position() == 0) {
-      keeper.look();
+      spaceManager.onFileFull();
     }
   }
 
@@ -316,11 +316,11 @@ public final class Journal {
    * Writes an empty round that marks fully fsynced journal files as reusable. Returns false if
    * there are none.
    */
-  private boolean announce() throws IOException {
-    Optional<JournalRing.Place> place = ring.placeForAnnouncement();
+  private boolean releaseFsyncedFiles() throws IOException {
+    Optional<JournalRing.Place> place = ring.allocateForEmptyRound();
     if (place.isPresent()) {
-      announcement.clear(0);
-      write(announcement, place.get());
+      emptyRound.clear(0);
+      write(emptyRound, place.get());
     }
     return place.isPresent();
   }
@@ -331,25 +331,26 @@ public final class Journal {
    *
    * @param entry the result of {@link JournalledLog#newestEntry} before the fsync began
    */
-  public void fsynced(JournalledLog log, long entry) {
-    log.fsynced(entry);
-    keeper.hasFsynced();
+  public void markFsynced(JournalledLog log, long entry) {
+    log.markFsynced(entry);
+    spaceManager.onLogFsynced();
   }
 
   /**
    * Durably invalidates a log's entries before a segment and position, so that a replay does not
    * write them. Call this before anything but an append changes the log's files. The caller must
    * hold no lock that an fsync needs, unless it has already passed all of the log's entries to
-   * {@link #fsynced}.
+   * {@link #markFsynced}.
    *
    * @throws IOException if the journal has failed
    */
-  public void forget(JournalledLog log, long baseOffset, int position) throws IOException {
-    if (!log.isInJournalSince(ring.oldestRound())) {
+  public void invalidateEntries(JournalledLog log, long baseOffset, int position)
+      throws IOException {
+    if (!log.isInJournalSince(ring.oldestReplayedRound())) {
       return;
     }
-    for (int copy = 0; copy < JournalEntry.FORGETTING_COPIES; copy++) {
-      while (!addForgetting(log, baseOffset, position)) {
+    for (int copy = 0; copy < JournalEntry.INVALIDATION_MARKER_COPIES; copy++) {
+      while (!addInvalidationMarker(log, baseOffset, position)) {
         write();
       }
       write();
@@ -363,18 +364,18 @@ public final class Journal {
    * Fsyncs the segments of a closed log, and then durably invalidates all of its journal entries.
    * This precedes reloading the log, because the load may truncate it.
    */
-  public void settle(JournalledLog closed) throws IOException {
+  public void fsyncAndInvalidate(JournalledLog closed) throws IOException {
     if (!closed.isFsynced()) {
-      files.fsync(closed);
-      keeper.hasFsynced();
+      files.fsyncSegments(closed);
+      spaceManager.onLogFsynced();
     }
-    forget(closed, Long.MAX_VALUE, 0);
+    invalidateEntries(closed, Long.MAX_VALUE, 0);
   }
 
-  private boolean addForgetting(JournalledLog log, long baseOffset, int position) {
+  private boolean addInvalidationMarker(JournalledLog log, long baseOffset, int position) {
     monitor.lock();
     try {
-      return ended || filling().add(log.prefix, baseOffset, position, NOTHING);
+      return ended || currentRound().add(log.prefix, baseOffset, position, NOTHING);
     } catch (OutOfMemoryError e) {
       // Memory outside the heap has run out. The buffer of a written round can be reused, so the
       // caller writes one and retries.
@@ -394,11 +395,12 @@ public final class Journal {
   }
 
   /**
-   * Records that a log is closed. Its entries are kept until they are passed to {@link #fsynced}.
+   * Records that a log is closed. Its entries are kept until they are passed to {@link
+   * #markFsynced}.
    */
   public void close(JournalledLog log) {
     log.close();
-    long oldest = ring.oldestRound();
+    long oldest = ring.oldestReplayedRound();
     monitor.lock();
     try {
       if (!log.isInJournalSince(oldest)) {
@@ -414,7 +416,7 @@ public final class Journal {
    * entries left.
    */
   List<JournalledLog> knownLogs() {
-    long oldest = ring.oldestRound();
+    long oldest = ring.oldestReplayedRound();
     monitor.lock();
     try {
       logs.values().removeIf(log -> log.owner() == null && !log.isInJournalSince(oldest));
@@ -433,20 +435,20 @@ public final class Journal {
    * Stops accepting and writing entries. Logs are no longer fsynced from this point, so the journal
    * could not free any space.
    */
-  public void end() {
+  public void stopAcceptingEntries() {
     monitor.update(() -> ended = true);
-    keeper.end();
+    spaceManager.end();
   }
 
   /**
    * Stops accepting entries, and waits until the journal's threads have ended. The files stay for a
    * replay.
    *
-   * @see #remove
+   * @see #removeIfFsynced
    */
   public void stop() {
-    end();
-    keeper.join();
+    stopAcceptingEntries();
+    spaceManager.join();
     Optional<WorldThread> last;
     monitor.lock();
     try {
@@ -455,11 +457,11 @@ public final class Journal {
       monitor.unlock();
     }
     last.ifPresent(WorldThread::join);
-    var _ = turns.take(Long.MAX_VALUE);
+    var _ = turns.awaitTurn(Long.MAX_VALUE);
     try {
       ring.close();
     } finally {
-      turns.end(0);
+      turns.endTurn(0);
     }
   }
 
@@ -469,10 +471,10 @@ public final class Journal {
    *
    * @return whether the journal was deleted
    */
-  public boolean remove() throws IOException {
+  public boolean removeIfFsynced() throws IOException {
     boolean isNeeded = !knownLogs().stream().allMatch(JournalledLog::isFsynced);
     if (!isNeeded) {
-      keeper.removeFiles();
+      spaceManager.removeFiles();
     }
     return !isNeeded;
   }

@@ -62,7 +62,7 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
               Integer.parseInt(fields[1]),
               Integer.parseInt(fields[2]),
               Long.parseLong(fields[3]));
-      if (found.line().equals(String.join(" ", fields))) {
+      if (found.encodeLine().equals(String.join(" ", fields))) {
         return found;
       }
     }
@@ -70,16 +70,16 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
   }
 
   /** Returns whether a journal file belongs to the journal that this checkpoint describes. */
-  boolean names(Path file) {
+  boolean describesFile(Path file) {
     return !equals(NO_JOURNAL) && JournalFiles.journalId(file) == journalId;
   }
 
   /** Atomically and durably replaces the journal checkpoint in a data directory. */
   void write(Disk disk, Path directory) throws IOException {
-    AtomicFiles.replace(disk, directory.resolve(FILE), "0\n1\n" + line() + "\n");
+    AtomicFiles.replace(disk, directory.resolve(FILE), "0\n1\n" + encodeLine() + "\n");
   }
 
-  private String line() {
+  private String encodeLine() {
     String fields = journalId + " " + files + " " + fileBytes + " " + newestRound;
     CRC32C crc = new CRC32C();
     crc.update(fields.getBytes(StandardCharsets.US_ASCII));

@@ -34,7 +34,7 @@ public final class JournalContent {
    * Describes what recovery would find missing in a data directory's journal, or returns empty if
    * the journal is intact.
    */
-  public static Optional<String> corruption(Disk disk, Path directory) throws IOException {
+  public static Optional<String> findCorruption(Disk disk, Path directory) throws IOException {
     try {
       Optional<String> found = scan(disk, directory);
       // A running node may write between the reads of two files. A second scan does not find the
@@ -48,7 +48,7 @@ public final class JournalContent {
 
   private static Optional<String> scan(Disk disk, Path directory) throws IOException {
     try (JournalScan journal = new JournalScan()) {
-      FoundJournal found = FoundJournal.in(disk, directory, JournalMarker.State.UNKNOWN);
+      FoundJournal found = FoundJournal.findIn(disk, directory, JournalMarker.State.UNKNOWN);
       journal.scan(disk, directory, found, (_, _) -> {});
       return journal.corruption();
     }
@@ -63,7 +63,7 @@ public final class JournalContent {
       content.flip();
     }
     List<RoundHeader> rounds =
-        new ArrayList<>(RoundHeader.all(content, JournalFiles.journalId(file)));
+        new ArrayList<>(RoundHeader.findAll(content, JournalFiles.journalId(file)));
     rounds.sort(Comparator.comparingLong(RoundHeader::sequence));
     List<Entry> found = new ArrayList<>();
     for (RoundHeader round : rounds) {

@@ -26,12 +26,12 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
    * The number of rounds in which each invalidation marker is written. If corruption destroyed a
    * single copy, a replay would write old records over the newer records that have replaced them.
    */
-  static final int FORGETTING_COPIES = 2;
+  static final int INVALIDATION_MARKER_COPIES = 2;
 
   private static final int NAME_BYTES = 18;
 
   /** Encodes the topic ID and folder name with which all journal entries of a log begin. */
-  static byte[] prefix(Uuid topicId, String folder) {
+  static byte[] encodePrefix(Uuid topicId, String folder) {
     byte[] name = folder.getBytes(StandardCharsets.US_ASCII);
     return ByteBuffer.allocate(NAME_BYTES + name.length)
         .putLong(topicId.getMostSignificantBits())
@@ -55,7 +55,7 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
         topicId, new String(folder, StandardCharsets.US_ASCII), baseOffset, position, bytes);
   }
 
-  boolean isForgetting() {
+  boolean isInvalidationMarker() {
     return !bytes.hasRemaining();
   }
 
@@ -63,7 +63,7 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
    * Returns whether a later invalidation marker of the same folder covers this entry, so that it
    * must not be replayed.
    */
-  boolean isForgottenBy(JournalEntry later) {
+  boolean isInvalidatedBy(JournalEntry later) {
     return topicId.equals(later.topicId)
         && (baseOffset < later.baseOffset
             || (baseOffset == later.baseOffset && position < later.position));

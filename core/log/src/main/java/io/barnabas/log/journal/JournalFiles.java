@@ -32,7 +32,7 @@ final class JournalFiles {
    * The name suffix of an unneeded journal file that a replay has emptied to free disk space. Every
    * release removes such files.
    */
-  private static final String GIVEN_UP = ".spare.tmp";
+  private static final String EMPTIED_SUFFIX = ".spare.tmp";
 
   /**
    * The name of a marker file. While it exists, the journal's files are removed instead of
@@ -69,9 +69,9 @@ final class JournalFiles {
    *
    * @throws IOException if that fails, so that the journal must not get files yet
    */
-  void begin(JournalMarker mark) throws IOException {
+  void recordJournalCreation(JournalMarker mark) throws IOException {
     if (checkpointed.isEmpty()) {
-      checkpoint(0, 0);
+      writeCheckpoint(0, 0);
     }
     mark.set();
   }
@@ -81,7 +81,7 @@ final class JournalFiles {
    *
    * @throws IOException if it cannot be created, or would use space that records need
    */
-  RingFile make() throws IOException {
+  RingFile createFile() throws IOException {
     if (disk.usableBytes(directory) < (long) SPACE_IN_FILES * options.fileBytes()) {
       throw new IOException("the disk is almost full");
     }
@@ -94,7 +94,7 @@ final class JournalFiles {
    *
    * @throws NotWrittenException if the disk is full
    */
-  void checkpoint(int files, long newestRound) throws IOException {
+  void writeCheckpoint(int files, long newestRound) throws IOException {
     JournalCheckpoint now =
         new JournalCheckpoint(journalId, files, options.fileBytes(), newestRound);
     if (!checkpointed.equals(Optional.of(now))) {
@@ -110,21 +110,21 @@ final class JournalFiles {
   /**
    * Lists the journal files in a data directory, or none if the journal is already marked as spent.
    */
-  static List<Path> in(Disk disk, Path directory) throws IOException {
-    return isSpent(disk, directory) ? List.of() : all(disk, directory);
+  static List<Path> listFilesToReplay(Disk disk, Path directory) throws IOException {
+    return isSpent(disk, directory) ? List.of() : listAll(disk, directory);
   }
 
   /**
    * Frees the disk space of journal files that no replay needs. They are renamed and emptied, so
    * that they do not count as missing.
    */
-  static void giveUp(Disk disk, Path directory, List<Path> spare) throws IOException {
+  static void emptyUnneededFiles(Disk disk, Path directory, List<Path> spare) throws IOException {
     for (Path file : spare) {
-      disk.rename(file, file.resolveSibling(file.getFileName() + GIVEN_UP));
+      disk.rename(file, file.resolveSibling(file.getFileName() + EMPTIED_SUFFIX));
     }
     disk.fsyncDirectory(directory);
     // This includes the files that an interrupted startup has renamed.
-    for (Path name : givenUp(disk, directory)) {
+    for (Path name : listEmptiedFiles(disk, directory)) {
       try (DiskFile opened = disk.openForAppend(directory.resolve(name))) {
         opened.truncate(0);
         opened.fsync();
@@ -132,14 +132,17 @@ final class JournalFiles {
     }
   }
 
-  /** Lists the names of the journal files that {@link #giveUp} has emptied to free disk space. */
-  static List<Path> givenUp(Disk disk, Path directory) throws IOException {
+  /**
+   * Lists the names of the journal files that {@link #emptyUnneededFiles} has emptied to free disk
+   * space.
+   */
+  static List<Path> listEmptiedFiles(Disk disk, Path directory) throws IOException {
     return disk.list(directory).stream()
-        .filter(name -> name.toString().endsWith(GIVEN_UP))
+        .filter(name -> name.toString().endsWith(EMPTIED_SUFFIX))
         .toList();
   }
 
-  private static List<Path> all(Disk disk, Path directory) throws IOException {
+  private static List<Path> listAll(Disk disk, Path directory) throws IOException {
     return disk.list(directory).stream()
         .filter(name -> NAME.matcher(name.toString()).matches())
         .map(directory::resolve)
@@ -158,14 +161,14 @@ final class JournalFiles {
   /** Durably removes all journal files from a data directory, including incomplete files. */
   static void removeAll(Disk disk, Path directory, JournalMarker mark) throws IOException {
     Path spent = directory.resolve(SPENT);
-    List<Path> replayed = in(disk, directory);
+    List<Path> replayed = listFilesToReplay(disk, directory);
     if (!replayed.isEmpty()) {
       // The journal is first marked as spent. Otherwise a crash could leave old entries without the
       // later markers that invalidate them.
       disk.rename(replayed.getFirst(), spent);
       disk.fsyncDirectory(directory);
     }
-    List<Path> gone = new ArrayList<>(all(disk, directory));
+    List<Path> gone = new ArrayList<>(listAll(disk, directory));
     disk.list(directory).stream()
         .map(Path::toString)
         .filter(UNFINISHED.asMatchPredicate())
@@ -177,7 +180,7 @@ final class JournalFiles {
     if (!gone.isEmpty()) {
       disk.fsyncDirectory(directory);
     }
-    noteRemoval(disk, directory, mark);
+    recordRemoval(disk, directory, mark);
     if (disk.exists(spent)) {
       disk.delete(spent);
       disk.fsyncDirectory(directory);
@@ -188,7 +191,7 @@ final class JournalFiles {
    * Records in the checkpoint and in the journal marker that there is no journal. A node must start
    * on a full disk, so in that case the checkpoint is deleted instead, and the marker may stay set.
    */
-  private static void noteRemoval(Disk disk, Path directory, JournalMarker mark)
+  private static void recordRemoval(Disk disk, Path directory, JournalMarker mark)
       throws IOException {
     Path checkpoint = directory.resolve(JournalCheckpoint.FILE);
     try {
@@ -212,11 +215,11 @@ final class JournalFiles {
    * afterwards.
    */
   static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
-    List<Path> replayed = in(disk, directory);
+    List<Path> replayed = listFilesToReplay(disk, directory);
     if (replayed.isEmpty()) {
       return;
     }
-    aside.begin();
+    aside.createFolder();
     // The journal is first marked as spent, so that a crash cannot leave only some of its files to
     // be replayed.
     disk.openForAppend(directory.resolve(SPENT)).close();
@@ -233,8 +236,8 @@ final class JournalFiles {
   }
 
   /** Fsyncs the segments of a closed log, and marks its journal entries as no longer needed. */
-  void fsync(JournalledLog log) throws IOException {
-    fsync(log, disk);
+  void fsyncSegments(JournalledLog log) throws IOException {
+    fsyncSegments(log, disk);
   }
 
   /**
@@ -242,10 +245,10 @@ final class JournalFiles {
    * so a slow disk does not count as hung.
    */
   void fsyncInBackground(JournalledLog log) throws IOException {
-    fsync(log, disk.unwatched());
+    fsyncSegments(log, disk.unwatched());
   }
 
-  private void fsync(JournalledLog log, Disk disk) throws IOException {
+  private void fsyncSegments(JournalledLog log, Disk disk) throws IOException {
     long newest = log.newestEntry();
     Path folder = directory.resolve(log.folder);
     List<Path> names = disk.isDirectory(folder) ? disk.list(folder) : List.of();
@@ -259,6 +262,6 @@ final class JournalFiles {
     if (!names.isEmpty()) {
       disk.fsyncDirectory(folder);
     }
-    log.fsynced(newest);
+    log.markFsynced(newest);
   }
 }

@@ -41,13 +41,13 @@ public final class JournalReplay {
   /**
    * An invalidation marker with its place in the journal. It cancels earlier entries of its log.
    */
-  private record Forgetting(long sequence, int index, JournalEntry entry) {}
+  private record InvalidationMarker(long sequence, int index, JournalEntry entry) {}
 
   private final World world;
   private final Disk disk;
   private final Path directory;
   private final ReplayedLogs target;
-  private final Map<String, List<Forgetting>> forgettings = new HashMap<>();
+  private final Map<String, List<InvalidationMarker>> invalidationMarkers = new HashMap<>();
 
   /**
    * Creates the replay of a data directory's journal.
@@ -73,21 +73,22 @@ public final class JournalReplay {
    */
   public Outcome run(JournalMarker mark, boolean isMixed, ReservedSpace reserve, boolean hasFailed)
       throws IOException {
-    FoundJournal byItself = FoundJournal.in(disk, directory, mark.state());
+    FoundJournal byItself = FoundJournal.findIn(disk, directory, mark.state());
     FoundJournal found = isMixed ? byItself.inMixedDirectory() : byItself;
     try (JournalScan journal = new JournalScan()) {
-      journal.scan(disk, directory, found, this::noteForgettings);
+      journal.scan(disk, directory, found, this::collectInvalidationMarkers);
       journal.corruption().ifPresent(what -> LOG.error(CORRUPT, directory, what));
       boolean isWhole = journal.corruption().isEmpty();
       if (journal.rounds().isEmpty()) {
         return new Outcome(isWhole, found.isMixed(), Map.of());
       }
       // A copy-on-write file system needs new blocks even for bytes that it already has.
-      long neededBytes = sortEntries(journal, found.isUnproven()) + target.edgeBytes();
-      boolean hasRoom = makeSpace(journal, reserve, neededBytes);
+      long neededBytes =
+          assignEntriesToLogs(journal, found.isUnproven()) + target.blockPaddingBytes();
+      boolean hasSpace = freeDiskSpace(journal, reserve, neededBytes);
       try {
         return new Outcome(
-            isWhole, found.isMixed(), target.write(world, journal.files(), hasRoom || hasFailed));
+            isWhole, found.isMixed(), target.write(world, journal.files(), hasSpace || hasFailed));
       } catch (NotWrittenException e) {
         LOG.error(NOT_REPLAYED, directory, Math.ceilDiv(neededBytes, 1 << 20));
         throw e;
@@ -114,17 +115,17 @@ public final class JournalReplay {
    * Frees disk space if it is short, and returns whether twice the given number of bytes is now
    * available.
    */
-  private boolean makeSpace(JournalScan journal, ReservedSpace reserve, long bytes)
+  private boolean freeDiskSpace(JournalScan journal, ReservedSpace reserve, long bytes)
       throws IOException {
     long ampleBytes = 2 * bytes;
     if (disk.usableBytes(directory) >= ampleBytes) {
       return true;
     }
-    var _ = reserve.giveBack();
+    var _ = reserve.release();
     // The unused files of a corrupt journal stay, because they may be the next startup's only
     // evidence of the corruption.
     if (journal.corruption().isEmpty()) {
-      JournalFiles.giveUp(disk, directory, journal.spareFiles());
+      JournalFiles.emptyUnneededFiles(disk, directory, journal.unneededFiles());
     }
     return disk.usableBytes(directory) >= ampleBytes;
   }
@@ -136,26 +137,27 @@ public final class JournalReplay {
    * @param isUnproven whether the segments may be newer than the journal, so that its entries may
    *     only fill holes
    */
-  private long sortEntries(JournalScan journal, boolean isUnproven) throws IOException {
+  private long assignEntriesToLogs(JournalScan journal, boolean isUnproven) throws IOException {
     List<JournalScan.Place> rounds = journal.rounds();
     long bytes = 0;
     for (int i = 0; i < rounds.size(); i++) {
       JournalScan.Place place = rounds.get(i);
-      boolean isDoubtful = isUnproven || journal.missingAfter(i) >= JournalEntry.FORGETTING_COPIES;
-      sortEntries(place, journal.entriesOf(place), isDoubtful);
+      boolean mayBeStale =
+          isUnproven || journal.missingRoundsAfter(i) >= JournalEntry.INVALIDATION_MARKER_COPIES;
+      assignEntriesToLogs(place, journal.entriesOf(place), mayBeStale);
       bytes += place.round().length();
     }
     LOG.info("Replaying {} rounds with {} bytes of the journal", rounds.size(), bytes);
     return bytes;
   }
 
-  private void noteForgettings(RoundHeader round, ByteBuffer entries) {
+  private void collectInvalidationMarkers(RoundHeader round, ByteBuffer entries) {
     for (int i = 0; i < round.entries(); i++) {
       JournalEntry entry = JournalEntry.read(entries);
-      if (entry.isForgetting()) {
-        forgettings
+      if (entry.isInvalidationMarker()) {
+        invalidationMarkers
             .computeIfAbsent(entry.folder(), _ -> new ArrayList<>())
-            .add(new Forgetting(round.sequence(), i, entry));
+            .add(new InvalidationMarker(round.sequence(), i, entry));
       }
     }
   }
@@ -163,28 +165,29 @@ public final class JournalReplay {
   /**
    * Assigns the entries of one round to their logs, except those that a later marker invalidates.
    *
-   * @param isDoubtful whether the entries may be stale, because a marker that invalidates them may
+   * @param mayBeStale whether the entries may be stale, because a marker that invalidates them may
    *     be missing
    */
-  private void sortEntries(JournalScan.Place place, ByteBuffer entries, boolean isDoubtful) {
+  private void assignEntriesToLogs(
+      JournalScan.Place place, ByteBuffer entries, boolean mayBeStale) {
     int first = place.round().position() + JournalRound.HEADER_BYTES;
     for (int i = 0; i < place.round().entries(); i++) {
       JournalEntry entry = JournalEntry.read(entries);
-      if (!entry.isForgetting() && isNeeded(entry, place.round().sequence(), i)) {
+      if (!entry.isInvalidationMarker() && isNeeded(entry, place.round().sequence(), i)) {
         int length = entry.bytes().remaining();
         int from = first + entries.position() - length;
         target.add(
             entry,
-            new ReplayedBytes.Piece(place.file(), from, entry.position(), length, isDoubtful));
+            new ReplayedBytes.Piece(place.file(), from, entry.position(), length, mayBeStale));
       }
     }
   }
 
   private boolean isNeeded(JournalEntry entry, long sequence, int index) {
-    for (Forgetting each : forgettings.getOrDefault(entry.folder(), List.of())) {
+    for (InvalidationMarker each : invalidationMarkers.getOrDefault(entry.folder(), List.of())) {
       boolean isLater =
           each.sequence > sequence || (each.sequence == sequence && each.index > index);
-      if (isLater && entry.isForgottenBy(each.entry)) {
+      if (isLater && entry.isInvalidatedBy(each.entry)) {
         return false;
       }
     }

@@ -85,19 +85,19 @@ final class JournalRing {
   /**
    * Allocates space for a round in the current or the next free file. Empty if the journal is full.
    */
-  Optional<Place> place(int bytes, long round) {
+  Optional<Place> allocate(int bytes, long round) {
     return locked(() -> {
-      reclaim();
+      reclaimFsyncedFiles();
       RingFile last = used.peekLast();
-      if (last == null || !last.hasRoom(bytes)) {
+      if (last == null || !last.hasSpaceFor(bytes)) {
         last = free.poll();
         if (last == null) {
           return Optional.empty();
         }
-        last.begin(round);
+        last.beginReuse(round);
         used.add(last);
       }
-      return Optional.of(announcing(last, last.take(bytes)));
+      return Optional.of(placeReleasingFiles(last, last.allocate(bytes)));
     });
   }
 
@@ -105,24 +105,24 @@ final class JournalRing {
    * Allocates the current file's last block for an empty round that marks other files as reusable.
    * Empty if no file is waiting for that, or if the block is already used.
    */
-  Optional<Place> placeForAnnouncement() {
+  Optional<Place> allocateForEmptyRound() {
     return locked(() -> {
-      reclaim();
+      reclaimFsyncedFiles();
       RingFile last = used.peekLast();
-      return unannounced.isEmpty() || last == null || !last.hasRoom(0)
+      return unannounced.isEmpty() || last == null || !last.hasSpaceFor(0)
           ? Optional.empty()
-          : Optional.of(announcing(last, last.takeLast()));
+          : Optional.of(placeReleasingFiles(last, last.allocateLastBlock()));
     });
   }
 
-  private Place announcing(RingFile file, int position) {
+  private Place placeReleasingFiles(RingFile file, int position) {
     announced.addAll(unannounced);
     unannounced.clear();
-    announcedOldest = oldest();
+    announcedOldest = oldestNeededRound();
     return new Place(file.file, position, announcedOldest);
   }
 
-  private long oldest() {
+  private long oldestNeededRound() {
     return used.getFirst().firstRound();
   }
 
@@ -130,7 +130,7 @@ final class JournalRing {
    * Removes the oldest files from the used list while all their entries are fsynced. The current
    * file always stays, because it has the newest round.
    */
-  private void reclaim() {
+  private void reclaimFsyncedFiles() {
     while (used.size() > 1 && used.getFirst().isFsynced()) {
       unannounced.add(used.removeFirst());
     }
@@ -140,7 +140,7 @@ final class JournalRing {
    * Records that a round is durable. The files that it marked become reusable, and its own file
    * stays in use until the round's logs are fsynced.
    */
-  void written(JournalRound round, long sequence) {
+  void onRoundWritten(JournalRound round, long sequence) {
     lock.lock();
     try {
       newestRound = sequence;
@@ -149,7 +149,7 @@ final class JournalRing {
       free.addAll(announced);
       announced.clear();
       for (JournalRound.Part part : round.parts()) {
-        part.writtenTo(used.getLast(), sequence);
+        part.onWrittenTo(used.getLast(), sequence);
       }
     } finally {
       lock.unlock();
@@ -160,7 +160,7 @@ final class JournalRing {
    * Returns the oldest round that a replay might read, or {@code Long.MAX_VALUE} if no round has
    * been written.
    */
-  long oldestRound() {
+  long oldestReplayedRound() {
     return locked(() -> oldestReplayed);
   }
 
@@ -177,18 +177,18 @@ final class JournalRing {
    * Returns whether the journal should get another file, because none is free or because that would
    * avoid many small fsyncs.
    */
-  boolean wantsMore() {
+  boolean needsAnotherFile() {
     return locked(() -> {
-      reclaim();
-      return size() < options.mostFiles() && (used.size() == size() || wouldFsyncMany());
+      reclaimFsyncedFiles();
+      return size() < options.maxFiles() && (used.size() == size() || wouldFsyncMany());
     });
   }
 
   private boolean wouldFsyncMany() {
-    return used.size() > mostUsed() && used.getFirst().unflushed().size() > MANY_LOGS;
+    return used.size() > maxUsedFiles() && used.getFirst().logsToFsync().size() > MANY_LOGS;
   }
 
-  private int mostUsed() {
+  private int maxUsedFiles() {
     return Math.max(1, size() / 2);
   }
 
@@ -196,16 +196,16 @@ final class JournalRing {
    * Returns the logs that must be fsynced so that half of the journal's files become free. The list
    * is empty if they already are.
    */
-  List<JournalledLog> toFsync() {
+  List<JournalledLog> logsToFsync() {
     return locked(() -> {
-      reclaim();
+      reclaimFsyncedFiles();
       List<JournalledLog> logs = new ArrayList<>();
-      int over = used.size() - mostUsed();
+      int over = used.size() - maxUsedFiles();
       for (RingFile file : used) {
         if (over-- <= 0) {
           break;
         }
-        logs.addAll(file.unflushed());
+        logs.addAll(file.logsToFsync());
       }
       return logs;
     });

@@ -43,28 +43,28 @@ final class JournalRound {
       end = newEnd;
     }
 
-    void writtenTo(RingFile file, long sequence) {
-      log.written(entry, sequence);
-      file.needs(log, entry);
+    void onWrittenTo(RingFile file, long sequence) {
+      log.onEntryWritten(entry, sequence);
+      file.recordNewestEntry(log, entry);
     }
 
     /** Notifies the log's owner that its entries in this round are durable. */
-    void acknowledge() {
+    void notifyOwner() {
       if (owner != null) {
-        owner.journalled(end);
+        owner.onDurableInJournal(end);
       }
     }
   }
 
-  private final int mostBytes;
+  private final int maxBytes;
   private final List<Part> parts = new ArrayList<>();
   private ByteBuffer buffer;
   private int entries;
   private long number;
 
-  JournalRound(int mostBytes) {
-    this.mostBytes = mostBytes;
-    buffer = WriteThroughFile.newBuffer(Math.min(FIRST_BYTES, mostBytes));
+  JournalRound(int maxBytes) {
+    this.maxBytes = maxBytes;
+    buffer = WriteThroughFile.newBuffer(Math.min(FIRST_BYTES, maxBytes));
     clear(0);
   }
 
@@ -90,20 +90,20 @@ final class JournalRound {
   }
 
   int blockBytes() {
-    return toBlocks(buffer.position());
+    return roundUpToBlocks(buffer.position());
   }
 
-  static int toBlocks(int bytes) {
+  static int roundUpToBlocks(int bytes) {
     return (bytes + WriteThroughFile.BLOCK_BYTES - 1) & -WriteThroughFile.BLOCK_BYTES;
   }
 
   /**
    * Adds an entry to the round, or returns false if the round would exceed its size limit.
    *
-   * @param prefix the log's topic ID and folder name, from {@link JournalEntry#prefix}
+   * @param prefix the log's topic ID and folder name, from {@link JournalEntry#encodePrefix}
    */
   boolean add(byte[] prefix, long baseOffset, int position, ByteBuffer bytes) {
-    if (!reserve((long) prefix.length + JournalEntry.PLACE_BYTES + bytes.remaining())) {
+    if (!ensureCapacity((long) prefix.length + JournalEntry.PLACE_BYTES + bytes.remaining())) {
       return false;
     }
     buffer.put(prefix).putLong(baseOffset).putInt(position).putInt(bytes.remaining());
@@ -114,16 +114,16 @@ final class JournalRound {
     return true;
   }
 
-  private boolean reserve(long bytes) {
+  private boolean ensureCapacity(long bytes) {
     if (bytes <= buffer.remaining()) {
       return true;
     }
     long wanted = buffer.position() + bytes;
-    if (wanted > mostBytes) {
+    if (wanted > maxBytes) {
       return false;
     }
-    int doubled = (int) Math.min(mostBytes, Math.max(wanted, 2L * buffer.capacity()));
-    buffer = WriteThroughFile.newBuffer(toBlocks(doubled)).put(buffer.flip());
+    int doubled = (int) Math.min(maxBytes, Math.max(wanted, 2L * buffer.capacity()));
+    buffer = WriteThroughFile.newBuffer(roundUpToBlocks(doubled)).put(buffer.flip());
     return true;
   }
 
@@ -139,7 +139,7 @@ final class JournalRound {
    */
   ByteBuffer finish(long journalId, long sequence, long previous, long oldest) {
     int length = buffer.position();
-    while (buffer.position() < toBlocks(length)) {
+    while (buffer.position() < roundUpToBlocks(length)) {
       buffer.put((byte) 0);
     }
     buffer.putInt(0, MAGIC);

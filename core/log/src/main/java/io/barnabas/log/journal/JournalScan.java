@@ -34,7 +34,7 @@ final class JournalScan implements Closeable {
    * the call.
    */
   interface Listener {
-    void found(RoundHeader round, ByteBuffer entries);
+    void onRound(RoundHeader round, ByteBuffer entries);
   }
 
   private final List<Path> paths = new ArrayList<>();
@@ -69,12 +69,12 @@ final class JournalScan implements Closeable {
   private void findRounds(DiskFile opened, long journalId, Listener listener) throws IOException {
     files.add(opened);
     read(files.size() - 1);
-    for (RoundHeader round : RoundHeader.all(buffer, journalId)) {
+    for (RoundHeader round : RoundHeader.findAll(buffer, journalId)) {
       rounds.add(new Place(buffered, round));
       newestWritten = Math.max(newestWritten, round.sequence());
-      listener.found(round, round.entriesOf(buffer));
+      listener.onRound(round, round.entriesOf(buffer));
     }
-    newestWritten = Math.max(newestWritten, RoundHeader.newestPrevious(buffer, journalId));
+    newestWritten = Math.max(newestWritten, RoundHeader.newestNamedPredecessor(buffer, journalId));
   }
 
   private void read(int file) throws IOException {
@@ -91,7 +91,7 @@ final class JournalScan implements Closeable {
 
   private Optional<String> missingFiles(Disk disk, Path directory, JournalCheckpoint checkpoint)
       throws IOException {
-    long found = JournalFiles.givenUp(disk, directory).size();
+    long found = JournalFiles.listEmptiedFiles(disk, directory).size();
     for (DiskFile file : files) {
       found += file.size() == checkpoint.fileBytes() ? 1 : 0;
     }
@@ -134,7 +134,7 @@ final class JournalScan implements Closeable {
   }
 
   /** Returns how many rounds are missing after the round with this index in {@link #rounds}. */
-  long missingAfter(int index) {
+  long missingRoundsAfter(int index) {
     return newestWritten - rounds.get(index).round.sequence() - (rounds.size() - 1 - index);
   }
 
@@ -150,7 +150,7 @@ final class JournalScan implements Closeable {
   }
 
   /** Returns the journal files that contain no round that the replay needs. */
-  List<Path> spareFiles() {
+  List<Path> unneededFiles() {
     return IntStream.range(0, paths.size())
         .filter(file -> rounds.stream().noneMatch(place -> place.file == file))
         .mapToObj(paths::get)

@@ -45,7 +45,7 @@ final class JournalSpaceManager {
   private final Supplier<List<JournalledLog>> logs;
   private final Consumer<IOException> onFailure;
   private final Signal work;
-  private final Signal room;
+  private final Signal spaceFreed;
   private final RareLog complaints;
   private final Mutex lock = new Mutex();
 
@@ -79,7 +79,7 @@ final class JournalSpaceManager {
     this.ring = ring;
     this.logs = logs;
     work = new Signal(world);
-    room = new Signal(world);
+    spaceFreed = new Signal(world);
     complaints = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(10), 1);
   }
 
@@ -89,12 +89,12 @@ final class JournalSpaceManager {
    */
   boolean isReady() {
     if (!begun) {
-      begin();
+      startThread();
     }
     return ready;
   }
 
-  private void begin() {
+  private void startThread() {
     lock.lock();
     try {
       if (!begun && !ended) {
@@ -109,7 +109,7 @@ final class JournalSpaceManager {
   private void run() {
     work.sleepUnlessClosed(TimeUnit.MILLISECONDS.toNanos(delayMs));
     while (!ready && !work.isClosed()) {
-      if (!makeFile()) {
+      if (!tryCreateFile()) {
         work.sleepUnlessClosed(RETRY_NANOS);
       }
     }
@@ -117,18 +117,18 @@ final class JournalSpaceManager {
     while (!work.isClosed()) {
       work.pause(Math.max(0, idleNanos - world.clock().nanoTime()));
       if (idleNanos - world.clock().nanoTime() <= 0) {
-        logs.get().stream().filter(JournalledLog::isIdle).forEach(this::fsync);
+        logs.get().stream().filter(JournalledLog::pollIdle).forEach(this::fsync);
         checkpoint();
         idleNanos = world.clock().nanoTime() + IDLE_NANOS;
       }
-      grow();
-      ring.toFsync().forEach(this::fsync);
+      addFilesIfNeeded();
+      ring.logsToFsync().forEach(this::fsync);
     }
   }
 
-  private void grow() {
-    while (!work.isClosed() && ring.wantsMore()) {
-      if (!makeFile()) {
+  private void addFilesIfNeeded() {
+    while (!work.isClosed() && ring.needsAnotherFile()) {
+      if (!tryCreateFile()) {
         LOG.debug("The journal stays as small as it is for now");
         return;
       }
@@ -141,12 +141,12 @@ final class JournalSpaceManager {
     }
     JournalledLog.Owner owner = log.owner();
     if (owner != null) {
-      owner.fsyncSoon();
+      owner.scheduleFsync();
       return;
     }
     try {
       files.fsyncInBackground(log);
-      room.wake();
+      spaceFreed.wake();
     } catch (NoSuchFileException | TooManyFilesException e) {
       // The log's folder may have been renamed meanwhile. The journal keeps the log's entries.
       LOG.info("The fsync of {} is postponed: {}", log.folder, e.getMessage());
@@ -160,7 +160,7 @@ final class JournalSpaceManager {
   private void checkpoint() {
     try {
       if (!work.isClosed()) {
-        files.checkpoint(ring.size(), ring.newestRound());
+        files.writeCheckpoint(ring.size(), ring.newestRound());
       }
     } catch (NotWrittenException e) {
       LOG.debug("The journal's checkpoint is written later: {}", e.getMessage());
@@ -169,13 +169,13 @@ final class JournalSpaceManager {
     }
   }
 
-  private boolean makeFile() {
+  private boolean tryCreateFile() {
     try {
       if (!ready) {
-        files.begin(mark);
+        files.recordJournalCreation(mark);
       }
-      ring.add(files.make());
-      room.wake();
+      ring.add(files.createFile());
+      spaceFreed.wake();
       // The journal needs two files, because the file that is being written is never freed.
       if (ring.size() > 1) {
         checkpoint();
@@ -201,29 +201,29 @@ final class JournalSpaceManager {
   /**
    * Wakes the manager's thread because a journal file is full, so that it frees or adds another.
    */
-  void look() {
+  void onFileFull() {
     work.wake();
   }
 
   /** Waits until the journal may have space again. Returns false if the journal has ended. */
   boolean awaitSpace() {
     work.wake();
-    room.pause(IDLE_NANOS);
-    return !room.isClosed();
+    spaceFreed.pause(IDLE_NANOS);
+    return !spaceFreed.isClosed();
   }
 
   /**
    * Wakes a writer that waits for space, because a log has been fsynced. It also ends a wait that
    * is about to begin.
    */
-  void hasFsynced() {
-    room.wake();
+  void onLogFsynced() {
+    spaceFreed.wake();
   }
 
   void end() {
     lock.runLocked(() -> ended = true);
     work.close();
-    room.close();
+    spaceFreed.close();
   }
 
   /** Waits until the manager's thread has ended. Call this after {@link #end}. */

@@ -21,10 +21,10 @@ public final class JournalledLog {
      * Notifies the log that its records up to this end are durable in the journal. That is void if
      * the log was truncated since.
      */
-    void journalled(End end);
+    void onDurableInJournal(End end);
 
     /** Asks the log to fsync its segments soon, because the journal needs the space. */
-    void fsyncSoon();
+    void scheduleFsync();
   }
 
   final Uuid topicId;
@@ -70,7 +70,7 @@ public final class JournalledLog {
   JournalledLog(Uuid topicId, String folder) {
     this.topicId = topicId;
     this.folder = folder;
-    prefix = JournalEntry.prefix(topicId, folder);
+    prefix = JournalEntry.encodePrefix(topicId, folder);
   }
 
   void open(Owner opened) {
@@ -97,7 +97,7 @@ public final class JournalledLog {
    * Records that the log's journal entries up to this number are no longer needed, because its
    * segments are fsynced or deleted.
    */
-  void fsynced(long entry) {
+  void markFsynced(long entry) {
     if (entry > fsyncedEntry) {
       fsyncedEntry = entry;
     }
@@ -110,7 +110,7 @@ public final class JournalledLog {
   /**
    * Records that an entry of this log was added to a round. The caller holds the journal's monitor.
    */
-  void added(JournalRound round, End end) {
+  void onEntryAdded(JournalRound round, End end) {
     JournalRound.Part present = part;
     if (present == null || fillingRound != round.number()) {
       present = new JournalRound.Part(this, owner, end);
@@ -123,7 +123,7 @@ public final class JournalledLog {
     present.extend(entry, end);
   }
 
-  void written(long entry, long round) {
+  void onEntryWritten(long entry, long round) {
     newestRound = round;
     writtenEntry = entry;
   }
@@ -148,7 +148,7 @@ public final class JournalledLog {
    * Returns whether the log has entries that are not fsynced, and has received none since the
    * previous call.
    */
-  boolean isIdle() {
+  boolean pollIdle() {
     long newest = newestEntry;
     boolean isIdle = newest == seenEntry && !isFsynced(newest);
     seenEntry = newest;

@@ -39,7 +39,7 @@ final class ReplayWriter {
    * Whether the current log has conflicted with a possibly stale entry. No further such entries are
    * written to it.
    */
-  private boolean hasChanged;
+  private boolean hasConflict;
 
   /**
    * Creates a writer that reads from the journal's files, which must stay open.
@@ -61,12 +61,12 @@ final class ReplayWriter {
    */
   List<Path> write(Path folder, Map<Long, ReplayedBytes> segments) throws IOException {
     List<Path> fsynced = new ArrayList<>(1);
-    hasChanged = false;
+    hasConflict = false;
     for (Map.Entry<Long, ReplayedBytes> segment : segments.entrySet()) {
       path = folder.resolve(Segment.name(segment.getKey(), ".log"));
-      if (disk.exists(path) || mayMake(folder, segment.getKey(), segment.getValue())) {
+      if (disk.exists(path) || mayRecreateSegment(folder, segment.getKey(), segment.getValue())) {
         boolean isFollowed =
-            segment.getValue().hasDoubtful()
+            segment.getValue().hasPossiblyStaleEntries()
                 && (Collections.max(segments.keySet()) > segment.getKey()
                     || segmentNames(folder)
                         .anyMatch(name -> name.compareTo(path.getFileName()) > 0));
@@ -88,8 +88,9 @@ final class ReplayWriter {
    * earlier segments are gone too: the log would seem to begin there, and its replica would never
    * fetch the earlier records.
    */
-  private boolean mayMake(Path folder, long baseOffset, ReplayedBytes bytes) throws IOException {
-    return bytes.hasBeginning()
+  private boolean mayRecreateSegment(Path folder, long baseOffset, ReplayedBytes bytes)
+      throws IOException {
+    return bytes.hasSegmentStart()
         && (baseOffset == 0
             || segmentNames(folder).anyMatch(name -> name.compareTo(path.getFileName()) < 0));
   }
@@ -108,28 +109,28 @@ final class ReplayWriter {
     bufferPosition = 0;
     for (int i = 0; i < bytes.count(); i++) {
       ReplayedBytes.Piece piece = bytes.get(i);
-      if (piece.isDoubtful() || piece.position() != bufferPosition + buffer.position()) {
-        drain(file);
-        if (!fits(piece, file, isFollowed)) {
+      if (piece.mayBeStale() || piece.position() != bufferPosition + buffer.position()) {
+        writeBuffer(file);
+        if (!mayWritePiece(piece, file, isFollowed)) {
           continue;
         }
         bufferPosition = piece.position();
       }
       for (int done = 0; done < piece.length(); ) {
         if (!buffer.hasRemaining()) {
-          drain(file);
+          writeBuffer(file);
         }
         done += read(piece, done, buffer);
       }
     }
-    drain(file);
+    writeBuffer(file);
   }
 
-  private boolean fits(ReplayedBytes.Piece piece, DiskFile file, boolean isFollowed)
+  private boolean mayWritePiece(ReplayedBytes.Piece piece, DiskFile file, boolean isFollowed)
       throws IOException {
     boolean overlaps = isFollowed && (long) piece.position() + piece.length() > file.size();
-    if (piece.isDoubtful() && (hasChanged || overlaps || hasOtherBytes(piece, file))) {
-      hasChanged = true;
+    if (piece.mayBeStale() && (hasConflict || overlaps || conflictsWithSegment(piece, file))) {
+      hasConflict = true;
       return false;
     }
     // A gap before an entry was never fsynced, so no record after it was acknowledged.
@@ -140,7 +141,8 @@ final class ReplayWriter {
    * Returns whether the segment has different bytes where a journal entry belongs. Zeros do not
    * count, because a file has them where its pages did not reach the disk.
    */
-  private boolean hasOtherBytes(ReplayedBytes.Piece piece, DiskFile file) throws IOException {
+  private boolean conflictsWithSegment(ReplayedBytes.Piece piece, DiskFile file)
+      throws IOException {
     ByteBuffer journalled = ByteBuffer.allocate(piece.length());
     ByteBuffer found = ByteBuffer.allocate(piece.length());
     read(piece, 0, journalled);
@@ -167,10 +169,10 @@ final class ReplayWriter {
     return length;
   }
 
-  private void drain(DiskFile file) throws IOException {
+  private void writeBuffer(DiskFile file) throws IOException {
     int length = buffer.position();
     if (length > 0) {
-      buffer.flip().position(rewrites ? 0 : sameBytes(file));
+      buffer.flip().position(rewrites ? 0 : matchingPrefixLength(file));
       if (buffer.hasRemaining()) {
         overwrite(file);
       }
@@ -180,7 +182,7 @@ final class ReplayWriter {
   }
 
   /** Returns how many of the write buffer's leading bytes the segment already has. */
-  private int sameBytes(DiskFile file) throws IOException {
+  private int matchingPrefixLength(DiskFile file) throws IOException {
     file.read(present.clear().limit(buffer.limit()), bufferPosition);
     int differing = buffer.mismatch(present.flip());
     return differing < 0 ? buffer.limit() : differing;

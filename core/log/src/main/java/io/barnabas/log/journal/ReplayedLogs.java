@@ -30,7 +30,7 @@ final class ReplayedLogs {
    * The maximum number of replay threads. A disk needs hardly longer for that many concurrent
    * fsyncs than for one.
    */
-  private static final int MOST_THREADS = 64;
+  private static final int MAX_THREADS = 64;
 
   /** The bytes to replay into one log, by the base offsets of its segments. */
   private record Log(String folder, Uuid topicId, Map<Long, ReplayedBytes> segments) {}
@@ -64,7 +64,7 @@ final class ReplayedLogs {
    * Returns an upper bound for the extra disk space that the replay needs because writes are
    * rounded to whole blocks.
    */
-  long edgeBytes() {
+  long blockPaddingBytes() {
     long segments = logs.values().stream().mapToLong(log -> log.segments.size()).sum();
     return 2 * segments * WriteThroughFile.BLOCK_BYTES;
   }
@@ -80,7 +80,7 @@ final class ReplayedLogs {
       throws IOException {
     Queue<Log> left = new ConcurrentLinkedQueue<>(logs.values());
     List<WorldThread> threads = new ArrayList<>();
-    for (int i = 0; i < Math.min(MOST_THREADS, logs.size()); i++) {
+    for (int i = 0; i < Math.min(MAX_THREADS, logs.size()); i++) {
       ReplayWriter writer = new ReplayWriter(disk, journal, rewrites);
       threads.add(world.threads().startPlatform("barnabas-replay-" + i, () -> write(left, writer)));
     }
@@ -98,7 +98,7 @@ final class ReplayedLogs {
     try {
       for (Log log = left.poll(); log != null && failures.isEmpty(); log = left.poll()) {
         Path folder = directory.resolve(log.folder);
-        if (owners.isOf(folder, log.topicId)) {
+        if (owners.belongsTo(folder, log.topicId)) {
           fsynced.put(folder, writer.write(folder, log.segments));
         }
       }

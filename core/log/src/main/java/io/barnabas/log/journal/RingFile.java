@@ -36,7 +36,7 @@ final class RingFile {
   /**
    * Begins to reuse the file from its start with the given round, which overwrites the old rounds.
    */
-  void begin(long round) {
+  void beginReuse(long round) {
     position = 0;
     firstRound = round;
   }
@@ -49,24 +49,24 @@ final class RingFile {
    * Returns whether a round of this size still fits into the file. The last block is reserved for
    * an empty round.
    */
-  boolean hasRoom(int roundBytes) {
+  boolean hasSpaceFor(int roundBytes) {
     return position + roundBytes <= bytes - WriteThroughFile.BLOCK_BYTES;
   }
 
   /** Allocates space for a round, and returns its position in the file. */
-  int take(int roundBytes) {
+  int allocate(int roundBytes) {
     int at = position;
     position += roundBytes;
     return at;
   }
 
   /** Allocates the file's reserved last block for an empty round, and returns its position. */
-  int takeLast() {
+  int allocateLastBlock() {
     position = bytes;
     return bytes - WriteThroughFile.BLOCK_BYTES;
   }
 
-  void needs(JournalledLog log, long entry) {
+  void recordNewestEntry(JournalledLog log, long entry) {
     needed.put(log, entry);
   }
 
@@ -84,7 +84,7 @@ final class RingFile {
   }
 
   /** Returns the logs that must be fsynced before this file can be reused. */
-  List<JournalledLog> unflushed() {
+  List<JournalledLog> logsToFsync() {
     return needed.entrySet().stream()
         .filter(need -> !need.getKey().isFsynced(need.getValue()))
         .map(Map.Entry::getKey)

@@ -16,7 +16,7 @@ record RoundHeader(
    * Parses the round at a position of a journal file's content. Empty if no round begins there, or
    * if it does not match its checksum.
    */
-  static Optional<RoundHeader> at(ByteBuffer content, int position, long journalId) {
+  static Optional<RoundHeader> parseAt(ByteBuffer content, int position, long journalId) {
     if (!isHeader(content, position, journalId)) {
       return Optional.empty();
     }
@@ -40,13 +40,14 @@ record RoundHeader(
    * Returns the headers of all intact rounds in a journal file's content, in the order of their
    * positions.
    */
-  static List<RoundHeader> all(ByteBuffer content, long journalId) {
+  static List<RoundHeader> findAll(ByteBuffer content, long journalId) {
     List<RoundHeader> rounds = new ArrayList<>();
     int position = 0;
     while (position + JournalRound.HEADER_BYTES <= content.limit()) {
-      Optional<RoundHeader> found = at(content, position, journalId);
+      Optional<RoundHeader> found = parseAt(content, position, journalId);
       found.ifPresent(rounds::add);
-      position = found.map(RoundHeader::end).orElse(position + WriteThroughFile.BLOCK_BYTES);
+      position =
+          found.map(RoundHeader::endPosition).orElse(position + WriteThroughFile.BLOCK_BYTES);
     }
     return rounds;
   }
@@ -56,7 +57,7 @@ record RoundHeader(
    * predecessor, or 0 if there is none. That round was completely written, even if the round with
    * that header is torn.
    */
-  static long newestPrevious(ByteBuffer content, long journalId) {
+  static long newestNamedPredecessor(ByteBuffer content, long journalId) {
     long newest = 0;
     int last = content.limit() - JournalRound.HEADER_BYTES;
     for (int position = 0; position <= last; position += WriteThroughFile.BLOCK_BYTES) {
@@ -78,8 +79,8 @@ record RoundHeader(
   /**
    * Returns the block-aligned file position after this round, at which the next round can begin.
    */
-  int end() {
-    return position + JournalRound.toBlocks(length);
+  int endPosition() {
+    return position + JournalRound.roundUpToBlocks(length);
   }
 
   /**

@@ -21,9 +21,9 @@ final class WriteTurns {
   /**
    * Waits until the given number of rounds is durable, or until this thread may write.
    *
-   * @return true if this thread now has the write turn, which it must {@link #end}
+   * @return true if this thread now has the write turn, which it must {@link #endTurn}
    */
-  boolean take(long wantedRounds) {
+  boolean awaitTurn(long wantedRounds) {
     monitor.lock();
     try {
       while (isTaken && writtenRounds < wantedRounds) {
@@ -44,7 +44,7 @@ final class WriteTurns {
    *
    * @param rounds the number of rounds that are durable now, or 0 if this thread has written none
    */
-  void end(long rounds) {
+  void endTurn(long rounds) {
     monitor.lock();
     try {
       isTaken = false;

@@ -8,21 +8,26 @@ import java.util.List;
 /** Finds the aborted transactions that may have records in an offset range. Not thread-safe. */
 final class AbortedSearch {
   private final List<AbortedTransaction> found = new ArrayList<>();
-  private final int enough;
+  private final int maxTransactions;
   private long upToOffset;
 
   /**
    * Searches the transaction indexes of the segments from {@code fromOffset} on.
    *
-   * @param enough the number of transactions after whose last marker the range is cut short.
-   *     Transactions that are open at that point are still included
+   * @param maxTransactions the number of transactions after whose last marker the range is cut
+   *     short. Transactions that are open at that point are still included
    */
-  AbortedSearch(LogState log, long fromOffset, long upToOffset, int enough) throws IOException {
+  AbortedSearch(LogState log, long fromOffset, long upToOffset, int maxTransactions)
+      throws IOException {
     this.upToOffset = upToOffset;
-    this.enough = enough;
+    this.maxTransactions = maxTransactions;
     boolean more = true;
     for (int i = log.indexOf(fromOffset); i < log.segments().size() && more; i++) {
-      more = log.segments().get(i).transactions().read(fromOffset, this.upToOffset, this::take);
+      more =
+          log.segments()
+              .get(i)
+              .transactions()
+              .read(fromOffset, this.upToOffset, this::collectIfOverlapping);
     }
   }
 
@@ -30,10 +35,10 @@ final class AbortedSearch {
    * Collects an aborted transaction if it overlaps the range. Returns whether a later index entry
    * can still overlap it.
    */
-  private boolean take(AbortedTransaction next) {
+  private boolean collectIfOverlapping(AbortedTransaction next) {
     if (next.firstOffset() < upToOffset) {
       found.add(next);
-      if (found.size() == enough) {
+      if (found.size() == maxTransactions) {
         upToOffset = Math.min(upToOffset, next.lastOffset() + 1);
       }
     }

@@ -37,7 +37,7 @@ public record AppendContext(
     this(leaderEpoch, origin, transactionVersion, fsynced, guard, Optional.empty());
   }
 
-  public AppendContext with(Optional<RecordCheck> further) {
+  public AppendContext withCheck(Optional<RecordCheck> further) {
     return new AppendContext(leaderEpoch, origin, transactionVersion, fsynced, guard, further);
   }
 

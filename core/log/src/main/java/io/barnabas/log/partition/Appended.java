@@ -15,7 +15,7 @@ public record Appended(
     long logAppendTimeMs,
     long logStartOffset,
     boolean duplicate) {
-  Appended at(long timeMs) {
+  Appended withLogAppendTime(long timeMs) {
     return new Appended(firstOffset, lastOffset, timeMs, logStartOffset, duplicate);
   }
 }

@@ -44,7 +44,7 @@ public record CleanableRange(
   }
 
   /** Returns the base offset of the segment that contains an offset. */
-  public static long segmentAt(LogState state, long offset) {
+  public static long baseOffsetOfSegmentAt(LogState state, long offset) {
     return state.segments().get(state.indexOf(offset)).baseOffset;
   }
 
@@ -66,8 +66,8 @@ public record CleanableRange(
         }
       }
     }
-    long upTo = segmentAt(state, Math.max(firstDirty, limit));
-    long dirtyFrom = segmentAt(state, Math.min(firstDirty, upTo));
+    long upTo = baseOffsetOfSegmentAt(state, Math.max(firstDirty, limit));
+    long dirtyFrom = baseOffsetOfSegmentAt(state, Math.min(firstDirty, upTo));
     long clean = 0;
     long dirty = 0;
     for (Segment segment : segments) {

@@ -59,7 +59,7 @@ public final class LogAppender {
    * Lets this log's appends use half of the disk's reserved space, because other logs need those
    * records before they can shrink.
    */
-  public void allowReserve() {
+  public void allowUseOfReservedSpace() {
     mayUseReserve = true;
   }
 
@@ -75,7 +75,8 @@ public final class LogAppender {
     if (context.origin() == Origin.FOLLOWER) {
       return appendFetched(batches, context, settings, nowMs);
     }
-    ByteBuffer packed = Recompression.apply(batches, settings, log.id.topicPartition());
+    ByteBuffer packed =
+        Recompression.recompressIfNeeded(batches, settings, log.id.topicPartition());
     if (packed.remaining() > settings.segmentBytes()) {
       throw new RecordBatchTooLargeException(
           "%s bytes for %s do not fit into a segment, which has at most %s"
@@ -105,28 +106,29 @@ public final class LogAppender {
   private Appended append(ByteBuffer batches, AppendContext context, LogConfig settings, long nowMs)
       throws IOException {
     Appended appended;
-    LogFlushes.Way way = LogFlushes.Way.SOME_TIME;
+    LogFlushes.FlushMethod way = LogFlushes.FlushMethod.SOME_TIME;
     log.lock.lock();
     try {
       lifecycle.checkUsable();
       epochs.checkEpoch(context.leaderEpoch());
       if (context.origin() != Origin.FOLLOWER) {
-        epochs.checkNotBehind(context.leaderEpoch());
+        epochs.checkEpochNotBelowLog(context.leaderEpoch());
       }
-      Appended duplicate = producers.check(batches, context, nowMs);
+      Appended duplicate = producers.validateAndFindDuplicate(batches, context, nowMs);
       appended = duplicate == null ? write(batches, context, settings, nowMs) : duplicate;
       if (duplicate == null) {
         int position = segments.state().activeBytes() - batches.remaining();
-        way = flushes.appended(batches, position, segments.state().endOffset(), context.fsynced());
+        way =
+            flushes.onAppended(batches, position, segments.state().endOffset(), context.fsynced());
       }
     } finally {
       log.lock.unlock();
     }
     if (appended.duplicate()) {
-      return settings.logAppendTime() ? withFirstTime(appended) : appended;
+      return settings.logAppendTime() ? withOriginalAppendTime(appended) : appended;
     }
-    if (way != LogFlushes.Way.FSYNC || context.fsynced()) {
-      flushes.appended(way);
+    if (way != LogFlushes.FlushMethod.FSYNC || context.fsynced()) {
+      flushes.onAppended(way);
     }
     return appended;
   }
@@ -157,7 +159,7 @@ public final class LogAppender {
    * Returns the result for a duplicate batch with the log append time of the original batch, which
    * it reads from the log.
    */
-  private Appended withFirstTime(Appended repeated) {
+  private Appended withOriginalAppendTime(Appended repeated) {
     long first = repeated.firstOffset();
     if (first < segments.state().startOffset()) {
       return repeated;
@@ -169,7 +171,7 @@ public final class LogAppender {
         if (!header.hasRemaining()
             && BatchFormat.baseOffset(header, 0) == first
             && (BatchFormat.attributes(header, 0) & BatchFormat.LOG_APPEND_TIME) != 0) {
-          return repeated.at(header.getLong(BatchFormat.MAX_TIMESTAMP));
+          return repeated.withLogAppendTime(header.getLong(BatchFormat.MAX_TIMESTAMP));
         }
       }
       return repeated;
@@ -188,31 +190,31 @@ public final class LogAppender {
     long first = follower ? batches.getLong(batches.position()) : old.endOffset();
     long next =
         follower
-            ? endOfFetched(batches, old.endOffset(), context.leaderEpoch())
-            : assign(batches, old.endOffset(), context.leaderEpoch(), stamp, nowMs);
+            ? validateFetchedOffsetsAndEpochs(batches, old.endOffset(), context.leaderEpoch())
+            : assignOffsets(batches, old.endOffset(), context.leaderEpoch(), stamp, nowMs);
     try {
       if (mayUseReserve) {
-        log.directory.room().takeFromReserve(batches.remaining());
+        log.directory.spaceGuard().checkSpaceInReserve(batches.remaining());
       } else {
-        log.directory.room().take(batches.remaining());
+        log.directory.spaceGuard().claimSpaceForRecords(batches.remaining());
       }
       if (mustRoll(old, batches, next, settings, nowMs)) {
         segments.roll(nowMs, producers);
-        maintenance.sealSoon();
+        maintenance.scheduleSealing();
       }
       LogState before = segments.write(batches, settings.indexIntervalBytes());
       int end = batches.limit();
       for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
-        before.active().noteTransaction(producers.note(batches, at, nowMs));
-        epochs.note(batches, at);
+        before.active().addAbortedTransaction(producers.recordBatch(batches, at, nowMs));
+        epochs.recordBatch(batches, at);
       }
-      producers.publish();
+      producers.publishUnstableTransactions();
       segments.publish(before, next);
-      maintenance.grew(before.activeBytes(), before.active().size());
+      maintenance.onActiveSegmentGrown(before.activeBytes(), before.active().size());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(e.getMessage(), e);
     } catch (IOException e) {
-      throw lifecycle.fail(e);
+      throw lifecycle.handleIoError(e);
     }
     return new Appended(first, next - 1, stamp ? nowMs : -1, old.startOffset(), false);
   }
@@ -221,7 +223,7 @@ public final class LogAppender {
    * Writes offsets, the leader epoch and optionally the log append time into the batches. Returns
    * the offset after the last batch.
    */
-  private static long assign(
+  private static long assignOffsets(
       ByteBuffer batches, long firstOffset, int leaderEpoch, boolean stamp, long nowMs) {
     long next = firstOffset;
     int end = batches.limit();
@@ -232,14 +234,14 @@ public final class LogAppender {
         int attributes = BatchFormat.attributes(batches, at) | BatchFormat.LOG_APPEND_TIME;
         batches.putShort(at + BatchFormat.ATTRIBUTES, (short) attributes);
         batches.putLong(at + BatchFormat.MAX_TIMESTAMP, nowMs);
-        batches.putInt(at + BatchFormat.CRC, BatchFormat.crc(batches, at));
+        batches.putInt(at + BatchFormat.CRC, BatchFormat.computeChecksum(batches, at));
       }
       next = BatchFormat.lastOffset(batches, at) + 1;
     }
     return next;
   }
 
-  private long endOfFetched(ByteBuffer batches, long logEnd, int leaderEpoch) {
+  private long validateFetchedOffsetsAndEpochs(ByteBuffer batches, long logEnd, int leaderEpoch) {
     long next = logEnd;
     int newest = epochs.latestValue();
     int end = batches.limit();
@@ -282,7 +284,7 @@ public final class LogAppender {
             : nowMs - active.createdMs();
     boolean isFull =
         active.size() > settings.segmentBytes() - batches.remaining()
-            || age > mostAgeMs(active, settings)
+            || age > maxSegmentAgeMs(active, settings)
             || (active.offsetIndex().count() + 1L) * OffsetIndex.ENTRY_BYTES
                 >= settings.segmentIndexBytes()
             || (active.timeIndex().count() + 1L) * TimeIndex.ENTRY_BYTES
@@ -295,7 +297,7 @@ public final class LogAppender {
    * Returns the age at which a segment is rolled. Each segment subtracts a different part of {@code
    * segment.jitter.ms} from the configured age, so that not all logs roll at once.
    */
-  public long mostAgeMs(Segment segment, LogConfig settings) {
+  public long maxSegmentAgeMs(Segment segment, LogConfig settings) {
     long most = settings.maxSegmentMs();
     long jitter = Math.min(settings.segmentJitterMs(), most);
     long spread = (31L * log.id.hashCode() + segment.baseOffset) * 0x9E3779B97F4A7C15L;

@@ -40,7 +40,7 @@ public final class LogCompaction {
    */
   private volatile List<LogLifecycle> copies = List.of();
 
-  private volatile LongSupplier compactedByOthers = () -> Long.MAX_VALUE;
+  private volatile LongSupplier compactedEndOfOtherReplicas = () -> Long.MAX_VALUE;
 
   /**
    * The log end offset at the last explicit request for compaction. Dirty records below it are
@@ -67,7 +67,7 @@ public final class LogCompaction {
    * Records that the log is being copied to another data directory, which suspends compaction while
    * the copy is usable.
    */
-  public void copiedTo(LogLifecycle other) {
+  public void suspendWhileCopiedTo(LogLifecycle other) {
     if (copies.contains(other)) {
       return;
     }
@@ -87,19 +87,19 @@ public final class LogCompaction {
    * would reappear.
    */
   public boolean isMoving() {
-    return copies.stream().anyMatch(LogLifecycle::isUsable) || log.isFuture();
+    return copies.stream().anyMatch(LogLifecycle::isUsable) || log.isFutureLog();
   }
 
   /**
    * Rolls the active segment and makes all records due for compaction. Returns the log end offset,
    * up to which the log will be compacted.
    */
-  public long request() throws IOException {
+  public long requestCompaction() throws IOException {
     log.lock.lock();
     try {
       if (lifecycle.isUsable() && segments.state().activeBytes() > 0) {
         segments.roll(log.nowMs(), producers);
-        maintenance.sealSoon();
+        maintenance.scheduleSealing();
       }
       requestedEnd = segments.state().endOffset();
       return requestedEnd;
@@ -112,24 +112,26 @@ public final class LogCompaction {
    * Returns the range of the log that can be compacted now, judging by its segments and the cleaner
    * checkpoint.
    */
-  public CleanableRange cleanable() throws IOException {
+  public CleanableRange cleanableRange() throws IOException {
     LogState now = segments.state();
-    long firstDirty = firstDirty(now);
+    long firstDirty = firstDirtyOffset(now);
     LogConfig config = log.config();
     long earliestMs =
-        config.maxCompactionLagMs() == Long.MAX_VALUE ? Long.MAX_VALUE : earliest(now, firstDirty);
+        config.maxCompactionLagMs() == Long.MAX_VALUE
+            ? Long.MAX_VALUE
+            : earliestDirtyTimestamp(now, firstDirty);
     if (firstDirty < requestedEnd) {
       earliestMs = Long.MIN_VALUE;
     }
-    return CleanableRange.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
+    return CleanableRange.of(now, firstDirty, stableEndOffset(), config, log.nowMs(), earliestMs);
   }
 
   /**
    * Estimates the range that can be compacted, without waiting for a lock or the disk. Unlike
-   * {@link #cleanable}, it may notice too late that {@code max.compaction.lag.ms} has passed.
+   * {@link #cleanableRange}, it may notice too late that {@code max.compaction.lag.ms} has passed.
    */
-  public CleanableRange estimate(LogState now, long lastStableOffset) {
-    long firstDirty = firstDirty(now);
+  public CleanableRange estimateCleanableRange(LogState now, long lastStableOffset) {
+    long firstDirty = firstDirtyOffset(now);
     long earliestMs =
         now.segments().subList(now.indexOf(firstDirty), now.segments().size() - 1).stream()
             .mapToLong(
@@ -142,11 +144,12 @@ public final class LogCompaction {
   }
 
   public long compactedEnd() {
-    return firstDirty(segments.state());
+    return firstDirtyOffset(segments.state());
   }
 
-  private long firstDirty(LogState now) {
-    OptionalLong known = log.directory.files().cleaned().firstDirty(log.id.topicPartition());
+  private long firstDirtyOffset(LogState now) {
+    OptionalLong known =
+        log.directory.files().cleanerCheckpoint().firstDirtyOffset(log.id.topicPartition());
     return CleanableRange.firstDirty(now, known);
   }
 
@@ -154,32 +157,32 @@ public final class LogCompaction {
    * Sets the supplier of the offset below which all other replicas have been compacted. Tombstones
    * and transaction markers are kept from that offset on.
    */
-  public void watchCompactedByOthers(LongSupplier offset) {
-    compactedByOthers = offset;
+  public void watchCompactedEndOfOtherReplicas(LongSupplier offset) {
+    compactedEndOfOtherReplicas = offset;
   }
 
   /**
    * Returns the offset below which all other replicas have been compacted. They may still need the
    * tombstones and markers from that offset on.
    */
-  public long compactedByOthers() {
-    return compactedByOthers.getAsLong();
+  public long compactedEndOfOtherReplicas() {
+    return compactedEndOfOtherReplicas.getAsLong();
   }
 
   /** Returns the offset below which all records are replicated and no transaction is open. */
-  private long decidedEnd() {
-    return Math.min(segments.replicatedEnd(), producers.firstOpenTransaction());
+  private long stableEndOffset() {
+    return Math.min(segments.replicatedEnd(), producers.firstOpenTransactionOffset());
   }
 
   /**
    * Returns the earliest timestamp among the first batches of the rolled, dirty segments, or {@code
    * Long.MAX_VALUE} if there is none.
    */
-  private static long earliest(LogState now, long firstDirty) throws IOException {
+  private static long earliestDirtyTimestamp(LogState now, long firstDirty) throws IOException {
     List<Segment> segments = now.segments();
     long earliest = Long.MAX_VALUE;
     for (Segment segment : segments.subList(now.indexOf(firstDirty), segments.size() - 1)) {
-      if (segment.hold()) {
+      if (segment.retain()) {
         try {
           BatchCursor first = segment.cursor(0, segment.size());
           if (first.advance() && first.maxTimestamp() > 0) {
@@ -199,17 +202,17 @@ public final class LogCompaction {
    *
    * @return the recovery point, below which all of that is durable
    */
-  public long makeDurable() throws IOException {
-    maintenance.seal();
+  public long flushAndCheckpoint() throws IOException {
+    maintenance.sealRolledSegments();
     flushes.flush();
-    flushes.saveEpochsAlone();
+    flushes.lockAndSaveEpochs();
     long durable = flushes.recoveryPoint();
     log.directory.checkpoint();
     return durable;
   }
 
-  public long truncations() {
-    return log.locked(flushes::truncations);
+  public long truncationCount() {
+    return log.queryUnderLock(flushes::truncationCount);
   }
 
   /**
@@ -218,7 +221,8 @@ public final class LogCompaction {
    * @param group the consecutive segments to replace
    * @throws NotWrittenException if the file cannot be created
    */
-  public Segment begin(List<Segment> group) throws IOException, CleaningAbortedException {
+  public Segment createCleanedSegment(List<Segment> group)
+      throws IOException, CleaningAbortedException {
     // The lock keeps the folder from being renamed meanwhile.
     log.maintenance.lock();
     try {
@@ -239,8 +243,8 @@ public final class LogCompaction {
     }
   }
 
-  /** Deletes a compacted segment from {@link #begin} that will not be swapped in. */
-  public void discard(Segment cleaned) throws IOException {
+  /** Deletes a compacted segment from {@link #createCleanedSegment} that will not be swapped in. */
+  public void discardCleanedSegment(Segment cleaned) throws IOException {
     cleaned.retire();
     log.maintenance.lock();
     try {
@@ -262,27 +266,27 @@ public final class LogCompaction {
    * @throws CleaningAbortedException if the log has changed since, so that the old segments must
    *     stay. The caller then discards the new segment
    */
-  public void exchange(List<Segment> old, Segment cleaned, long truncationsBefore)
+  public void replaceSegments(List<Segment> old, Segment cleaned, long truncationsBefore)
       throws IOException, CleaningAbortedException {
     log.maintenance.lock();
     try {
       checkUnchanged(old, truncationsBefore);
-      List<Segment> held = hold(old);
+      List<Segment> held = retainSegments(old);
       try {
-        flushes.journal().forgetBefore(baseBehind(old));
-        swap(old, cleaned);
+        flushes.journal().invalidateEntriesBefore(baseOffsetAfter(old));
+        swapFiles(old, cleaned);
         log.lock.lock();
         try {
           segments.replace(old, cleaned);
         } finally {
           log.lock.unlock();
         }
-        cleaned.file.settle(log.directory.openFiles());
+        cleaned.file.enableIdleClosing(log.directory.openFiles());
         old.forEach(Segment::retire);
       } finally {
         held.forEach(Segment::release);
       }
-      tidyUp(old, cleaned);
+      finishReplacement(old, cleaned);
     } finally {
       log.maintenance.unlock();
     }
@@ -292,11 +296,11 @@ public final class LogCompaction {
    * Renames the files so that the compacted segment replaces the old segments. If that fails half
    * way, only recovery can complete it, so the data directory fails.
    */
-  private void swap(List<Segment> old, Segment cleaned) throws IOException {
+  private void swapFiles(List<Segment> old, Segment cleaned) throws IOException {
     try {
-      SegmentSwap.run(log.disk, log.folder, cleaned, old);
+      SegmentSwap.swapFiles(log.disk, log.folder, cleaned, old);
     } catch (TooManyFilesException e) {
-      throw lifecycle.fail(e);
+      throw lifecycle.handleIoError(e);
     }
   }
 
@@ -304,12 +308,12 @@ public final class LogCompaction {
    * Keeps the old segments' files open during a swap. A reader that reopened one by its name would
    * get the new file.
    */
-  private static List<Segment> hold(List<Segment> old)
+  private static List<Segment> retainSegments(List<Segment> old)
       throws IOException, CleaningAbortedException {
     List<Segment> held = new ArrayList<>();
     try {
       for (Segment segment : old) {
-        if (!segment.hold()) {
+        if (!segment.retain()) {
           throw new CleaningAbortedException("a segment was removed");
         }
         held.add(segment);
@@ -326,8 +330,8 @@ public final class LogCompaction {
     log.lock.lock();
     try {
       if (!lifecycle.isUsable()
-          || flushes.truncations() != truncationsBefore
-          || segments.state().indexOfFull(old) < 0) {
+          || flushes.truncationCount() != truncationsBefore
+          || segments.state().indexOfRolledSegments(old) < 0) {
         throw new CleaningAbortedException(
             "the log was truncated or closed, or the old segments are gone");
       }
@@ -340,24 +344,24 @@ public final class LogCompaction {
   }
 
   /** Returns the base offset of the segment that follows the given segments. */
-  private long baseBehind(List<Segment> old) {
-    LogState now = log.locked(segments::state);
-    return now.segments().get(now.indexOfFull(old) + old.size()).baseOffset;
+  private long baseOffsetAfter(List<Segment> old) {
+    LogState now = log.queryUnderLock(segments::state);
+    return now.segments().get(now.indexOfRolledSegments(old) + old.size()).baseOffset;
   }
 
   /**
    * Writes the compacted segment's indexes, and removes the replaced segments' files. After a
    * crash, recovery completes that.
    */
-  private void tidyUp(List<Segment> old, Segment cleaned) throws IOException {
-    maintenance.seal();
+  private void finishReplacement(List<Segment> old, Segment cleaned) throws IOException {
+    maintenance.sealRolledSegments();
     TreeSet<Long> merged = new TreeSet<>();
     old.forEach(segment -> merged.add(segment.baseOffset));
     merged.remove(cleaned.baseOffset);
     for (long base : merged) {
       log.disk.delete(log.folder.resolve(Segment.name(base, ".snapshot")));
     }
-    log.directory.later(
+    log.directory.schedule(
         log.config().fileDeleteDelayMs(),
         () -> {
           for (Segment segment : old) {
@@ -366,15 +370,15 @@ public final class LogCompaction {
         });
   }
 
-  public void compacted(long offset, long truncationsBefore)
+  public void recordCompactedEnd(long offset, long truncationsBefore)
       throws IOException, CleaningAbortedException {
     log.maintenance.lock();
     try {
       // After a truncation, the offsets may hold new records that have not been compacted.
-      if (!lifecycle.isUsable() || truncations() != truncationsBefore) {
+      if (!lifecycle.isUsable() || truncationCount() != truncationsBefore) {
         throw new CleaningAbortedException("the log was truncated or closed");
       }
-      log.directory.files().cleaned().set(log.id.topicPartition(), offset);
+      log.directory.files().cleanerCheckpoint().recordCompactedEnd(log.id.topicPartition(), offset);
     } catch (NotWrittenException e) {
       LOG.warn(
           "The progress of compaction is not saved, so a crash would repeat some of it: {}",

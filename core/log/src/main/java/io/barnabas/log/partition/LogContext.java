@@ -55,11 +55,11 @@ public final class LogContext {
    * Applies new topic settings, after durably recording what recovery must know of them. Returns
    * whether they differ from the previous settings.
    */
-  public boolean configure(LogConfig changed) {
+  public boolean updateConfig(LogConfig changed) {
     if (changed.equals(config)) {
       return false;
     }
-    directory.noteSettings(id, changed);
+    directory.recordFlushSettings(id, changed);
     config = changed;
     return true;
   }
@@ -72,15 +72,15 @@ public final class LogContext {
    * Returns whether this is a future log: a copy that has not yet replaced the log in another data
    * directory.
    */
-  boolean isFuture() {
-    return directory.isFuture(id, folder);
+  boolean isFutureLog() {
+    return directory.isFutureLog(id, folder);
   }
 
   /**
    * Evaluates a query under the log's lock. Appends and reads take the lock directly instead, to
    * avoid allocating a lambda.
    */
-  <T> T locked(Supplier<T> query) {
+  <T> T queryUnderLock(Supplier<T> query) {
     lock.lock();
     try {
       return query.get();

@@ -31,14 +31,14 @@ public final class LogEpochs {
    * Whether all appends and truncations are refused, because a move to another data directory is
    * finishing.
    */
-  private boolean held;
+  private boolean areWritesBlocked;
 
   LogEpochs(LogContext log, LogSegments segments, EpochCache starts, HeapBudget.Account heap) {
     this.log = log;
     this.segments = segments;
     this.starts = starts;
     this.heap = heap;
-    count();
+    updateHeapUsage();
   }
 
   /**
@@ -71,20 +71,20 @@ public final class LogEpochs {
    * Returns the offset at which a leader epoch ends in this log, as an OffsetForLeaderEpoch
    * response reports it.
    */
-  public EpochEnd endOf(int epoch) {
+  public EpochEnd endOffsetForEpoch(int epoch) {
     log.lock.lock();
     try {
-      return starts.endOf(epoch, segments.state().endOffset());
+      return starts.endOffsetForEpoch(epoch, segments.state().endOffset());
     } finally {
       log.lock.unlock();
     }
   }
 
   /** Returns a copy of the leader epochs, keyed by their start offsets. */
-  public NavigableMap<Long, Integer> byStart() {
+  public NavigableMap<Long, Integer> epochsByStartOffset() {
     log.lock.lock();
     try {
-      return starts.byStart();
+      return starts.epochsByStartOffset();
     } finally {
       log.lock.unlock();
     }
@@ -94,7 +94,7 @@ public final class LogEpochs {
    * Begins an epoch in which this node leads, and fences writers of earlier epochs. Returns the log
    * end offset, at which the epoch begins.
    */
-  public long lead(int epoch) {
+  public long beginLeading(int epoch) {
     log.lock.lock();
     try {
       leaderEpoch = Math.max(leaderEpoch, epoch);
@@ -110,7 +110,7 @@ public final class LogEpochs {
    * Begins an epoch in which this node does not lead, and fences writers of earlier epochs. A
    * previous epoch without records is forgotten.
    */
-  public void follow(int epoch) {
+  public void beginFollowing(int epoch) {
     log.lock.lock();
     try {
       leaderEpoch = Math.max(leaderEpoch, epoch);
@@ -121,10 +121,10 @@ public final class LogEpochs {
   }
 
   /** Blocks or unblocks all appends and truncations, in any leader epoch. */
-  public void hold(boolean refuses) {
+  public void setWritesBlocked(boolean refuses) {
     log.lock.lock();
     try {
-      held = refuses;
+      areWritesBlocked = refuses;
     } finally {
       log.lock.unlock();
     }
@@ -142,7 +142,7 @@ public final class LogEpochs {
    *     move
    */
   void checkEpoch(int epoch) {
-    if (held) {
+    if (areWritesBlocked) {
       throw new NotLeaderOrFollowerException(log.id.topicPartition() + " changes its directory");
     }
     if (epoch < leaderEpoch) {
@@ -155,7 +155,7 @@ public final class LogEpochs {
    * Refuses a leader whose epoch is below the log's newest epoch, because recovery would treat its
    * batches as corrupt.
    */
-  void checkNotBehind(int epoch) {
+  void checkEpochNotBelowLog(int epoch) {
     if (epoch < starts.latest()) {
       throw new NotLeaderOrFollowerException(
           "%s has the leader epoch %s, so it cannot be led in epoch %s"
@@ -176,29 +176,29 @@ public final class LogEpochs {
     return starts.epochOf(offset - 1);
   }
 
-  void note(ByteBuffer batches, int at) {
+  void recordBatch(ByteBuffer batches, int at) {
     starts.assign(
         batches.getInt(at + BatchFormat.LEADER_EPOCH), BatchFormat.baseOffset(batches, at));
-    count();
+    updateHeapUsage();
   }
 
   void truncateFromStart(long startOffset) {
     starts.truncateFromStart(startOffset);
-    count();
+    updateHeapUsage();
   }
 
   void truncateFromEnd(long endOffset) {
     starts.truncateFromEnd(endOffset);
-    count();
+    updateHeapUsage();
   }
 
   void clear() {
     starts.clear();
-    count();
+    updateHeapUsage();
   }
 
-  private void count() {
-    heap.set(starts.heapBytes());
+  private void updateHeapUsage() {
+    heap.setUsedBytes(starts.heapBytes());
   }
 
   /** Returns whether the leader epoch checkpoint on disk is up to date. */
@@ -208,17 +208,17 @@ public final class LogEpochs {
 
   /**
    * Returns the new text of the leader epoch checkpoint, or null if the epochs are unchanged since
-   * the last call. The caller must report the outcome of its write to {@link #written}.
+   * the last call. The caller must report the outcome of its write to {@link #onCheckpointWritten}.
    */
-  @Nullable String takeChanges() {
-    return starts.takeChanges();
+  @Nullable String takeChangedCheckpointText() {
+    return starts.takeChangedCheckpointText();
   }
 
   /**
-   * Records whether the checkpoint text from the last {@link #takeChanges} was written
-   * successfully.
+   * Records whether the checkpoint text from the last {@link #takeChangedCheckpointText} was
+   * written successfully.
    */
-  void written(boolean isOnDisk) {
-    starts.written(isOnDisk);
+  void onCheckpointWritten(boolean isOnDisk) {
+    starts.onCheckpointWritten(isOnDisk);
   }
 }

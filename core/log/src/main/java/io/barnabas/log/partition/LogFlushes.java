@@ -39,8 +39,9 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   private final LogLifecycle lifecycle;
   private final LogEpochs epochs;
   private final OffsetWaiters<Runnable> waiters = new OffsetWaiters<>(_ -> false);
-  private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
-  private final AtomicBoolean timed = new AtomicBoolean();
+  private final AtomicReference<Flusher.FlushState> turn =
+      new AtomicReference<>(Flusher.FlushState.NONE);
+  private final AtomicBoolean isTimedFlushScheduled = new AtomicBoolean();
   private final AtomicBoolean savingEpochs = new AtomicBoolean();
   private final AtomicBoolean retrying = new AtomicBoolean();
   private final LogJournal journal;
@@ -49,7 +50,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * How often the log was truncated. An fsync that began before a truncation must not advance any
    * offset after it.
    */
-  private long truncations;
+  private long truncationCount;
 
   // The following offsets are written under the log's lock.
   private volatile long durableEnd;
@@ -89,7 +90,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     this.durableEnd = durableEnd;
     recoveryPoint = durableEnd;
     unjournalledEnd = segments.state().endOffset();
-    acknowledgedEnd = Math.max(durableEnd, promised(segments.state().endOffset()));
+    acknowledgedEnd = Math.max(durableEnd, acknowledgeableEnd(segments.state().endOffset()));
     journal = new LogJournal(log, segments, this);
   }
 
@@ -97,7 +98,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Returns the offset below which all records are durable, in their segments or in the journal.
    * The caller holds the log's lock.
    */
-  private long safeEnd() {
+  private long durableOrJournalledEnd() {
     return durableEnd < unjournalledEnd ? durableEnd : Math.max(durableEnd, journalledEnd);
   }
 
@@ -106,8 +107,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * while fewer than {@code flush.messages} records are not durable, and otherwise the end of the
    * durable records.
    */
-  private long promised(long end) {
-    long safe = safeEnd();
+  private long acknowledgeableEnd(long end) {
+    long safe = durableOrJournalledEnd();
     return end - safe >= log.config().flushMessages() ? safe : end;
   }
 
@@ -126,7 +127,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   /** Returns the checkpointed log start offset, which the log would have after a crash. */
-  public long startOnDisk() {
+  public long checkpointedStartOffset() {
     return Math.min(checkpointedStart, segments.state().startOffset());
   }
 
@@ -153,12 +154,12 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   @Override
-  public AtomicReference<Flusher.Turn> turn() {
+  public AtomicReference<Flusher.FlushState> flushState() {
     return turn;
   }
 
   @Override
-  public void startCheckpointed(long offset) {
+  public void onStartOffsetCheckpointed(long offset) {
     checkpointedStart = offset;
   }
 
@@ -175,7 +176,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   /** How appended records become durable before they are acknowledged. */
-  enum Way {
+  enum FlushMethod {
     /** The records are flushed later, and their acknowledgement does not wait for that. */
     SOME_TIME,
     /** The acknowledgement waits for a write to the journal. */
@@ -190,54 +191,54 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * @param position the position of the batches in the active segment's file
    * @param soon whether another thread flushes them. Otherwise the caller does
    */
-  Way appended(ByteBuffer batches, int position, long endOffset, boolean soon) {
+  FlushMethod onAppended(ByteBuffer batches, int position, long endOffset, boolean soon) {
     boolean isJournalled = journal.add(batches, position, endOffset, soon);
     if (!isJournalled) {
       unjournalledEnd = endOffset;
     }
-    long promised = promised(endOffset);
+    long promised = acknowledgeableEnd(endOffset);
     acknowledgedEnd = Math.max(acknowledgedEnd, promised);
     if (promised == endOffset) {
-      return Way.SOME_TIME;
+      return FlushMethod.SOME_TIME;
     }
     if (isJournalled) {
-      return Way.JOURNAL;
+      return FlushMethod.JOURNAL;
     }
     if (!soon) {
       isFsyncDue = true;
     }
-    return Way.FSYNC;
+    return FlushMethod.FSYNC;
   }
 
   /**
    * Completes an append after the log's lock is released. It schedules the fsync if one is needed,
    * or notifies the listener if the acknowledgement need not wait.
    */
-  void appended(Way way) {
-    if (way == Way.FSYNC) {
-      log.directory.flusher().add(this);
+  void onAppended(FlushMethod way) {
+    if (way == FlushMethod.FSYNC) {
+      log.directory.flusher().scheduleFlush(this);
     }
-    if (way != Way.SOME_TIME) {
+    if (way != FlushMethod.SOME_TIME) {
       return;
     }
     long flushMs = log.config().flushMs();
-    if (flushMs != Long.MAX_VALUE && timed.compareAndSet(false, true)) {
-      log.directory.later(flushMs, this::flushInTime);
+    if (flushMs != Long.MAX_VALUE && isTimedFlushScheduled.compareAndSet(false, true)) {
+      log.directory.schedule(flushMs, this::onFlushIntervalElapsed);
     }
-    tell();
+    notifyListener();
   }
 
-  private void flushInTime() {
-    timed.set(false);
-    flushSoon();
+  private void onFlushIntervalElapsed() {
+    isTimedFlushScheduled.set(false);
+    scheduleFsync();
   }
 
   /** Asks a flusher thread to fsync all earlier appends. Returns without waiting. */
-  public void flushSoon() {
-    log.directory.flusher().add(this);
+  public void scheduleFsync() {
+    log.directory.flusher().scheduleFlush(this);
   }
 
-  private void tell() {
+  private void notifyListener() {
     LongConsumer told = listener;
     if (told != null) {
       told.accept(acknowledgedEnd);
@@ -249,10 +250,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   public void flush() {
     // Only one fsync runs at a time. A second would find nothing dirty, and return while the first
     // is still running.
-    if (needsFsync() || holdsUpLaterRecords()) {
+    if (needsFsync() || mayDelayLaterAcknowledgements()) {
       // The wait is measured as a disk call, because the running fsync may be an unmeasured one
       // that began when no producer was waiting.
-      log.disk.await(() -> {
+      log.disk.measureWait(() -> {
         log.flushing.lock();
         return true;
       });
@@ -260,7 +261,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
       log.flushing.lock();
     }
     try {
-      flushAlone();
+      flushUnderFlushingLock();
     } finally {
       log.flushing.unlock();
     }
@@ -270,8 +271,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Returns whether waiting for the flushing lock could delay acknowledgements. While the log is in
    * the flusher's queue or being flushed by it, later records wait for that same flush.
    */
-  private boolean holdsUpLaterRecords() {
-    return turn.get() != Flusher.Turn.NONE && log.config().flushMessages() == 1;
+  private boolean mayDelayLaterAcknowledgements() {
+    return turn.get() != Flusher.FlushState.NONE && log.config().flushMessages() == 1;
   }
 
   /**
@@ -281,18 +282,18 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   void flushUnlessBusy() {
     if (!log.flushing.hasQueuedThreads() && log.flushing.tryLock()) {
       try {
-        flushAlone();
+        flushUnderFlushingLock();
       } finally {
         log.flushing.unlock();
       }
     }
   }
 
-  private void flushAlone() {
-    Taken taken = take();
+  private void flushUnderFlushingLock() {
+    FsyncWork taken = tryCollectDirty();
     if (taken != null && fsync(taken)) {
-      journal.fsynced(taken.journalled());
-      flushed(taken);
+      journal.markFsynced(taken.journalled());
+      onFsyncCompleted(taken);
     }
   }
 
@@ -300,13 +301,13 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Fsyncs the remaining records when the log closes, and returns whether all are durable. The
    * caller holds all of the log's locks.
    */
-  boolean fsyncAlone() {
-    Taken taken = take();
+  boolean fsyncAtClose() {
+    FsyncWork taken = tryCollectDirty();
     if (taken == null || !fsync(taken)) {
       return false;
     }
     durableEnd = taken.end();
-    journal.fsynced(taken.journalled());
+    journal.markFsynced(taken.journalled());
     saveEpochs();
     return true;
   }
@@ -319,7 +320,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * @param isAwaited whether some records bypassed the journal, so that they are durable only after
    *     this fsync
    */
-  private record Taken(
+  private record FsyncWork(
       List<Segment> dirty,
       boolean folder,
       long end,
@@ -332,37 +333,37 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Collects the dirty segments for an fsync, and marks them as clean. Returns null if the log
    * cannot be fsynced now.
    */
-  private @Nullable Taken take() {
+  private @Nullable FsyncWork tryCollectDirty() {
     try {
-      return takeAll();
+      return collectDirty();
     } catch (TooManyFilesException e) {
       return null;
     } catch (IOException e) {
-      lifecycle.fail(e);
+      lifecycle.handleIoError(e);
       // This log can no longer be fsynced, so the journal need not wait for it.
-      journal.fsynced(journal.newestEntry());
+      journal.markFsynced(journal.newestEntry());
       return null;
     }
   }
 
-  private @Nullable Taken takeAll() throws IOException {
+  private @Nullable FsyncWork collectDirty() throws IOException {
     List<Segment> dirty = new ArrayList<>(1);
     log.lock.lock();
     try {
       if (!lifecycle.isOpen()) {
         return null;
       }
-      segments.takeDirty(dirty);
-      return new Taken(
+      segments.collectDirtySegments(dirty);
+      return new FsyncWork(
           dirty,
-          segments.takeFolderDirty(),
+          segments.getAndClearFolderDirty(),
           segments.state().endOffset(),
-          truncations,
+          truncationCount,
           journal.newestEntry(),
-          journal.fsyncBegins(),
+          journal.onFsyncStarted(),
           durableEnd < unjournalledEnd);
     } catch (IOException e) {
-      putOff(dirty, false);
+      postponeFsync(dirty, false);
       dirty.forEach(Segment::release);
       throw e;
     } finally {
@@ -373,7 +374,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   /**
    * Marks the segments and the folder as dirty again, and schedules another attempt to fsync them.
    */
-  private void putOff(List<Segment> dirty, boolean folder) {
+  private void postponeFsync(List<Segment> dirty, boolean folder) {
     log.lock.lock();
     try {
       segments.markDirty(dirty, folder);
@@ -381,20 +382,20 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
       log.lock.unlock();
     }
     if (retrying.compareAndSet(false, true)) {
-      log.directory.later(RETRY_MS, this::retry);
+      log.directory.schedule(RETRY_MS, this::retryFsync);
     }
   }
 
-  private void retry() {
+  private void retryFsync() {
     retrying.set(false);
-    flushSoon();
+    scheduleFsync();
   }
 
   /**
    * Fsyncs the collected segments and the folder, and returns whether that succeeded. Otherwise the
    * data directory has failed, or a retry is scheduled.
    */
-  private boolean fsync(Taken taken) {
+  private boolean fsync(FsyncWork taken) {
     try {
       for (Segment segment : taken.dirty) {
         segment.file.fsync(taken.isAwaited);
@@ -405,10 +406,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     } catch (TooManyFilesException e) {
       // Only the folder had to be opened. Fsyncing the segments again during the retry costs
       // nothing.
-      putOff(taken.dirty, taken.folder);
+      postponeFsync(taken.dirty, taken.folder);
       return false;
     } catch (IOException e) {
-      lifecycle.fail(e);
+      lifecycle.handleIoError(e);
       return false;
     } finally {
       taken.dirty.forEach(Segment::release);
@@ -419,7 +420,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   /**
    * Takes the maintenance lock, and writes the leader epoch checkpoint if the epochs have changed.
    */
-  public void saveEpochsAlone() {
+  public void lockAndSaveEpochs() {
     log.maintenance.lock();
     try {
       saveEpochs();
@@ -441,7 +442,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
       if (!lifecycle.isUsable()) {
         return;
       }
-      changes = epochs.takeChanges();
+      changes = epochs.takeChangedCheckpointText();
       end = durableEnd;
     } finally {
       log.lock.unlock();
@@ -449,7 +450,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     boolean saved = changes == null || writeEpochs(changes);
     log.lock.lock();
     try {
-      epochs.written(saved);
+      epochs.onCheckpointWritten(saved);
       if (saved) {
         recoveryPoint = Math.max(recoveryPoint, end);
       }
@@ -465,18 +466,18 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     } catch (NotWrittenException e) {
       return false;
     } catch (IOException e) {
-      lifecycle.fail(e);
+      lifecycle.handleIoError(e);
       return false;
     }
   }
 
-  private void flushed(Taken taken) {
+  private void onFsyncCompleted(FsyncWork taken) {
     long end = taken.end();
     List<Runnable> ready;
     log.lock.lock();
     try {
-      journal.safe(taken.bytes());
-      if (truncations != taken.truncationsBefore() || end <= durableEnd) {
+      journal.markBytesDurable(taken.bytes());
+      if (truncationCount != taken.truncationsBefore() || end <= durableEnd) {
         return;
       }
       durableEnd = end;
@@ -485,14 +486,14 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
       } else if (savingEpochs.compareAndSet(false, true)) {
         // No caller waits for this, because recovery reads the epochs above the recovery point from
         // the batches.
-        log.directory.later(taken.bytes() == 0 ? OPENED_EPOCHS_MS : 0, this::saveEpochsAlone);
+        log.directory.schedule(taken.bytes() == 0 ? OPENED_EPOCHS_MS : 0, this::lockAndSaveEpochs);
       }
-      acknowledgedEnd = Math.max(acknowledgedEnd, promised(segments.state().endOffset()));
-      ready = waiters.takeUpTo(acknowledgedEnd);
+      acknowledgedEnd = Math.max(acknowledgedEnd, acknowledgeableEnd(segments.state().endOffset()));
+      ready = waiters.removeUpTo(acknowledgedEnd);
     } finally {
       log.lock.unlock();
     }
-    tell();
+    notifyListener();
     ready.forEach(Runnable::run);
   }
 
@@ -500,27 +501,27 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Advances the acknowledged end after the journal has made the log's records durable up to this
    * end, and runs the waiting callbacks.
    */
-  void journalled(JournalledLog.End end) {
+  void onDurableInJournal(JournalledLog.End end) {
     List<Runnable> ready;
     log.lock.lock();
     try {
-      if (truncations != end.truncations() || end.offset() <= journalledEnd) {
+      if (truncationCount != end.truncations() || end.offset() <= journalledEnd) {
         return;
       }
       journalledEnd = end.offset();
       if (durableEnd >= unjournalledEnd) {
-        journal.safe(end.bytes());
+        journal.markBytesDurable(end.bytes());
       }
       long before = acknowledgedEnd;
-      acknowledgedEnd = Math.max(before, promised(segments.state().endOffset()));
+      acknowledgedEnd = Math.max(before, acknowledgeableEnd(segments.state().endOffset()));
       if (acknowledgedEnd == before) {
         return;
       }
-      ready = waiters.takeUpTo(acknowledgedEnd);
+      ready = waiters.removeUpTo(acknowledgedEnd);
     } finally {
       log.lock.unlock();
     }
-    tell();
+    notifyListener();
     ready.forEach(Runnable::run);
   }
 
@@ -541,7 +542,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Makes the appended records durable on the calling thread: by an fsync if some bypassed the
    * journal, and otherwise by a journal write.
    */
-  public void makeSafe() {
+  public void flushForAcknowledgement() {
     if (needsFsync()) {
       flush();
     } else {
@@ -553,16 +554,16 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Asks the journal's or the flusher's thread to do the flush that an append has left to its
    * caller. Returns without waiting.
    */
-  public void makeSafeSoon() {
+  public void scheduleFlushForAcknowledgement() {
     if (acknowledgedEnd >= segments.state().endOffset()) {
       return;
     }
     if (isFsyncDue) {
       // A later append sets the flag again, and the fsync covers all earlier appends.
       isFsyncDue = false;
-      flushSoon();
+      scheduleFsync();
     }
-    journal.writeSoon();
+    journal.scheduleWrite();
   }
 
   /**
@@ -589,15 +590,15 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Runs all waiting callbacks and notifies the listener, because the log will never be flushed
    * again.
    */
-  public void fail() {
+  public void releaseAllWaiters() {
     List<Runnable> ready;
     log.lock.lock();
     try {
-      ready = waiters.takeUpTo(Long.MAX_VALUE);
+      ready = waiters.removeUpTo(Long.MAX_VALUE);
     } finally {
       log.lock.unlock();
     }
-    tell();
+    notifyListener();
     ready.forEach(Runnable::run);
   }
 
@@ -605,22 +606,22 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Removes and returns the callbacks that wait for records above an offset, which were truncated.
    * The caller holds the log's lock.
    */
-  List<Runnable> takeAbove(long offset) {
-    return waiters.takeAbove(offset);
+  List<Runnable> removeWaitersAbove(long offset) {
+    return waiters.removeAbove(offset);
   }
 
   /**
    * Returns how often the log was truncated since it was opened. The caller holds the log's lock.
    */
-  long truncations() {
-    return truncations;
+  long truncationCount() {
+    return truncationCount;
   }
 
   LogJournal journal() {
     return journal;
   }
 
-  record OnDisk(long durableEnd, long recoveryPoint) {}
+  record DurableOffsets(long durableEnd, long recoveryPoint) {}
 
   /**
    * Begins a truncation by lowering the durable end and the recovery point to this offset. The
@@ -628,9 +629,9 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    *
    * @return the previous offsets, which can be restored if the truncation is cancelled
    */
-  OnDisk lower(long offset) {
-    OnDisk before = new OnDisk(durableEnd, recoveryPoint);
-    truncations++;
+  DurableOffsets beginTruncation(long offset) {
+    DurableOffsets before = new DurableOffsets(durableEnd, recoveryPoint);
+    truncationCount++;
     isBeingTruncated = true;
     durableEnd = Math.min(durableEnd, offset);
     journalledEnd = Math.min(journalledEnd, offset);
@@ -642,7 +643,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Restores the durable end and the recovery point after a cancelled truncation. The caller holds
    * all of the log's locks.
    */
-  void restore(OnDisk before) {
+  void cancelTruncation(DurableOffsets before) {
     durableEnd = before.durableEnd;
     recoveryPoint = before.recoveryPoint;
     isBeingTruncated = false;
@@ -652,7 +653,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
    * Completes a truncation by recording that the log is durable up to its new end offset. The
    * caller holds all of the log's locks.
    */
-  void allDurable(long endOffset) {
+  void completeTruncation(long endOffset) {
     durableEnd = endOffset;
     unjournalledEnd = endOffset;
     acknowledgedEnd = endOffset;

@@ -21,7 +21,7 @@ final class LogHeap {
    * The number of segments that a log may always have, because retention and compaction could not
    * work with fewer.
    */
-  private static final int LEAST_SEGMENTS = 16;
+  private static final int MIN_SEGMENTS = 16;
 
   /** The size at which a log still rolls when its segments have exhausted their heap budget. */
   private static final int LARGE_SEGMENT_BYTES = 256 << 20;
@@ -29,19 +29,19 @@ final class LogHeap {
   /**
    * The size below which indexes are never thinned, because the saving would not be worth the copy.
    */
-  private static final int LEAST_INDEX_BYTES = 2 * 1_024;
+  private static final int MIN_INDEX_BYTES = 2 * 1_024;
 
   /**
    * The total size of unwritten producer snapshots that a log may always keep in memory, however
    * few producers it has.
    */
-  private static final int LEAST_SNAPSHOT_BYTES = 16 * 1_024;
+  private static final int MIN_SNAPSHOT_BYTES = 16 * 1_024;
 
   /**
    * The maximum distance between the entries of a thinned index. A read may scan that many bytes of
    * a rolled segment to find its first batch.
    */
-  private static final int WIDEST_INTERVAL_BYTES = 8 << 20;
+  private static final int MAX_INDEX_INTERVAL_BYTES = 8 << 20;
 
   final HeapBudget.Account producers;
   final HeapBudget.Account epochs;
@@ -52,11 +52,11 @@ final class LogHeap {
   private boolean hasWarned;
 
   LogHeap(HeapBudgets budgets, Path folder) {
-    producers = budgets.producers().open();
-    segments = budgets.segments().open();
-    indexes = budgets.indexes().open();
-    fullIndexes = budgets.fullIndexes().open();
-    epochs = budgets.epochs().open();
+    producers = budgets.producers().openAccount();
+    segments = budgets.segments().openAccount();
+    indexes = budgets.indexes().openAccount();
+    fullIndexes = budgets.fullIndexes().openAccount();
+    epochs = budgets.epochs().openAccount();
     this.folder = folder;
   }
 
@@ -64,18 +64,18 @@ final class LogHeap {
    * Accounts for the heap of the log's segments, and thins the indexes of the active and unsealed
    * segments if they exceed their budget.
    */
-  void limit(LogState state, List<LogSegments.Unsealed> unsealed) {
-    segments.set((long) SEGMENT_BYTES * state.segments().size());
+  void enforceActiveIndexLimit(LogState state, List<LogSegments.Unsealed> unsealed) {
+    segments.setUsedBytes((long) SEGMENT_BYTES * state.segments().size());
     long bytes = state.active().denseIndexBytes();
     for (int i = 0; i < unsealed.size(); i++) {
       bytes += unsealed.get(i).segment().denseIndexBytes();
     }
-    if (bytes > LEAST_INDEX_BYTES && bytes > indexes.allowedBytes()) {
+    if (bytes > MIN_INDEX_BYTES && bytes > indexes.allowedBytes()) {
       state.active().thinIndexes();
       unsealed.forEach(one -> one.segment().thinIndexes());
       bytes = 0;
     }
-    indexes.set(bytes);
+    indexes.setUsedBytes(bytes);
   }
 
   /**
@@ -83,11 +83,11 @@ final class LogHeap {
    * they exceed their budget. It visits every segment, so appends do not call it. It must not run
    * while a segment is being sealed.
    */
-  void limitFullIndexes(LogState state) {
+  void enforceRolledIndexLimit(LogState state) {
     List<Segment> full = state.segments().subList(0, state.segments().size() - 1);
-    long allowedBytes = Math.max(LEAST_INDEX_BYTES, fullIndexes.allowedBytes());
+    long allowedBytes = Math.max(MIN_INDEX_BYTES, fullIndexes.allowedBytes());
     int intervalBytes = OffsetIndex.THIN_INTERVAL_BYTES;
-    while (thinIndexBytes(full) > allowedBytes && intervalBytes < WIDEST_INTERVAL_BYTES) {
+    while (thinIndexBytes(full) > allowedBytes && intervalBytes < MAX_INDEX_INTERVAL_BYTES) {
       intervalBytes *= 2;
       for (Segment segment : full) {
         if (segment.denseIndexBytes() == 0) {
@@ -95,7 +95,7 @@ final class LogHeap {
         }
       }
     }
-    fullIndexes.set(thinIndexBytes(state.segments()));
+    fullIndexes.setUsedBytes(thinIndexBytes(state.segments()));
   }
 
   private static long thinIndexBytes(List<Segment> segments) {
@@ -108,12 +108,12 @@ final class LogHeap {
    */
   boolean mayRoll(LogState state, int appendedBytes) {
     int count = state.segments().size();
-    if (count < LEAST_SEGMENTS
+    if (count < MIN_SEGMENTS
         || (long) SEGMENT_BYTES * count < segments.allowedBytes()
         || state.activeBytes() > LARGE_SEGMENT_BYTES - appendedBytes) {
       return true;
     }
-    segments.refused();
+    segments.recordRefusal();
     if (!hasWarned) {
       hasWarned = true;
       LOG.warn(
@@ -131,13 +131,13 @@ final class LogHeap {
    * Drops the producer snapshots that are still waiting to be written, if they use more heap than
    * the producers themselves. A newer snapshot follows, so recovery needs none of them.
    */
-  static void limitSnapshots(List<LogSegments.Unsealed> unsealed, long producerBytes) {
+  static void dropExcessSnapshots(List<LogSegments.Unsealed> unsealed, long producerBytes) {
     long bytes = 0;
     for (LogSegments.Unsealed one : unsealed) {
       ByteBuffer snapshot = one.producers();
       bytes += snapshot == null ? 0 : snapshot.capacity();
     }
-    if (bytes > Math.max(producerBytes, LEAST_SNAPSHOT_BYTES)) {
+    if (bytes > Math.max(producerBytes, MIN_SNAPSHOT_BYTES)) {
       unsealed.replaceAll(one -> new LogSegments.Unsealed(one.segment(), one.nextOffset(), null));
     }
   }

@@ -31,11 +31,12 @@ final class LogInvariants {
       report(log, end, "an abort marker", aborted.lastMarkerOffset());
     }
     // A leader's epoch begins at the log end offset, before it has a record.
-    Map.Entry<Long, Integer> epoch = epochs.byStart().higherEntry(end);
+    Map.Entry<Long, Integer> epoch = epochs.epochsByStartOffset().higherEntry(end);
     if (epoch != null) {
       report(log, end, "the start of leader epoch " + epoch.getValue(), epoch.getKey());
     }
-    for (Map.Entry<Long, ProducerStates.Last> producer : producers.last().entrySet()) {
+    for (Map.Entry<Long, ProducerStates.Last> producer :
+        producers.lastBatchesByProducer().entrySet()) {
       if (producer.getValue().offset() >= end) {
         report(log, end, "a batch of producer " + producer.getKey(), producer.getValue().offset());
         return;

@@ -20,7 +20,7 @@ final class LogJournal {
    * then faster than writing them twice. In measurements, one more fsync costs the disk about as
    * much as this many bytes.
    */
-  private static final int MOST_WAITING_BYTES = 96 << 10;
+  private static final int MAX_WAITING_BYTES = 96 << 10;
 
   /**
    * The number of journalled bytes after which the segment is fsynced in the background. Journal
@@ -30,21 +30,21 @@ final class LogJournal {
 
   /**
    * The minimum time between background fsyncs of a busy log, unless it reaches {@link
-   * #MOST_UNSYNCED_BYTES} earlier.
+   * #MAX_UNSYNCED_BYTES} earlier.
    */
-  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long MIN_FSYNC_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
    * The number of journalled bytes after which the segment is always fsynced. In measurements, this
    * size raised a disk's throughput by an eighth, and larger sizes added nothing.
    */
-  private static final int MOST_UNSYNCED_BYTES = 4 << 20;
+  private static final int MAX_UNSYNCED_BYTES = 4 << 20;
 
   /**
    * The number of new segments after which the log is fsynced. Each keeps its file open until then,
    * and a producer can make every batch roll a segment.
    */
-  private static final int MOST_UNSYNCED_SEGMENTS = 16;
+  private static final int MAX_UNSYNCED_SEGMENTS = 16;
 
   private final LogContext log;
   private final LogSegments segments;
@@ -56,7 +56,7 @@ final class LogJournal {
 
   // The log's lock guards the following fields.
   private long appendedBytes;
-  private long safeBytes;
+  private long durableBytes;
   private long unsyncedBytes;
   private long unsyncedSinceNanos;
   private int unsyncedSegments;
@@ -72,35 +72,36 @@ final class LogJournal {
    * fsync is likely to have as many, and would write again whatever the journal had accepted
    * meanwhile.
    */
-  private boolean isCrowded;
+  private boolean isBacklogged;
 
   LogJournal(LogContext log, LogSegments segments, LogFlushes flushes) {
     this.log = log;
     this.segments = segments;
     this.flushes = flushes;
     journal = log.directory.journal();
-    isCopy = log.isFuture();
+    isCopy = log.isFutureLog();
     entries = journal.open(log.id.topicId(), log.folder.getFileName().toString(), owner);
   }
 
   /** Receives the journal's notifications and fsync requests for this log. */
   private final class Owner implements JournalledLog.Owner, Flusher.Flushable {
-    private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
+    private final AtomicReference<Flusher.FlushState> turn =
+        new AtomicReference<>(Flusher.FlushState.NONE);
 
     @Override
-    public void journalled(JournalledLog.End end) {
-      flushes.journalled(end);
+    public void onDurableInJournal(JournalledLog.End end) {
+      flushes.onDurableInJournal(end);
     }
 
     @Override
-    public void fsyncSoon() {
+    public void scheduleFsync() {
       // This uses the background flusher and not the one that producers wait for, because the
       // journal may request thousands of fsyncs at once.
-      log.directory.backgroundFlusher().add(this);
+      log.directory.backgroundFlusher().scheduleFlush(this);
     }
 
     @Override
-    public AtomicReference<Flusher.Turn> turn() {
+    public AtomicReference<Flusher.FlushState> flushState() {
       return turn;
     }
 
@@ -121,13 +122,13 @@ final class LogJournal {
    */
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
-    if (position == 0 && ++unsyncedSegments >= MOST_UNSYNCED_SEGMENTS) {
-      owner.fsyncSoon();
+    if (position == 0 && ++unsyncedSegments >= MAX_UNSYNCED_SEGMENTS) {
+      owner.scheduleFsync();
     }
-    if (segments.takeUnsyncedTruncation()) {
+    if (segments.getAndClearUnsyncedTruncation()) {
       truncationBytes = appendedBytes;
     }
-    if (!offer(batches, position, endOffset, soon)) {
+    if (!offerToJournal(batches, position, endOffset, soon)) {
       return false;
     }
     if (unsyncedBytes == 0) {
@@ -136,33 +137,33 @@ final class LogJournal {
     unsyncedBytes += batches.remaining();
     if (isFsyncDue()) {
       unsyncedBytes = 0;
-      owner.fsyncSoon();
+      owner.scheduleFsync();
     }
     return true;
   }
 
   private boolean isFsyncDue() {
-    return unsyncedBytes >= MOST_UNSYNCED_BYTES
+    return unsyncedBytes >= MAX_UNSYNCED_BYTES
         || (unsyncedBytes >= USUAL_UNSYNCED_BYTES
-            && nanoTime() - unsyncedSinceNanos >= LEAST_PAUSE_NANOS);
+            && nanoTime() - unsyncedSinceNanos >= MIN_FSYNC_INTERVAL_NANOS);
   }
 
   private long nanoTime() {
     return log.directory.world().clock().nanoTime();
   }
 
-  private boolean offer(ByteBuffer batches, int position, long endOffset, boolean soon) {
+  private boolean offerToJournal(ByteBuffer batches, int position, long endOffset, boolean soon) {
     return !isCopy
         && log.config().flushMessages() == 1
-        && !isCrowded
-        && safeBytes >= truncationBytes
-        && appendedBytes - safeBytes <= MOST_WAITING_BYTES
+        && !isBacklogged
+        && durableBytes >= truncationBytes
+        && appendedBytes - durableBytes <= MAX_WAITING_BYTES
         && journal.add(
             entries,
             segments.state().active().baseOffset,
             position,
             batches,
-            new JournalledLog.End(endOffset, appendedBytes, flushes.truncations()),
+            new JournalledLog.End(endOffset, appendedBytes, flushes.truncationCount()),
             soon);
   }
 
@@ -172,10 +173,10 @@ final class LogJournal {
    *
    * @return the total number of bytes appended since the log was opened
    */
-  long fsyncBegins() {
+  long onFsyncStarted() {
     unsyncedBytes = 0;
     unsyncedSegments = 0;
-    isCrowded = appendedBytes - safeBytes > MOST_WAITING_BYTES;
+    isBacklogged = appendedBytes - durableBytes > MAX_WAITING_BYTES;
     return appendedBytes;
   }
 
@@ -183,8 +184,8 @@ final class LogJournal {
    * Records that the first {@code bytes} of all appended bytes are durable. The caller holds the
    * log's lock.
    */
-  void safe(long bytes) {
-    safeBytes = Math.max(safeBytes, bytes);
+  void markBytesDurable(long bytes) {
+    durableBytes = Math.max(durableBytes, bytes);
   }
 
   /** Writes all waiting journal entries on the calling thread, including those of other logs. */
@@ -193,8 +194,8 @@ final class LogJournal {
   }
 
   /** Asks the journal's writer thread to write all waiting entries. */
-  void writeSoon() {
-    journal.writeSoon();
+  void scheduleWrite() {
+    journal.scheduleWrite();
   }
 
   /**
@@ -206,25 +207,25 @@ final class LogJournal {
   }
 
   /** Tells the journal that the log's entries up to this number are fsynced in its segments. */
-  void fsynced(long entry) {
-    journal.fsynced(entries, entry);
+  void markFsynced(long entry) {
+    journal.markFsynced(entries, entry);
   }
 
   /**
    * Durably invalidates the journal entries of all segments below a base offset, before those are
    * removed or replaced. The segments must already be fsynced.
    */
-  void forgetBefore(long baseOffset) throws IOException {
-    journal.forget(entries, baseOffset, 0);
+  void invalidateEntriesBefore(long baseOffset) throws IOException {
+    journal.invalidateEntries(entries, baseOffset, 0);
   }
 
   /**
    * Durably invalidates all journal entries of this log, so that a replay cannot restore truncated
    * records. The caller holds all of the log's locks.
    */
-  void forgetAll() throws IOException {
-    journal.fsynced(entries, entries.newestEntry());
-    journal.forget(entries, ALL, 0);
+  void invalidateAllEntries() throws IOException {
+    journal.markFsynced(entries, entries.newestEntry());
+    journal.invalidateEntries(entries, ALL, 0);
   }
 
   void close() {

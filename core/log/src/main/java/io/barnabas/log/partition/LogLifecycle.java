@@ -76,7 +76,7 @@ public final class LogLifecycle {
   void checkNotCorrupt() {
     Optional<CorruptLogException> found = corruption.get();
     if (found.isPresent()) {
-      throw corrupt(found.get());
+      throw corruptLogException(found.get());
     }
   }
 
@@ -93,7 +93,7 @@ public final class LogLifecycle {
     }
   }
 
-  private KafkaStorageException corrupt(IOException cause) {
+  private KafkaStorageException corruptLogException(IOException cause) {
     return new KafkaStorageException("The log of " + log.id + " is corrupt", cause);
   }
 
@@ -101,7 +101,7 @@ public final class LogLifecycle {
    * Marks the log as corrupt, and releases the callbacks that wait for a flush on the calling
    * thread.
    */
-  void foundCorrupt(CorruptLogException found) {
+  void markCorruptAndReleaseWaiters(CorruptLogException found) {
     if (markCorrupt(found)) {
       failWaiters.run();
     }
@@ -115,12 +115,12 @@ public final class LogLifecycle {
     if (!corruption.compareAndSet(Optional.empty(), Optional.of(found))) {
       return false;
     }
-    if (log.isFuture()) {
+    if (log.isFutureLog()) {
       // Only the copy is corrupt and the partition itself is intact, so the listener is not
       // notified.
       LOG.error("The copy that {} is to move to is corrupt: {}", log.id, found.getMessage());
     } else {
-      log.directory.foundCorruption(log.id, found);
+      log.directory.notifyCorruption(log.id, found);
     }
     return true;
   }
@@ -129,36 +129,36 @@ public final class LogLifecycle {
    * Handles an I/O error of the log's files, and returns the exception for the caller to throw.
    * Corruption takes only this log out of use, and any other error fails its data directory.
    */
-  public KafkaStorageException fail(IOException cause) {
-    Optional<CorruptLogException> found = corruptionIn(cause);
+  public KafkaStorageException handleIoError(IOException cause) {
+    Optional<CorruptLogException> found = asCorruption(cause);
     if (found.isEmpty()) {
       return log.directory.fail(cause);
     }
     if (markCorrupt(found.get())) {
       // The waiting callbacks run on another thread, because this thread may hold locks.
-      log.directory.later(0, failWaiters::run);
+      log.directory.schedule(0, failWaiters::run);
     }
-    return corrupt(cause);
+    return corruptLogException(cause);
   }
 
   /**
    * Marks the log as corrupt because it lacks acknowledged records from {@code end} up to {@code
    * belowOffset}. Returns the exception for the caller to throw.
    */
-  public KafkaStorageException foundShort(EpochEnd end, long belowOffset, String what) {
-    return fail(
+  public KafkaStorageException markRecordsMissing(EpochEnd end, long belowOffset, String what) {
+    return handleIoError(
         new CorruptLogException(log.folder, 0, end.endOffset(), belowOffset - 1, what)
-            .behind(end, LogCondition.OUTDATED));
+            .withIntactPrefix(end, LogCondition.OUTDATED));
   }
 
-  private Optional<CorruptLogException> corruptionIn(IOException cause) {
+  private Optional<CorruptLogException> asCorruption(IOException cause) {
     if (cause instanceof CorruptLogException found) {
       return Optional.of(found);
     }
     boolean isFileGone =
         cause instanceof NoSuchFileException gone
             && Path.of(gone.getFile()).startsWith(log.folder)
-            && isDirectoryThere();
+            && dataDirectoryExists();
     if (!isFileGone && !(cause instanceof MalformedFileException)) {
       return Optional.empty();
     }
@@ -172,7 +172,7 @@ public final class LogLifecycle {
             "has a file that is gone or was replaced (%s)".formatted(cause.getMessage())));
   }
 
-  private boolean isDirectoryThere() {
+  private boolean dataDirectoryExists() {
     try {
       return log.disk.exists(log.directory.path().resolve(".lock"));
     } catch (IOException e) {
@@ -187,7 +187,7 @@ public final class LogLifecycle {
    *
    * @throws NotWrittenException if the disk is full, or too many files are open
    */
-  public void attempt(Housekeeper.Task work) throws NotWrittenException {
+  public void runHandlingIoErrors(Housekeeper.Task work) throws NotWrittenException {
     try {
       work.run();
     } catch (NotWrittenException e) {
@@ -195,7 +195,7 @@ public final class LogLifecycle {
     } catch (TooManyFilesException e) {
       throw new NotWrittenException(log.directory.path(), e);
     } catch (IOException e) {
-      var _ = fail(e);
+      var _ = handleIoError(e);
     }
   }
 }

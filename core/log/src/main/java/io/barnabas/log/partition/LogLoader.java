@@ -57,7 +57,7 @@ public final class LogLoader {
   /**
    * Whether Apache Kafka wrote the folder last. Kafka's compaction leaves gaps between segments.
    */
-  private final boolean isKafkas;
+  private final boolean wasWrittenByKafka;
 
   private boolean truncated;
   private boolean filesRemoved;
@@ -84,13 +84,13 @@ public final class LogLoader {
   private long logEndOffset;
 
   /** The position after the last valid batch in the last segment that was loaded. */
-  private int goodBytes;
+  private int validBytes;
 
   /**
    * What is known about a log before it is loaded, and the options for the load.
    *
    * @param readAll whether to verify the whole log, and not only the part without index entries
-   * @param endIsDoubtful whether the data above the recovery point must be rewritten, because a
+   * @param mustRewriteTail whether the data above the recovery point must be rewritten, because a
    *     failed fsync may have left it only in the page cache. See {@link FailureMarker}
    * @param fsynced the segment files whose bytes and names the journal's replay has made durable
    */
@@ -98,7 +98,7 @@ public final class LogLoader {
       CheckpointedOffsets evidence,
       Opening opening,
       boolean readAll,
-      boolean endIsDoubtful,
+      boolean mustRewriteTail,
       List<Path> fsynced) {}
 
   /**
@@ -110,8 +110,8 @@ public final class LogLoader {
    * @param truncated whether the log's end has changed. Creating a new log's first segment does not
    *     count
    * @param folderDirty whether the flusher has to fsync the folder
-   * @param misleading whether the folder must be fsynced before the next append. If a power failure
-   *     restored the removed segments, they would seem to follow the new records
+   * @param needsFsyncBeforeAppend whether the folder must be fsynced before the next append. If a
+   *     power failure restored the removed segments, they would seem to follow the new records
    */
   record Loaded(
       List<Segment> segments,
@@ -122,7 +122,7 @@ public final class LogLoader {
       List<Path> names,
       boolean truncated,
       boolean folderDirty,
-      boolean misleading) {}
+      boolean needsFsyncBeforeAppend) {}
 
   /**
    * Reads the leader epoch checkpoint, completes interrupted file operations, and lists the folder.
@@ -136,17 +136,18 @@ public final class LogLoader {
     Optional<EpochCache> stored = loadEpochs(disk, folder.resolve(EpochCache.FILE));
     rebuildEpochs = stored.isEmpty();
     epochs = stored.orElseGet(EpochCache::new);
-    isKafkas = epochs.isKafkas();
-    evidence = isKafkas ? known.evidence().ofKafka() : known.evidence();
+    wasWrittenByKafka = epochs.wasWrittenByKafka();
+    evidence = wasWrittenByKafka ? known.evidence().forFolderWrittenByKafka() : known.evidence();
     recoveryPoint = evidence.recoveryPoint();
     int leaderEpoch = known.opening().leaderEpoch();
     int newestEpoch = Math.max(leaderEpoch, epochs.latest());
     // Above the recovery point, the epochs are read from the batches, because the file may still
     // name truncated epochs.
     epochs.truncateFromEnd(recoveryPoint);
-    boolean isDense = !isKafkas && !log.config().compacted() && LeaderEpoch.eraOf(leaderEpoch) == 0;
-    judge = new BatchJudge(evidence, epochs.byStart(), newestEpoch, isDense);
-    found = FolderListing.tidied(disk, folder, nowMs);
+    boolean isDense =
+        !wasWrittenByKafka && !log.config().isCompacted() && LeaderEpoch.eraOf(leaderEpoch) == 0;
+    judge = new BatchJudge(evidence, epochs.epochsByStartOffset(), newestEpoch, isDense);
+    found = FolderListing.cleanUpAndList(disk, folder, nowMs);
   }
 
   private static Optional<EpochCache> loadEpochs(Disk disk, Path file) throws IOException {
@@ -170,9 +171,9 @@ public final class LogLoader {
       NavigableMap<Long, Path> files = findSegments();
       List<Long> unread = loadSegments(files);
       restoreFirstEpochs();
-      checkEnd(unread);
-      repair();
-      complete();
+      checkAndTruncateTail(unread);
+      cleanUpSegments();
+      finishLoad();
       boolean hasSameSegments = !truncated && segments.size() == found.segments().size();
       return new Loaded(
           segments,
@@ -247,10 +248,10 @@ public final class LogLoader {
   private boolean mayBeCompactedUpTo(long base) {
     boolean wasServed =
         evidence.source() == CheckpointedOffsets.Source.EARLIER_CHECKPOINT
-            && log.config().compacted()
+            && log.config().isCompacted()
             && base <= recoveryPoint
             && !known.opening().isReplaceable();
-    return (isKafkas || wasServed) && goodBytes == segments.getLast().size();
+    return (wasWrittenByKafka || wasServed) && validBytes == segments.getLast().size();
   }
 
   private void fillGap(long toOffset) throws IOException {
@@ -259,10 +260,10 @@ public final class LogLoader {
         folder,
         logEndOffset,
         toOffset - 1);
-    if (goodBytes == 0) {
+    if (validBytes == 0) {
       unindexed.remove(segments.getLast());
       segments.removeLast().retire();
-      goodBytes = segments.isEmpty() ? 0 : segments.getLast().size();
+      validBytes = segments.isEmpty() ? 0 : segments.getLast().size();
     }
     long timestampMs = segments.isEmpty() ? -1 : segments.getLast().maxTimestamp();
     List<Long> bases =
@@ -274,19 +275,19 @@ public final class LogLoader {
   }
 
   private void loadSegment(long base, long next) throws IOException {
-    if (!segments.isEmpty() && goodBytes < segments.getLast().size()) {
+    if (!segments.isEmpty() && validBytes < segments.getLast().size()) {
       // The previous segment has all its records, followed by extra bytes. This segment must stay,
       // because it was fsynced or may have been acknowledged through the journal.
-      excess.put(segments.getLast(), goodBytes);
+      excess.put(segments.getLast(), validBytes);
     }
     Segment segment = new Segment(disk, folder, base, nowMs);
     segments.add(segment);
-    activeIndexed = recover(segment, next);
+    activeIndexed = recoverSegment(segment, next);
     if (!activeIndexed) {
       misindexed.add(segment);
     }
     if (next != Long.MAX_VALUE) {
-      noteFull(segment, activeIndexed);
+      registerRolledSegment(segment, activeIndexed);
     }
   }
 
@@ -294,12 +295,12 @@ public final class LogLoader {
    * Registers a rolled segment during the load. Its indexes are thinned at once if they are on disk
    * or too large, because those of all segments together may not fit into the heap.
    */
-  private void noteFull(Segment segment, boolean indexed) {
+  private void registerRolledSegment(Segment segment, boolean indexed) {
     if (!indexed) {
       unindexed.add(segment);
       unindexedBytes += segment.denseIndexBytes();
     }
-    if (indexed || unindexedBytes > Segment.MOST_DENSE_BYTES) {
+    if (indexed || unindexedBytes > Segment.MAX_DENSE_BYTES) {
       segment.thinIndexes();
     }
   }
@@ -311,7 +312,7 @@ public final class LogLoader {
    * @param next the base offset of the next segment
    * @return whether the index files exist and point to no batch that the segment may lack
    */
-  private boolean recover(Segment segment, long next) throws IOException {
+  private boolean recoverSegment(Segment segment, long next) throws IOException {
     long knownBelow = Math.min(next, recoveryPoint);
     long before = logEndOffset;
     boolean indexed =
@@ -321,17 +322,17 @@ public final class LogLoader {
             && found.indexed().contains(segment.baseOffset)
             && segment.loadIndexes(disk, knownBelow);
     int unread = segment.offsetIndex().lastPosition();
-    goodBytes = indexed ? walk(segment, unread, next) : 0;
-    if (goodBytes < segment.size() && (goodBytes == 0 || logEndOffset < knownBelow)) {
+    validBytes = indexed ? indexValidBatches(segment, unread, next) : 0;
+    if (validBytes < segment.size() && (validBytes == 0 || logEndOffset < knownBelow)) {
       // The index entry that led to this position may be corrupt instead of the data, so the whole
       // segment is read.
       logEndOffset = before;
-      segment.forgetIndexes();
-      goodBytes = walk(segment, 0, next);
+      segment.clearIndexes();
+      validBytes = indexValidBatches(segment, 0, next);
       indexed = false;
     }
-    segment.unverified.begin(indexed ? unread : 0);
-    if (goodBytes == segment.size() && logEndOffset > recoveryPoint) {
+    segment.unverified.markUnverifiedBelow(indexed ? unread : 0);
+    if (validBytes == segment.size() && logEndOffset > recoveryPoint) {
       segment.markDirty();
     }
     return indexed && segment.indexFilesEndBelow(disk, knownBelow);
@@ -344,15 +345,16 @@ public final class LogLoader {
    * @param next the base offset of the next segment
    * @return the position of the first invalid batch, or the segment's size
    */
-  private int walk(Segment segment, int from, long next) throws IOException {
-    BatchCursor cursor = segment.scan(from);
+  private int indexValidBatches(Segment segment, int from, long next) throws IOException {
+    BatchCursor cursor = segment.scanningCursor(from);
     int good = from;
     while (cursor.advance()) {
       var place = new BatchJudge.Place(logEndOffset, epochs.latest(), next);
-      if (!judge.isGood(segment, cursor, place)) {
+      if (!judge.isValidNextBatch(segment, cursor, place)) {
         break;
       }
-      segment.note(cursor.header(), cursor.at(), good, log.config().indexIntervalBytes());
+      segment.indexBatch(
+          cursor.headerBuffer(), cursor.bufferIndex(), good, log.config().indexIntervalBytes());
       if (rebuildEpochs || cursor.baseOffset() >= recoveryPoint) {
         epochs.assign(cursor.leaderEpoch(), cursor.baseOffset());
       }
@@ -374,13 +376,13 @@ public final class LogLoader {
     }
     EpochCache earlier = new EpochCache();
     for (Segment segment : segments.stream().takeWhile(it -> it.baseOffset < notedFrom).toList()) {
-      BatchCursor cursor = segment.scan(0);
+      BatchCursor cursor = segment.scanningCursor(0);
       // Only the headers are read. The loop stops at batches without an epoch, so that they are not
       // read at every startup.
       while (cursor.advance()
           && cursor.baseOffset() < notedFrom
           && cursor.leaderEpoch() >= 0
-          && cursor.isPlausible(segment.baseOffset)) {
+          && cursor.isHeaderPlausible(segment.baseOffset)) {
         earlier.assign(cursor.leaderEpoch(), cursor.baseOffset());
       }
     }
@@ -391,33 +393,33 @@ public final class LogLoader {
    * Classifies the bytes and segments after the last valid batch. Truncates them if that is
    * allowed, and otherwise throws.
    */
-  private void checkEnd(List<Long> unread) throws IOException {
+  private void checkAndTruncateTail(List<Long> unread) throws IOException {
     Optional<Segment> last =
         segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());
     EpochEnd end = new EpochEnd(epochs.epochOf(logEndOffset - 1), logEndOffset);
     truncated =
-        new LogTail(disk, folder, last, goodBytes, end, unread)
-            .giveUp(evidence, known.opening(), this::setAside);
+        new LogTail(disk, folder, last, validBytes, end, unread)
+            .truncateOrSetAside(evidence, known.opening(), this::newSetAsideFolder);
   }
 
-  private SetAsideFiles setAside(String reason) throws IOException {
-    return log.directory.damaged().forPartition(log.id, reason);
+  private SetAsideFiles newSetAsideFolder(String reason) throws IOException {
+    return log.directory.setAsideFolders().forPartition(log.id, reason);
   }
 
   /**
    * Removes extra bytes and outdated index files from the remaining segments, and rewrites their
    * tails after a failed fsync. It runs once it is known that no records are lost.
    */
-  private void repair() throws IOException {
+  private void cleanUpSegments() throws IOException {
     for (Map.Entry<Segment, Integer> entry : excess.entrySet()) {
       truncateExcess(entry.getKey(), entry.getValue());
     }
     for (Segment segment : found.hasIndexFiles() ? misindexed : List.<Segment>of()) {
       filesRemoved |= SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
     }
-    if (known.endIsDoubtful()) {
+    if (known.mustRewriteTail()) {
       for (Segment segment : segments) {
-        rewriteEnd(segment);
+        rewriteUnsyncedTail(segment);
       }
     }
   }
@@ -425,12 +427,12 @@ public final class LogLoader {
   private void truncateExcess(Segment segment, int position) throws IOException {
     LOG.warn("{} has bytes after its last batch, which are truncated", segment.path(".log"));
     long next = segments.get(segments.indexOf(segment) + 1).baseOffset;
-    if (UnreadableBytes.of(segment, position, next) != UnreadableBytes.TORN) {
+    if (UnreadableBytes.classify(segment, position, next) != UnreadableBytes.TORN) {
       SetAsideFiles aside =
-          setAside(
+          newSetAsideFolder(
               "Recovery found bytes behind the last batch of %s. No offset is missing."
                   .formatted(segment.path(".log").getFileName()));
-      aside.beginWithEnd(segment, position, next);
+      aside.createFolderWithTail(segment, position, next);
       aside.finish();
     }
     segment.truncateTo(position);
@@ -446,9 +448,9 @@ public final class LogLoader {
    * Writes the part of a dirty segment above the recovery point again, so that the next fsync
    * really stores it.
    */
-  private void rewriteEnd(Segment segment) throws IOException {
+  private void rewriteUnsyncedTail(Segment segment) throws IOException {
     long from = Math.max(recoveryPoint, segment.baseOffset);
-    BatchCursor first = segment.isDirty() ? segment.find(from, segment.size()) : null;
+    BatchCursor first = segment.isDirty() ? segment.findBatch(from, segment.size()) : null;
     if (first != null) {
       segment.file.rewrite(first.position());
     }
@@ -458,16 +460,16 @@ public final class LogLoader {
    * Ensures that the log has an active segment, and trims its leader epochs to its start and end
    * offsets.
    */
-  private void complete() throws IOException {
+  private void finishLoad() throws IOException {
     if (evidence.startOffset() > logEndOffset) {
-      removeAll();
+      deleteAllSegments();
       logEndOffset = evidence.startOffset();
     }
     if (segments.isEmpty()) {
       segments.add(Segment.create(disk, folder, logEndOffset, nowMs));
       truncated = true;
     }
-    if (!truncated && !known.endIsDoubtful() && segments.stream().allMatch(this::isOnDisk)) {
+    if (!truncated && !known.mustRewriteTail() && segments.stream().allMatch(this::isFsynced)) {
       segments.forEach(Segment::markClean);
     }
     segments.getLast().loadFirstTimestamp();
@@ -475,11 +477,11 @@ public final class LogLoader {
     epochs.truncateFromStart(evidence.startOffset());
   }
 
-  private boolean isOnDisk(Segment segment) {
+  private boolean isFsynced(Segment segment) {
     return !segment.isDirty() || known.fsynced().contains(segment.path(".log"));
   }
 
-  private void removeAll() throws IOException {
+  private void deleteAllSegments() throws IOException {
     for (Segment segment : segments) {
       SegmentFiles.delete(disk, folder, segment.baseOffset);
       segment.retire();

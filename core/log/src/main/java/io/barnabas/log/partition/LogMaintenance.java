@@ -65,7 +65,7 @@ public final class LogMaintenance {
   }
 
   /** Records that the indexes and a producer snapshot on disk cover the log up to this state. */
-  void markRecoverable(LogState covered) {
+  void markCoveredByRecoveryFiles(LogState covered) {
     recoverable = covered.active();
     recoverableBytes = covered.activeBytes();
     recoverableOffset = covered.endOffset();
@@ -75,7 +75,7 @@ public final class LogMaintenance {
    * Returns how many bytes at the end of the active segment are not covered by index files and a
    * producer snapshot.
    */
-  private int unrecoverableBytes() {
+  private int bytesNotCoveredByRecoveryFiles() {
     LogState now = segments.state();
     return now.activeBytes() - (now.active() == recoverable ? recoverableBytes : 0);
   }
@@ -85,14 +85,14 @@ public final class LogMaintenance {
    *
    * @return the error that has postponed some of them to the next call, if any
    */
-  public Optional<NotWrittenException> seal() throws IOException {
+  public Optional<NotWrittenException> sealRolledSegments() throws IOException {
     log.maintenance.lock();
     try {
       List<NotWrittenException> postponed = new ArrayList<>();
-      List<LogSegments.Unsealed> full = log.locked(segments::takeUnsealed);
+      List<LogSegments.Unsealed> full = log.queryUnderLock(segments::drainUnsealed);
       if (lifecycle.isUsable()) {
         for (LogSegments.Unsealed one : full) {
-          sealOne(one, postponed);
+          sealSegment(one, postponed);
         }
         saveOutdatedTransactions(postponed);
       }
@@ -105,7 +105,7 @@ public final class LogMaintenance {
   private void saveOutdatedTransactions(List<NotWrittenException> postponed) throws IOException {
     try {
       if (transactions.isOutdated()) {
-        transactions.saveWith(Map.of());
+        transactions.saveIndexesWithFiles(Map.of());
       }
     } catch (NotWrittenException e) {
       postponed.add(e);
@@ -114,11 +114,11 @@ public final class LogMaintenance {
   }
 
   /** Asks the housekeeper to write the indexes and producer snapshots of the rolled segments. */
-  void sealSoon() {
-    log.directory.later(0, () -> lifecycle.attempt(this::seal));
+  void scheduleSealing() {
+    log.directory.schedule(0, () -> lifecycle.runHandlingIoErrors(this::sealRolledSegments));
   }
 
-  private void sealOne(LogSegments.Unsealed one, List<NotWrittenException> postponed)
+  private void sealSegment(LogSegments.Unsealed one, List<NotWrittenException> postponed)
       throws IOException {
     try {
       writeIndexes(one.segment(), Long.MAX_VALUE, one.nextOffset(), one.producers());
@@ -126,7 +126,7 @@ public final class LogMaintenance {
     } catch (NotWrittenException e) {
       log.lock.lock();
       try {
-        segments.sealLater(one);
+        segments.requeueForSealing(one);
       } finally {
         log.lock.unlock();
       }
@@ -146,9 +146,9 @@ public final class LogMaintenance {
     }
     // The transaction indexes are saved first, because recovery searches only the batches after the
     // snapshot for aborted transactions.
-    transactions.saveWith(files);
+    transactions.saveIndexesWithFiles(files);
     if (snapshot != null) {
-      producers.saveTimes();
+      producers.saveLastSeenTimes();
     }
   }
 
@@ -160,16 +160,16 @@ public final class LogMaintenance {
    * Writes the active segment's indexes and a producer snapshot if the segment has grown enough, so
    * that recovery need not read it.
    */
-  public void makeRecoverable() throws IOException {
+  public void writeRecoveryFiles() throws IOException {
     log.maintenance.lock();
     try {
-      if (log.locked(segments::hasDirtyFullSegment)) {
+      if (log.queryUnderLock(segments::hasDirtyRolledSegment)) {
         // A rolled segment keeps its file open until it is fsynced.
         flushes.flush();
       }
       if (!lifecycle.isUsable()
-          || !log.config().flushes()
-          || unrecoverableBytes() < RECOVERY_BYTES) {
+          || !log.config().hasFlushLimit()
+          || bytesNotCoveredByRecoveryFiles() < RECOVERY_BYTES) {
         return;
       }
       LogState now;
@@ -192,7 +192,7 @@ public final class LogMaintenance {
       if (recoverableOffset >= 0 && !isSegmentStart(recoverableOffset)) {
         log.disk.delete(snapshotFile(recoverableOffset));
       }
-      markRecoverable(now);
+      markCoveredByRecoveryFiles(now);
     } finally {
       log.maintenance.unlock();
     }
@@ -202,13 +202,13 @@ public final class LogMaintenance {
    * Is called after an append has grown the active segment, and schedules a checkpoint at every 64
    * MiB.
    */
-  void grew(int fromBytes, int toBytes) {
-    if (fromBytes / CHECKPOINT_BYTES < toBytes / CHECKPOINT_BYTES && log.config().flushes()) {
-      log.directory.later(
+  void onActiveSegmentGrown(int fromBytes, int toBytes) {
+    if (fromBytes / CHECKPOINT_BYTES < toBytes / CHECKPOINT_BYTES && log.config().hasFlushLimit()) {
+      log.directory.schedule(
           0,
           () -> {
-            lifecycle.attempt(this::makeRecoverable);
-            log.directory.checkpointSoon();
+            lifecycle.runHandlingIoErrors(this::writeRecoveryFiles);
+            log.directory.scheduleCheckpoint();
           });
     }
   }
@@ -230,7 +230,7 @@ public final class LogMaintenance {
         return;
       }
       if (clean) {
-        seal();
+        sealRolledSegments();
         flushes.flush();
       }
     } catch (IOException e) {
@@ -238,7 +238,7 @@ public final class LogMaintenance {
     } finally {
       closeFiles(clean);
       log.maintenance.unlock();
-      flushes.fail();
+      flushes.releaseAllWaiters();
     }
   }
 
@@ -250,9 +250,10 @@ public final class LogMaintenance {
         return;
       }
       // Fsyncs the batches that were appended since the flush.
-      boolean durable = clean && flushes.fsyncAlone();
+      boolean durable = clean && flushes.fsyncAtClose();
       // Kafka assumes that the transaction indexes of a cleanly closed log are complete.
-      boolean write = durable && (unrecoverableBytes() >= REREAD_BYTES || transactions.isUnsaved());
+      boolean write =
+          durable && (bytesNotCoveredByRecoveryFiles() >= REREAD_BYTES || transactions.isUnsaved());
       lifecycle.markClosed();
       segments.releaseHeap();
       flushes.journal().close();
@@ -262,7 +263,7 @@ public final class LogMaintenance {
         long end = segments.state().endOffset();
         writeIndexes(segments.state().active(), end, end, producers.snapshot());
       } else if (durable) {
-        producers.saveTimes();
+        producers.saveLastSeenTimes();
       }
     } catch (NotWrittenException e) {
       LOG.warn("The next recovery has more to read: {}", e.getMessage());

@@ -54,10 +54,10 @@ public record LogParts(
     ProducerLoader.Producers found;
     try {
       found = producers.load(loaded.names());
-      if (found.misleading() || loaded.misleading()) {
+      if (found.needsFsyncBeforeAppend() || loaded.needsFsyncBeforeAppend()) {
         log.disk.fsyncDirectory(folder);
       }
-      segments.recovered(found.removed());
+      segments.finishRecovery(found.removed());
     } catch (IOException | RuntimeException e) {
       heap.close();
       loaded.segments().forEach(Segment::retire);
@@ -73,19 +73,19 @@ public record LogParts(
     // yet.
     long durable = dirty ? Math.min(recoveryPoint, end) : end;
     LogParts parts = of(log, segments, epochs, producers, durable);
-    parts.flushes.startCheckpointed(known.evidence().startOffset());
+    parts.flushes.onStartOffsetCheckpointed(known.evidence().startOffset());
     if (loaded.activeIndexed() && found.snapshot() == end) {
-      parts.maintenance.markRecoverable(segments.state());
+      parts.maintenance.markCoveredByRecoveryFiles(segments.state());
     }
     if (dirty) {
-      parts.flushes.flushSoon();
+      parts.flushes.scheduleFsync();
     }
     if (segments.hasUnsealed() || parts.transactions.isOutdated()) {
-      parts.maintenance.sealSoon();
+      parts.maintenance.scheduleSealing();
     }
     // The times are saved at once, because a node that is killed repeatedly would otherwise never
     // save them.
-    producers.saveTimes();
+    producers.saveLastSeenTimes();
     return parts;
   }
 
@@ -98,7 +98,7 @@ public record LogParts(
     var life = new LogLifecycle(log, segments);
     var transactions = new LogTransactions(log, segments, life);
     var flushes = new LogFlushes(log, segments, life, epochs, durable);
-    life.onCorruption(flushes::fail);
+    life.onCorruption(flushes::releaseAllWaiters);
     var maintenance = new LogMaintenance(log, segments, life, producers, transactions, flushes);
     var verification = new LogVerification(log, segments, life, epochs);
     var reads = new LogReads(log, segments, life, transactions, verification);
@@ -122,6 +122,6 @@ public record LogParts(
         log.directory
             .files()
             .watermarks()
-            .recover(log.id.topicPartition(), now.startOffset(), now.endOffset()));
+            .recoverHighWatermark(log.id.topicPartition(), now.startOffset(), now.endOffset()));
   }
 }

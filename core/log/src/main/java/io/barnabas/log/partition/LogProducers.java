@@ -54,11 +54,11 @@ public final class LogProducers {
     ProducerLoader.Producers loaded =
         new ProducerLoader(log.disk, log.folder, names, states, now.segments(), log.nowMs())
             .open(now.startOffset(), now.endOffset());
-    unstable = states.unstable(now.startOffset());
+    unstable = states.unstableTransactions(now.startOffset());
     boolean hadOtherTimes = !restoreTimes(loaded.snapshot());
-    expire(log.nowMs());
+    expireIdleProducers(log.nowMs());
     return new ProducerLoader.Producers(
-        loaded.snapshot(), loaded.removed(), loaded.misleading() || hadOtherTimes);
+        loaded.snapshot(), loaded.removed(), loaded.needsFsyncBeforeAppend() || hadOtherTimes);
   }
 
   /**
@@ -72,7 +72,7 @@ public final class LogProducers {
     }
     long end = found.get().endOffset();
     if (end <= segments.state().endOffset() && epochs.epochBefore(end) == found.get().lastEpoch()) {
-      states.restore(found.get(), snapshotOffset);
+      states.restoreLastSeenTimes(found.get(), snapshotOffset);
       return true;
     }
     log.disk.delete(log.folder.resolve(ProducerTimes.FILE));
@@ -88,13 +88,13 @@ public final class LogProducers {
     List<Path> names = log.disk.list(log.folder);
     ProducerLoader.Producers loaded =
         new ProducerLoader(log.disk, log.folder, names, states, truncated.segments(), log.nowMs())
-            .afterTruncation(truncated.startOffset(), truncated.endOffset());
-    states.restore(times, loaded.snapshot());
-    states.timesUnsaved();
+            .loadAfterTruncation(truncated.startOffset(), truncated.endOffset());
+    states.restoreLastSeenTimes(times, loaded.snapshot());
+    states.markTimesUnsaved();
     if (loaded.removed()) {
       log.disk.fsyncDirectory(log.folder);
     }
-    publish();
+    publishUnstableTransactions();
   }
 
   /**
@@ -104,7 +104,7 @@ public final class LogProducers {
   void reset(Optional<ByteBuffer> snapshot) {
     states.clear();
     snapshot.ifPresent(it -> states.load(it.slice(), log.nowMs()));
-    publish();
+    publishUnstableTransactions();
   }
 
   /**
@@ -112,7 +112,7 @@ public final class LogProducers {
    * the log's files, and does not block appends.
    */
   public ByteBuffer snapshotAt(long offset) throws IOException {
-    HeapBudget.Account heap = log.directory.heap().producers().open();
+    HeapBudget.Account heap = log.directory.heap().producers().openAccount();
     log.maintenance.lock();
     try {
       LogState now = segments.state();
@@ -132,7 +132,7 @@ public final class LogProducers {
    * their transactions is open. Sequences are then checked only against this cluster's records.
    */
   private void enterEraOfLeader() {
-    if (states.firstOpenTransaction() == Long.MAX_VALUE) {
+    if (states.firstOpenTransactionOffset() == Long.MAX_VALUE) {
       states.enterEraOf(epochs.leaderEpoch());
     }
   }
@@ -141,11 +141,12 @@ public final class LogProducers {
    * Returns the guard that a transactional batch needs for its append. It tells whether the
    * transaction coordinator must first confirm the partition.
    */
-  public VerificationGuard guard(TransactionStart start) {
+  public VerificationGuard beginTransactionVerification(TransactionStart start) {
     log.lock.lock();
     try {
       enterEraOfLeader();
-      return states.guard(start, epochs.leaderEpoch(), segments.state().endOffset(), log.nowMs());
+      return states.beginTransactionVerification(
+          start, epochs.leaderEpoch(), segments.state().endOffset(), log.nowMs());
     } finally {
       log.lock.unlock();
     }
@@ -154,11 +155,11 @@ public final class LogProducers {
   /**
    * Returns whether the log has state for a producer, and therefore checks its sequence numbers.
    */
-  public boolean knows(long producerId) {
+  public boolean knowsProducer(long producerId) {
     log.lock.lock();
     try {
       enterEraOfLeader();
-      return states.knows(producerId);
+      return states.knowsProducer(producerId);
     } finally {
       log.lock.unlock();
     }
@@ -169,26 +170,27 @@ public final class LogProducers {
    * milliseconds.
    */
   public List<IdleTransaction> idleTransactions(long forMs) {
-    return log.locked(() ->
-        states.silent(log.nowMs() - forMs, epochs.leaderEpoch(), segments.state().endOffset()));
+    return log.queryUnderLock(() ->
+        states.idleTransactions(
+            log.nowMs() - forMs, epochs.leaderEpoch(), segments.state().endOffset()));
   }
 
   /** Returns the state of every producer that the log knows, as DescribeProducers reports it. */
-  public List<ActiveProducer> active() {
-    return log.locked(states::active);
+  public List<ActiveProducer> activeProducers() {
+    return log.queryUnderLock(states::activeProducers);
   }
 
   /** Returns the epoch and the last offset of each known producer, by producer ID. */
-  public Map<Long, ProducerStates.Last> last() {
-    return log.locked(states::last);
+  public Map<Long, ProducerStates.Last> lastBatchesByProducer() {
+    return log.queryUnderLock(states::lastBatchesByProducer);
   }
 
   /**
    * Returns the first offset of the oldest open transaction, or {@code Long.MAX_VALUE} if there is
    * none.
    */
-  public long firstOpenTransaction() {
-    return log.locked(states::firstOpenTransaction);
+  public long firstOpenTransactionOffset() {
+    return log.queryUnderLock(states::firstOpenTransactionOffset);
   }
 
   /** Returns the last stable offset for the given high watermark. It takes no lock. */
@@ -203,7 +205,8 @@ public final class LogProducers {
    *
    * @return the result of the earlier append if the batches are a duplicate, and otherwise null
    */
-  @Nullable Appended check(ByteBuffer batches, AppendContext context, long nowMs) {
+  @Nullable Appended validateAndFindDuplicate(
+      ByteBuffer batches, AppendContext context, long nowMs) {
     if (context.origin() == Origin.FOLLOWER) {
       return null;
     }
@@ -215,7 +218,7 @@ public final class LogProducers {
       }
       if ((BatchFormat.attributes(batches, at) & BatchFormat.CONTROL) != 0) {
         enterEraOfLeader();
-        context.guard().ifPresent(guard -> states.checkIdle(guard, epochs.leaderEpoch()));
+        context.guard().ifPresent(guard -> states.checkStillIdle(guard, epochs.leaderEpoch()));
         if (states.checkMarker(batches, at, context.transactionVersion())) {
           // The coordinator has retried a marker that is already written. It still waits for that
           // marker's replication.
@@ -242,22 +245,22 @@ public final class LogProducers {
 
   /**
    * Updates the producer state for an appended batch, and returns the transaction that it aborts,
-   * or null. Readers see the change after {@link #publish}.
+   * or null. Readers see the change after {@link #publishUnstableTransactions}.
    */
-  @Nullable AbortedTransaction note(ByteBuffer batches, int at, long nowMs) {
-    return states.note(batches, at, nowMs);
+  @Nullable AbortedTransaction recordBatch(ByteBuffer batches, int at, long nowMs) {
+    return states.recordBatch(batches, at, nowMs);
   }
 
   /** Publishes the current unstable transactions to readers. */
-  void publish() {
+  void publishUnstableTransactions() {
     if (!unstable.isEmpty() || states.hasUnstable()) {
-      unstable = states.unstable(segments.replicatedEnd());
+      unstable = states.unstableTransactions(segments.replicatedEnd());
     }
   }
 
   /** Forgets the producers that have been idle for producer.id.expiration.ms. */
-  void expire(long nowMs) {
-    states.expire(nowMs, log.directory.options().producerIdExpirationMs());
+  void expireIdleProducers(long nowMs) {
+    states.expireIdleProducers(nowMs, log.directory.options().producerIdExpirationMs());
   }
 
   ByteBuffer snapshot() {
@@ -269,23 +272,23 @@ public final class LogProducers {
   }
 
   /** Returns the time at which each producer last wrote to this log, by this node's clock. */
-  ProducerTimes times() {
+  ProducerTimes lastSeenTimes() {
     long end = segments.state().endOffset();
-    return states.times(end, epochs.epochBefore(end));
+    return states.lastSeenTimes(end, epochs.epochBefore(end));
   }
 
   /**
    * Writes the producers' last-seen times to their file if they have changed. It takes the log's
    * lock. Once the log is open, the caller holds the maintenance lock.
    */
-  void saveTimes() throws IOException {
+  void saveLastSeenTimes() throws IOException {
     ProducerTimes times;
     log.lock.lock();
     try {
-      if (!states.takeNewTimes()) {
+      if (!states.getAndClearTimesChanged()) {
         return;
       }
-      times = times();
+      times = lastSeenTimes();
     } finally {
       log.lock.unlock();
     }

@@ -20,7 +20,7 @@ public final class LogReads {
    * The number of aborted transactions that a read may always return, however small its byte limit
    * is.
    */
-  private static final int LEAST_ABORTED = 64;
+  private static final int MIN_ABORTED = 64;
 
   /**
    * The maximum distance between a batch and the thinned index entry before it, with default
@@ -32,7 +32,7 @@ public final class LogReads {
    * The maximum number of bytes for which a read checks the page cache. If the beginning of a long
    * read is cached, the rest usually is too.
    */
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_CACHE_CHECK_BYTES = 4 << 20;
 
   private final LogContext log;
   private final LogSegments segments;
@@ -54,8 +54,8 @@ public final class LogReads {
   }
 
   /** A search that runs against one snapshot of the log's state. */
-  interface Look<T> {
-    T at(LogState now) throws IOException;
+  interface StateSearch<T> {
+    T searchIn(LogState now) throws IOException;
   }
 
   /**
@@ -78,8 +78,8 @@ public final class LogReads {
   public LogSlice readCommitted(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
-    int enough = Math.max(LEAST_ABORTED, maxBytes / LogSlice.BYTES_PER_ABORTED);
-    return readIndexed(
+    int enough = Math.max(MIN_ABORTED, maxBytes / LogSlice.BYTES_PER_ABORTED);
+    return readWithTransactionIndexes(
         now ->
             readCommitted(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch, enough),
         fromOffset,
@@ -90,11 +90,11 @@ public final class LogReads {
    * Rebuilds lost transaction indexes and retries a read, repeatedly because each attempt may find
    * another lost index. The caller holds the maintenance lock.
    */
-  private LogSlice readRebuilding(Look<LogSlice> look) throws IOException {
+  private LogSlice readRebuildingLostIndexes(StateSearch<LogSlice> look) throws IOException {
     for (int left = segments.state().segments().size(); ; left--) {
-      transactions.rebuildLost();
+      transactions.rebuildLostIndexes();
       try {
-        return inOneState(look, LogSlice::close);
+        return searchConsistently(look, LogSlice::close);
       } catch (MalformedFileException e) {
         if (left == 0
             || segments.state().segments().stream().noneMatch(s -> s.transactions().isLost())) {
@@ -109,20 +109,20 @@ public final class LogReads {
       throws IOException {
     LogSlice batches = read(now, from, upTo, maxBytes, atLeastOneBatch);
     if (batches.regions().isEmpty()) {
-      return batches.with(List.of());
+      return batches.withAbortedTransactions(List.of());
     }
     boolean isTaken = false;
     try {
-      long end = endOf(now, batches);
+      long end = upperBoundOffsetOf(now, batches);
 
       AbortedSearch aborted = new AbortedSearch(now, from, end, enough);
       if (aborted.upToOffset() < Math.min(end, upTo)) {
         return read(now, from, aborted.upToOffset(), maxBytes, atLeastOneBatch)
             .asCut()
-            .with(aborted.found());
+            .withAbortedTransactions(aborted.found());
       }
       isTaken = true;
-      return batches.with(aborted.found());
+      return batches.withAbortedTransactions(aborted.found());
     } finally {
       if (!isTaken) {
         batches.close();
@@ -135,12 +135,12 @@ public final class LogReads {
    * by the number of those transactions, and not by bytes.
    */
   public LogSlice readWithAborted(long from, long upTo, int enough) throws IOException {
-    return readIndexed(
+    return readWithTransactionIndexes(
         now -> readCommitted(now, from, upTo, Integer.MAX_VALUE, true, enough), from, 1);
   }
 
-  private LogSlice readIndexed(Look<LogSlice> look, long fromOffset, int maxBytes)
-      throws IOException {
+  private LogSlice readWithTransactionIndexes(
+      StateSearch<LogSlice> look, long fromOffset, int maxBytes) throws IOException {
     try {
       return read(look, fromOffset, maxBytes);
     } catch (MalformedFileException e) {
@@ -148,16 +148,17 @@ public final class LogReads {
       log.maintenance.lock();
       try {
         lifecycle.checkUsable();
-        return readRebuilding(look);
+        return readRebuildingLostIndexes(look);
       } finally {
         log.maintenance.unlock();
       }
     }
   }
 
-  private LogSlice read(Look<LogSlice> look, long fromOffset, int maxBytes) throws IOException {
+  private LogSlice read(StateSearch<LogSlice> look, long fromOffset, int maxBytes)
+      throws IOException {
     lifecycle.checkNotCorrupt();
-    ColdReads.Search search = () -> inOneState(look, LogSlice::close);
+    ColdReads.Search search = () -> searchConsistently(look, LogSlice::close);
     boolean inMemory = isInMemory(segments.state(), fromOffset, maxBytes);
     return log.directory.coldReads().read(search, inMemory);
   }
@@ -166,10 +167,10 @@ public final class LogReads {
    * Runs a search against the log's current state, and repeats it if segments were added or removed
    * meanwhile. A removed segment cannot be searched, so the result could be incomplete.
    */
-  <T> T inOneState(Look<T> look, Consumer<T> discard) throws IOException {
+  <T> T searchConsistently(StateSearch<T> look, Consumer<T> discard) throws IOException {
     lifecycle.checkNotCorrupt();
     try {
-      return inLatestState(look, discard);
+      return searchUntilSegmentsUnchanged(look, discard);
     } catch (CorruptLogException e) {
       lifecycle.checkNotCorrupt();
       throw e;
@@ -177,15 +178,16 @@ public final class LogReads {
   }
 
   @SuppressWarnings("ReferenceEquality") // Unchanged lists are shared.
-  private <T> T inLatestState(Look<T> look, Consumer<T> discard) throws IOException {
+  private <T> T searchUntilSegmentsUnchanged(StateSearch<T> look, Consumer<T> discard)
+      throws IOException {
     LogState before = segments.state();
-    T found = look.at(before);
+    T found = look.searchIn(before);
     for (LogState now = segments.state();
         now.segments() != before.segments();
         now = segments.state()) {
       discard.accept(found);
       before = now;
-      found = look.at(before);
+      found = look.searchIn(before);
     }
     return found;
   }
@@ -207,7 +209,7 @@ public final class LogReads {
       return LogSlice.EMPTY;
     }
     return maxBytes > 0 || atLeastOneBatch
-        ? collect(now, fromOffset, upTo, maxBytes, atLeastOneBatch)
+        ? collectRegions(now, fromOffset, upTo, maxBytes, atLeastOneBatch)
         : LogSlice.NO_ROOM;
   }
 
@@ -222,11 +224,11 @@ public final class LogReads {
     }
     Segment segment = now.segments().get(now.indexOf(fromOffset));
     int from = segment.positionAtOrBefore(fromOffset);
-    if (!segment.hold()) {
+    if (!segment.retain()) {
       return true;
     }
     try {
-      return segment.file.isInMemory(from, Math.min(maxBytes, MOST_BYTES) + INDEX_BYTES);
+      return segment.file.isInMemory(from, Math.min(maxBytes, MAX_CACHE_CHECK_BYTES) + INDEX_BYTES);
     } finally {
       segment.release();
     }
@@ -236,8 +238,8 @@ public final class LogReads {
    * Collects the file regions of the batches in an offset range. It continues with the next segment
    * only if the rest of the previous segment fitted into the byte limit.
    */
-  private LogSlice collect(LogState now, long from, long upTo, int maxBytes, boolean atLeastOne)
-      throws IOException {
+  private LogSlice collectRegions(
+      LogState now, long from, long upTo, int maxBytes, boolean atLeastOne) throws IOException {
     List<FileRegion> regions = new ArrayList<>(1);
     List<Segment> held = new ArrayList<>(1);
     int room = maxBytes;
@@ -246,11 +248,11 @@ public final class LogReads {
     try {
       for (int i = now.indexOf(from); i < now.segments().size() && !cut; i++) {
         Segment segment = now.segments().get(i);
-        if (segment.baseOffset >= upTo || !segment.hold()) {
+        if (segment.baseOffset >= upTo || !segment.retain()) {
           break;
         }
         held.add(segment);
-        Found found = find(now, i, from, upTo, room, atLeastOne && regions.isEmpty());
+        Found found = findInSegment(now, i, from, upTo, room, atLeastOne && regions.isEmpty());
         if (found.region.length() == 0) {
           held.removeLast().release();
         } else {
@@ -275,7 +277,7 @@ public final class LogReads {
    * Returns an upper bound for the offsets in a slice. As in Kafka, it is the next offset that the
    * offset index has, or else the segment's end.
    */
-  private static long endOf(LogState now, LogSlice batches) {
+  private static long upperBoundOffsetOf(LogState now, LogSlice batches) {
     Segment last = batches.lastSegment();
     FileRegion region = batches.regions().getLast();
     long known = last.offsetIndex().offsetNotBefore(region.position() + region.length());
@@ -288,22 +290,22 @@ public final class LogReads {
    */
   private record Found(FileRegion region, boolean cut) {}
 
-  private Found find(
+  private Found findInSegment(
       LogState now, int index, long from, long upTo, int maxBytes, boolean atLeastOne)
       throws IOException {
     Segment segment = now.segments().get(index);
     int end = now.bytesOf(index);
-    BatchCursor first = segment.find(from, end);
+    BatchCursor first = segment.findBatch(from, end);
     if (first == null || first.baseOffset() >= upTo) {
       int looked = first == null ? end : first.position() + first.size();
-      verification.beforeReading(segment, from, looked, end);
+      verification.verifyBeforeFirstRead(segment, from, looked, end);
       return new Found(new FileRegion(segment.file.unwatched(), 0, 0), false);
     }
     int start = first.position();
     int all = end;
     int firstEnd = start + first.size();
     if (upTo < now.endOffsetOf(index)) {
-      BatchCursor bound = segment.find(upTo, end);
+      BatchCursor bound = segment.findBatch(upTo, end);
       end = bound == null ? end : bound.position();
       end = Math.max(end, start);
     }
@@ -312,7 +314,7 @@ public final class LogReads {
     if (stop < firstEnd && atLeastOne && firstEnd <= end) {
       stop = firstEnd;
     }
-    verification.beforeReading(segment, from, Math.max(stop, firstEnd), all);
+    verification.verifyBeforeFirstRead(segment, from, Math.max(stop, firstEnd), all);
     return new Found(new FileRegion(segment.file.unwatched(), start, stop - start), stop < end);
   }
 }

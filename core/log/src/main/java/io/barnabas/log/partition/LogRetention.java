@@ -85,30 +85,30 @@ public final class LogRetention implements RetentionLimits {
   public boolean raiseStartByRetention(boolean rollsForUpload) throws IOException {
     log.maintenance.lock();
     try {
-      if (lifecycle.isUsable() && retainedFrom(log.nowMs()) > flushes.durableEnd()) {
+      if (lifecycle.isUsable() && firstRetainedOffset(log.nowMs()) > flushes.durableEnd()) {
         // Only records that are fsynced in their segments can be removed.
         flushes.flush();
       }
       if (lifecycle.isUsable()) {
-        producers.saveTimes();
+        producers.saveLastSeenTimes();
       }
-      return raiseStartByRetentionAlone(rollsForUpload);
+      return raiseStartUnderMaintenanceLock(rollsForUpload);
     } finally {
       log.maintenance.unlock();
     }
   }
 
-  private boolean raiseStartByRetentionAlone(boolean rollsForUpload) throws IOException {
+  private boolean raiseStartUnderMaintenanceLock(boolean rollsForUpload) throws IOException {
     log.lock.lock();
     try {
       if (!lifecycle.isUsable()) {
         return false;
       }
       long nowMs = log.nowMs();
-      producers.expire(nowMs);
+      producers.expireIdleProducers(nowMs);
       // Other logs may need more heap by now, which lowers this log's allowance.
-      segments.limitHeap();
-      segments.limitFullIndexes();
+      segments.enforceHeapLimit();
+      segments.enforceRolledIndexLimit();
       long before = segments.state().startOffset();
       if (rollsForUpload && isDueForUpload(nowMs)) {
         roll(nowMs);
@@ -119,7 +119,7 @@ public final class LogRetention implements RetentionLimits {
       if (hasRetention && !isPostponed.getAsBoolean()) {
         long durable =
             Math.min(flushes.durableEnd(), segments.highWatermark().orElse(Long.MAX_VALUE));
-        long from = retainedFrom(nowMs);
+        long from = firstRetainedOffset(nowMs);
         if (from >= segments.state().endOffset()
             && segments.state().activeBytes() > 0
             && from <= durable) {
@@ -160,7 +160,7 @@ public final class LogRetention implements RetentionLimits {
   public boolean hasSegmentToRemove() throws IOException {
     log.lock.lock();
     try {
-      return lifecycle.isUsable() && segments.state().indexOf(retainedFrom(log.nowMs())) > 0;
+      return lifecycle.isUsable() && segments.state().indexOf(firstRetainedOffset(log.nowMs())) > 0;
     } finally {
       log.lock.unlock();
     }
@@ -168,8 +168,8 @@ public final class LogRetention implements RetentionLimits {
 
   private void roll(long nowMs) throws IOException {
     segments.roll(nowMs, producers);
-    log.directory.flusher().add(flushes);
-    maintenance.sealSoon();
+    log.directory.flusher().scheduleFlush(flushes);
+    maintenance.scheduleSealing();
   }
 
   /**
@@ -184,7 +184,7 @@ public final class LogRetention implements RetentionLimits {
     }
     LocalRetention local = settings.localRetention().get();
     return (nowMs - now.active().createdMs() > settings.segmentMs()
-            || retainedFrom(nowMs, local.ms(), local.bytes()) >= now.endOffset())
+            || firstRetainedOffset(nowMs, local.ms(), local.bytes()) >= now.endOffset())
         && segments.mayRoll(now, 0);
   }
 
@@ -192,11 +192,11 @@ public final class LogRetention implements RetentionLimits {
    * Removes the segments that are entirely below the checkpointed log start offset, and their
    * producer snapshots.
    */
-  public void removeBelowStart() throws IOException {
+  public void removeSegmentsBelowStart() throws IOException {
     log.maintenance.lock();
     try {
       flushes.flush();
-      List<Segment> gone = takeBelowStart();
+      List<Segment> gone = detachSegmentsBelowStart();
       // The log's lock is not held here, because removing many files on a slow disk would block
       // appends for long.
       for (Segment segment : gone) {
@@ -218,7 +218,7 @@ public final class LogRetention implements RetentionLimits {
    * Removes the segments below the log start offset from the log's state, so that no new reader
    * finds them, and returns them.
    */
-  private List<Segment> takeBelowStart() {
+  private List<Segment> detachSegmentsBelowStart() {
     log.lock.lock();
     try {
       LogState now = segments.state();
@@ -231,8 +231,9 @@ public final class LogRetention implements RetentionLimits {
       // The log start offset may have been raised again since its checkpoint, and recovery would
       // treat the removed files as lost.
       long below =
-          Math.min(flushes.startOnDisk(), now.endOffset() > durable ? durable - 1 : durable);
-      return segments.takeBelow(below);
+          Math.min(
+              flushes.checkpointedStartOffset(), now.endOffset() > durable ? durable - 1 : durable);
+      return segments.detachSegmentsBelow(below);
     } finally {
       log.lock.unlock();
     }
@@ -242,7 +243,7 @@ public final class LogRetention implements RetentionLimits {
     // The segment is retired before its file is renamed, because readers open the file by its name.
     segment.retire();
     SegmentFiles.markDeleted(log.disk, log.folder, segment.baseOffset);
-    log.directory.later(
+    log.directory.schedule(
         log.config().fileDeleteDelayMs(),
         () -> SegmentFiles.removeDeleted(log.disk, log.folder, segment.baseOffset));
   }
@@ -251,30 +252,32 @@ public final class LogRetention implements RetentionLimits {
    * Returns the first offset that retention keeps on the local disk. For a tiered log, records that
    * are not uploaded expire only after all tiered records have.
    */
-  private long retainedFrom(long nowMs) throws IOException {
+  private long firstRetainedOffset(long nowMs) throws IOException {
     LogConfig settings = log.config();
     if (settings.localRetention().isPresent()) {
       LocalRetention local = settings.localRetention().get();
       OptionalLong uploaded = tieredEnd.get();
       if (uploaded.isPresent() || !settings.cleanupPolicy().contains("delete")) {
-        long from = Math.min(uploaded.orElse(0), retainedFrom(nowMs, local.ms(), local.bytes()));
+        long from =
+            Math.min(uploaded.orElse(0), firstRetainedOffset(nowMs, local.ms(), local.bytes()));
         return Math.max(from, segments.state().startOffset());
       }
     }
-    return retainedFrom(nowMs, settings.retentionMs(), settings.retentionBytes());
+    return firstRetainedOffset(nowMs, settings.retentionMs(), settings.retentionBytes());
   }
 
   /**
    * Returns the first offset that the given time and size limits keep. It is the base offset of a
    * segment, the log start offset, or the log end offset.
    */
-  private long retainedFrom(long nowMs, long retentionMs, long retentionBytes) throws IOException {
+  private long firstRetainedOffset(long nowMs, long retentionMs, long retentionBytes)
+      throws IOException {
     LogState state = segments.state();
     long surplus = retentionBytes < 0 ? -1 : state.sizeBytes() - retentionBytes;
     for (int i = 0; i < state.segments().size(); i++) {
       Segment segment = state.segments().get(i);
       int bytes = state.bytesOf(i);
-      boolean old = retentionMs >= 0 && nowMs - newest(segment) > retentionMs;
+      boolean old = retentionMs >= 0 && nowMs - newestTimestampMs(segment) > retentionMs;
       boolean tooMuch = surplus >= bytes;
       if (bytes == 0 || (!old && !tooMuch)) {
         return Math.max(segment.baseOffset, state.startOffset());
@@ -284,7 +287,7 @@ public final class LogRetention implements RetentionLimits {
     return state.endOffset();
   }
 
-  private long newest(Segment segment) throws IOException {
+  private long newestTimestampMs(Segment segment) throws IOException {
     long timestamp = segment.maxTimestamp();
     return timestamp >= 0 ? timestamp : log.disk.lastModifiedMillis(segment.path(".log"));
   }

@@ -54,11 +54,11 @@ public final class LogSegments {
    * Finishes the log's recovery. From now on, idle segment files may be closed and the heap limits
    * apply.
    */
-  void recovered(boolean filesRemoved) {
+  void finishRecovery(boolean filesRemoved) {
     folderDirty |= filesRemoved;
-    state.segments().forEach(segment -> segment.file.settle(log.directory.openFiles()));
-    limitHeap();
-    limitFullIndexes();
+    state.segments().forEach(segment -> segment.file.enableIdleClosing(log.directory.openFiles()));
+    enforceHeapLimit();
+    enforceRolledIndexLimit();
   }
 
   public LogState state() {
@@ -97,11 +97,11 @@ public final class LogSegments {
     LogState old = state;
     Segment next = Segment.create(log.disk, log.folder, old.endOffset(), nowMs);
     old.active().completeTimeIndex();
-    LogHeap.limitSnapshots(unsealed, producers.heapBytes());
+    LogHeap.dropExcessSnapshots(unsealed, producers.heapBytes());
     unsealed.add(new Unsealed(old.active(), old.endOffset(), producers.snapshot()));
     folderDirty = true;
     next.markDirty();
-    next.file.settle(log.directory.openFiles());
+    next.file.enableIdleClosing(log.directory.openFiles());
     List<Segment> segments = new ArrayList<>(old.segments());
     segments.add(next);
     state = new LogState(segments, old.startOffset(), old.endOffset(), 0);
@@ -139,20 +139,20 @@ public final class LogSegments {
   void publish(LogState before, long endOffset) {
     state =
         new LogState(before.segments(), before.startOffset(), endOffset, before.active().size());
-    limitHeap();
+    enforceHeapLimit();
   }
 
   /**
    * Accounts for the heap of the log's segments, and thins their indexes if those exceed the
    * budget.
    */
-  void limitHeap() {
-    heap.limit(state, unsealed);
+  void enforceHeapLimit() {
+    heap.enforceActiveIndexLimit(state, unsealed);
   }
 
   /** Thins the indexes of rolled segments further if they exceed their heap budget. */
-  void limitFullIndexes() {
-    heap.limitFullIndexes(state);
+  void enforceRolledIndexLimit() {
+    heap.enforceRolledIndexLimit(state);
   }
 
   /** Returns all of the log's heap to its data directory's budgets. */
@@ -164,11 +164,11 @@ public final class LogSegments {
    * Adds the dirty segments to a list, the oldest first, keeps their files open, and marks them as
    * clean. The caller must release the segments in the list, even after an exception.
    */
-  void takeDirty(List<Segment> dirty) throws IOException {
+  void collectDirtySegments(List<Segment> dirty) throws IOException {
     // Only the newest segments can be dirty.
     List<Segment> segments = state.segments();
     for (int i = segments.size() - 1; i >= 0 && segments.get(i).isDirty(); i--) {
-      if (segments.get(i).hold()) {
+      if (segments.get(i).retain()) {
         segments.get(i).markClean();
         dirty.addFirst(segments.get(i));
       }
@@ -183,7 +183,7 @@ public final class LogSegments {
    * Returns whether the log's folder needs an fsync, and clears that flag. The caller must then do
    * the fsync.
    */
-  boolean takeFolderDirty() {
+  boolean getAndClearFolderDirty() {
     boolean was = folderDirty;
     folderDirty = false;
     return was;
@@ -198,7 +198,7 @@ public final class LogSegments {
   }
 
   /** Returns whether a file was truncated without an fsync since the last call. */
-  boolean takeUnsyncedTruncation() {
+  boolean getAndClearUnsyncedTruncation() {
     boolean had = hasUnsyncedTruncation;
     hasUnsyncedTruncation = false;
     return had;
@@ -208,7 +208,7 @@ public final class LogSegments {
    * Returns whether the newest rolled segment is not fsynced, as happens if the topic's settings
    * require no fsync.
    */
-  boolean hasDirtyFullSegment() {
+  boolean hasDirtyRolledSegment() {
     List<Segment> segments = state.segments();
     return segments.size() > 1 && segments.get(segments.size() - 2).isDirty();
   }
@@ -218,14 +218,14 @@ public final class LogSegments {
   }
 
   /** Removes and returns the rolled segments whose index files the caller must now write. */
-  List<Unsealed> takeUnsealed() {
+  List<Unsealed> drainUnsealed() {
     List<Unsealed> taken = unsealed;
     unsealed = new ArrayList<>();
     return taken;
   }
 
   /** Queues a segment for sealing again, after its index files could not be written. */
-  void sealLater(Unsealed one) {
+  void requeueForSealing(Unsealed one) {
     unsealed.add(one);
   }
 
@@ -249,7 +249,7 @@ public final class LogSegments {
    * Removes the rolled segments that end at or below an offset from the log's state, and returns
    * them.
    */
-  List<Segment> takeBelow(long offset) {
+  List<Segment> detachSegmentsBelow(long offset) {
     LogState now = state;
     int count = now.indexOf(offset);
     List<Segment> gone = List.copyOf(now.segments().subList(0, count));
@@ -263,7 +263,7 @@ public final class LogSegments {
   /** Replaces consecutive rolled segments in the log's state by their compacted segment. */
   void replace(List<Segment> old, Segment cleaned) {
     LogState now = state;
-    int first = now.indexOfFull(old);
+    int first = now.indexOfRolledSegments(old);
     List<Segment> segments = new ArrayList<>(now.segments().subList(0, first));
     segments.add(cleaned);
     segments.addAll(now.segments().subList(first + old.size(), now.segments().size()));

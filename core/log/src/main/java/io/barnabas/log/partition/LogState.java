@@ -56,7 +56,7 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
    * Returns the index at which a list of consecutive rolled segments begins in this state, or -1 if
    * they are not all there in this order.
    */
-  int indexOfFull(List<Segment> full) {
+  int indexOfRolledSegments(List<Segment> full) {
     return Collections.indexOfSubList(segments.subList(0, segments.size() - 1), full);
   }
 

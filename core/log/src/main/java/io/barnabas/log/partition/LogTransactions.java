@@ -31,14 +31,14 @@ public final class LogTransactions {
     this.log = log;
     this.segments = segments;
     this.lifecycle = lifecycle;
-    noteChanges();
+    markOutdatedIfUnsaved();
   }
 
   /**
    * Marks the transaction checkpoint as outdated if an index has unsaved changes. Called after the
    * indexes were loaded, rebuilt or truncated.
    */
-  void noteChanges() {
+  void markOutdatedIfUnsaved() {
     isOutdated |= isUnsaved();
   }
 
@@ -61,7 +61,7 @@ public final class LogTransactions {
    *
    * @throws NotWrittenException if the disk has no space
    */
-  void saveWith(Map<Path, ByteBuffer> others) throws IOException {
+  void saveIndexesWithFiles(Map<Path, ByteBuffer> others) throws IOException {
     LogState now = segments.state();
     Map<Long, Checksum> checksums = new TreeMap<>();
     for (Segment segment : now.segments()) {
@@ -73,7 +73,7 @@ public final class LogTransactions {
     SequencedMap<Path, ByteBuffer> files = new LinkedHashMap<>();
     files.put(
         log.folder.resolve(TransactionCheckpoint.FILE),
-        new TransactionCheckpoint(now.endOffset(), checksums).toFile());
+        new TransactionCheckpoint(now.endOffset(), checksums).encode());
     files.putAll(others);
     AtomicFiles.replace(log.disk, files);
     isOutdated = false;
@@ -83,16 +83,17 @@ public final class LogTransactions {
    * Rebuilds the transaction indexes whose files were found missing or corrupt. Appends wait
    * meanwhile.
    */
-  public void rebuildLost() throws IOException {
+  public void rebuildLostIndexes() throws IOException {
     log.maintenance.lock();
     log.lock.lock();
     try {
       if (lifecycle.isUsable()) {
-        new TransactionIndexLoader(log.disk, log.folder, segments.state().segments()).rebuildLost();
-        noteChanges();
+        new TransactionIndexLoader(log.disk, log.folder, segments.state().segments())
+            .rebuildLostIndexes();
+        markOutdatedIfUnsaved();
       }
     } catch (CorruptLogException e) {
-      throw lifecycle.fail(e);
+      throw lifecycle.handleIoError(e);
     } finally {
       log.lock.unlock();
       log.maintenance.unlock();

@@ -96,7 +96,7 @@ public final class LogTruncation {
   }
 
   private void truncateTo(long offset, int leaderEpoch, Removed removed) throws IOException {
-    alone(
+    runUnderAllLocks(
         leaderEpoch,
         () -> {
           LogState old = segments.state();
@@ -104,7 +104,7 @@ public final class LogTruncation {
             return;
           }
           if (offset < old.segments().getFirst().baseOffset) {
-            restart(offset, Optional.empty(), removed);
+            emptyAndRestartAt(offset, Optional.empty(), removed);
           } else {
             truncate(old, offset, removed);
           }
@@ -121,7 +121,7 @@ public final class LogTruncation {
       throw new KafkaStorageException(
           "The producer snapshot for offset %s of %s is corrupt".formatted(offset, log.id));
     }
-    alone(leaderEpoch, () -> restart(offset, snapshot, Removed.LOST));
+    runUnderAllLocks(leaderEpoch, () -> emptyAndRestartAt(offset, snapshot, Removed.LOST));
   }
 
   /**
@@ -129,11 +129,12 @@ public final class LogTruncation {
    * again. No loss is reported.
    */
   public void truncateToFetchAgain(long offset, int leaderEpoch) throws IOException {
-    alone(leaderEpoch, () -> restart(offset, Optional.empty(), Removed.FETCHED_AGAIN));
+    runUnderAllLocks(
+        leaderEpoch, () -> emptyAndRestartAt(offset, Optional.empty(), Removed.FETCHED_AGAIN));
   }
 
-  private void alone(int leaderEpoch, Truncation truncation) throws IOException {
-    List<Runnable> waitInVain = List.of();
+  private void runUnderAllLocks(int leaderEpoch, Truncation truncation) throws IOException {
+    List<Runnable> truncatedWaiters = List.of();
     // All locks are needed, so that no running flush or seal describes the removed records
     // afterwards.
     log.maintenance.lock();
@@ -145,33 +146,33 @@ public final class LogTruncation {
       truncation.run();
       LogInvariants.check(log, segments.state(), epochs, producers);
       presumedEnd = Math.min(presumedEnd, segments.state().endOffset());
-      segments.limitHeap();
-      waitInVain = flushes.takeAbove(segments.state().endOffset());
+      segments.enforceHeapLimit();
+      truncatedWaiters = flushes.removeWaitersAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(
           log.id + " cannot be truncated, because the disk is full: " + e.getMessage(), e);
     } catch (IOException e) {
-      throw lifecycle.fail(e);
+      throw lifecycle.handleIoError(e);
     } finally {
       log.lock.unlock();
       log.flushing.unlock();
       log.maintenance.unlock();
     }
-    waitInVain.forEach(Runnable::run);
+    truncatedWaiters.forEach(Runnable::run);
   }
 
   private void truncate(LogState old, long offset, Removed removed) throws IOException {
     int keep = old.indexOf(offset);
-    BatchCursor first = old.segments().get(keep).find(offset, old.bytesOf(keep));
+    BatchCursor first = old.segments().get(keep).findBatch(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
     Segment cut = old.segments().get(keep);
-    Optional<SetAsideFiles> aside = keepAcknowledged(old, end, removed);
+    Optional<SetAsideFiles> aside = setAsideAcknowledgedRecords(old, end, removed);
     // The recovery point must not exceed the log end offset that a crash during the truncation
     // would leave.
-    announce(cut.baseOffset, endBelow(cut, end), aside);
-    leaveJournal(old, keep);
+    lowerCheckpoints(cut.baseOffset, lastBatchEndBelow(cut, end), aside);
+    fsyncAndInvalidateJournal(old, keep);
     SegmentFiles.deleteIndexes(log.disk, log.folder, old.segments().get(keep).baseOffset);
-    dropFrom(old, keep + 1, aside, keep + 1);
+    removeSegmentsFrom(old, keep + 1, aside, keep + 1);
     fsyncBefore(old, keep);
     rebuildActive(old, keep, offset);
   }
@@ -180,7 +181,7 @@ public final class LogTruncation {
    * Returns the offset after a segment's last batch that ends below the given offset. It can be
    * lower than that offset, because compaction leaves gaps.
    */
-  private static long endBelow(Segment segment, long offset) throws IOException {
+  private static long lastBatchEndBelow(Segment segment, long offset) throws IOException {
     long end = segment.baseOffset;
     int from = offset > end ? segment.positionAtOrBefore(offset - 1) : 0;
     BatchCursor batch = segment.cursor(from, segment.size());
@@ -197,15 +198,15 @@ public final class LogTruncation {
    *
    * @throws NotWrittenException if the disk is full
    */
-  private Optional<SetAsideFiles> keepAcknowledged(LogState old, long offset, Removed removed)
-      throws IOException {
+  private Optional<SetAsideFiles> setAsideAcknowledgedRecords(
+      LogState old, long offset, Removed removed) throws IOException {
     long from = Math.max(offset, old.startOffset());
     long watermark = segments.replicatedEnd();
-    if (from >= Math.max(watermark, Math.min(presumedEnd, old.endOffset())) || log.isFuture()) {
+    if (from >= Math.max(watermark, Math.min(presumedEnd, old.endOffset())) || log.isFutureLog()) {
       return Optional.empty();
     }
     String truncated = "The offsets %s to %s were truncated".formatted(from, old.endOffset() - 1);
-    DamagedFolders folders = log.directory.damaged();
+    DamagedFolders folders = log.directory.setAsideFolders();
     SetAsideFiles aside;
     if (removed == Removed.FETCHED_AGAIN) {
       aside = folders.forPartition(log.id, truncated + " to be fetched again. Nothing is lost.");
@@ -226,11 +227,11 @@ public final class LogTruncation {
     }
     int index = old.indexOf(from);
     Segment segment = old.segments().get(index);
-    BatchCursor first = segment.find(from, old.bytesOf(index));
+    BatchCursor first = segment.findBatch(from, old.bytesOf(index));
     if (first == null) {
-      aside.begin();
+      aside.createFolder();
     } else {
-      aside.beginWithEnd(segment, first.position(), first.baseOffset());
+      aside.createFolderWithTail(segment, first.position(), first.baseOffset());
     }
     return Optional.of(aside);
   }
@@ -239,12 +240,12 @@ public final class LogTruncation {
    * Fsyncs the segments that survive a truncation, and invalidates the log's journal entries so
    * that a replay cannot restore the truncated records.
    */
-  private void leaveJournal(LogState old, int keep) throws IOException {
+  private void fsyncAndInvalidateJournal(LogState old, int keep) throws IOException {
     fsyncBefore(old, keep + 1);
     if (segments.isFolderDirty()) {
       log.disk.fsyncDirectory(log.folder);
     }
-    flushes.journal().forgetAll();
+    flushes.journal().invalidateAllEntries();
   }
 
   /**
@@ -254,15 +255,15 @@ public final class LogTruncation {
    * @param end the lowest log end offset that a crash during the truncation can leave
    * @throws NotWrittenException if the disk is full. The log is unchanged
    */
-  private void announce(long recoveryPoint, long end, Optional<SetAsideFiles> aside)
+  private void lowerCheckpoints(long recoveryPoint, long end, Optional<SetAsideFiles> aside)
       throws IOException {
-    LogFlushes.OnDisk before = flushes.lower(recoveryPoint);
+    LogFlushes.DurableOffsets before = flushes.beginTruncation(recoveryPoint);
     try {
-      log.directory.files().watermarks().truncate(log.id.topicPartition(), end);
-      log.directory.files().cleaned().truncate(log.id.topicPartition(), end);
+      log.directory.files().watermarks().lowerOffset(log.id.topicPartition(), end);
+      log.directory.files().cleanerCheckpoint().lowerOffset(log.id.topicPartition(), end);
       log.directory.checkpoint();
     } catch (NotWrittenException e) {
-      flushes.restore(before);
+      flushes.cancelTruncation(before);
       if (aside.isPresent()) {
         aside.get().cancel();
       }
@@ -276,8 +277,8 @@ public final class LogTruncation {
    * @param firstAside the index from which on segments are moved into the set-aside folder, if
    *     there is one, instead of being deleted
    */
-  private void dropFrom(LogState old, int index, Optional<SetAsideFiles> aside, int firstAside)
-      throws IOException {
+  private void removeSegmentsFrom(
+      LogState old, int index, Optional<SetAsideFiles> aside, int firstAside) throws IOException {
     for (int i = old.segments().size() - 1; i >= index; i--) {
       // The segment is retired before its file is removed, because readers open the file by its
       // name.
@@ -321,9 +322,9 @@ public final class LogTruncation {
   private void rebuildActive(LogState old, int index, long offset) throws IOException {
     Segment last = old.segments().get(index);
     // The old segment's readers keep its open file, which is shorter from now on.
-    boolean held = last.hold();
+    boolean held = last.retain();
     try {
-      BatchCursor found = last.find(offset, last.size());
+      BatchCursor found = last.findBatch(offset, last.size());
       int bytes = found == null ? last.size() : found.position();
       Segment fresh = new Segment(log.disk, log.folder, last.baseOffset, last.createdMs());
       try {
@@ -343,40 +344,40 @@ public final class LogTruncation {
   private void rebuildActive(LogState old, int index, long offset, Segment fresh, int bytes)
       throws IOException {
     Segment last = old.segments().get(index);
-    long end = fresh.takePlaceOf(last, offset, bytes, log.config().indexIntervalBytes());
+    long end = fresh.truncateAndReplace(last, offset, bytes, log.config().indexIntervalBytes());
     List<Segment> kept = new ArrayList<>(old.segments().subList(0, index));
     kept.add(fresh);
-    fresh.file.settle(log.directory.openFiles());
+    fresh.file.enableIdleClosing(log.directory.openFiles());
     last.retire();
-    ProducerTimes times = producers.times();
+    ProducerTimes times = producers.lastSeenTimes();
     epochs.truncateFromEnd(end);
     LogState truncated = new LogState(kept, Math.min(old.startOffset(), end), end, bytes);
     producers.reload(truncated, times);
     segments.publishTruncated(truncated);
-    transactions.noteChanges();
-    flushes.allDurable(end);
+    transactions.markOutdatedIfUnsaved();
+    flushes.completeTruncation(end);
   }
 
-  private void restart(long offset, Optional<ByteBuffer> snapshot, Removed removed)
+  private void emptyAndRestartAt(long offset, Optional<ByteBuffer> snapshot, Removed removed)
       throws IOException {
     LogState old = segments.state();
-    Optional<SetAsideFiles> aside = keepAcknowledged(old, offset, removed);
+    Optional<SetAsideFiles> aside = setAsideAcknowledgedRecords(old, offset, removed);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
     // A log that ends at offset 0 has nothing to lower in the checkpoints. A mirror restarts
     // thousands of such logs at once, and each checkpoint lists all logs.
     boolean isNewCopy = old.endOffset() == 0 && LeaderEpoch.eraOf(epochs.leaderEpoch()) > 0;
     try {
       if (isNewCopy) {
-        log.directory.room().take(1);
+        log.directory.spaceGuard().claimSpaceForRecords(1);
       } else {
-        announce(0, 0, aside);
+        lowerCheckpoints(0, 0, aside);
       }
     } catch (NotWrittenException e) {
       segments.publishTruncated(old);
       throw e;
     }
-    flushes.journal().forgetAll();
-    dropFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
+    flushes.journal().invalidateAllEntries();
+    removeSegmentsFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
     for (Path name : log.disk.list(log.folder)) {
       if (name.toString().endsWith(".snapshot")) {
         log.disk.delete(log.folder.resolve(name));
@@ -388,13 +389,13 @@ public final class LogTruncation {
     Segment fresh = new Segment(log.disk, log.folder, offset, log.nowMs());
     fresh.file.fsync();
     log.disk.fsyncDirectory(log.folder);
-    fresh.file.settle(log.directory.openFiles());
+    fresh.file.enableIdleClosing(log.directory.openFiles());
     epochs.clear();
     producers.reset(snapshot);
     segments.publishTruncated(new LogState(List.of(fresh), offset, offset, 0));
-    flushes.allDurable(offset);
+    flushes.completeTruncation(offset);
     if (isNewCopy) {
-      log.directory.checkpointSoon();
+      log.directory.scheduleCheckpoint();
       return;
     }
     try {

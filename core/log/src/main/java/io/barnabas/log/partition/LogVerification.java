@@ -34,11 +34,11 @@ public final class LogVerification {
    * Verifies about {@code mostBytes} of batches from an offset on, and returns the offset at which
    * to continue. A mismatch marks the log as corrupt.
    */
-  public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
+  public long verify(long fromOffset, int maxBytes) throws CorruptLogException {
     try {
-      return compare(fromOffset, mostBytes);
+      return verifyUnderLock(fromOffset, maxBytes);
     } catch (CorruptLogException e) {
-      lifecycle.foundCorrupt(e);
+      lifecycle.markCorruptAndReleaseWaiters(e);
       throw e;
     }
   }
@@ -51,46 +51,46 @@ public final class LogVerification {
    * @param problem what is wrong with the following batch, or null
    * @param lastBad the last unreadable offset, which the caller limits to the segment's last offset
    */
-  private record Walked(long next, int at, @Nullable String problem, long lastBad) {
-    Walked(long next, int at, @Nullable String problem) {
+  private record RangeResult(long next, int at, @Nullable String problem, long lastBad) {
+    RangeResult(long next, int at, @Nullable String problem) {
       this(next, at, problem, Long.MAX_VALUE);
     }
   }
 
-  private long compare(long fromOffset, int mostBytes) throws CorruptLogException {
+  private long verifyUnderLock(long fromOffset, int maxBytes) throws CorruptLogException {
     // The lock prevents truncation and the removal of segments. Appends continue after the batches
     // that are read.
     log.maintenance.lock();
     try {
       LogState now = segments.state();
       long from = Math.max(fromOffset, now.startOffset());
-      return lifecycle.isUsable() && from < now.endOffset() ? verify(now, from, mostBytes) : from;
+      return lifecycle.isUsable() && from < now.endOffset() ? verify(now, from, maxBytes) : from;
     } finally {
       log.maintenance.unlock();
     }
   }
 
-  private long verify(LogState now, long from, int mostBytes) throws CorruptLogException {
+  private long verify(LogState now, long from, int maxBytes) throws CorruptLogException {
     int index = now.indexOf(from);
     Segment segment = now.segments().get(index);
     int end = now.bytesOf(index);
     long segmentEnd = now.endOffsetOf(index);
-    if (!hold(segment, segmentEnd)) {
+    if (!retainSegment(segment, segmentEnd)) {
       return from;
     }
     try {
-      return verify(segment, segmentEnd, end, from, mostBytes);
+      return verify(segment, segmentEnd, end, from, maxBytes);
     } finally {
       segment.release();
     }
   }
 
-  private long verify(Segment segment, long segmentEnd, int end, long from, int mostBytes)
+  private long verify(Segment segment, long segmentEnd, int end, long from, int maxBytes)
       throws CorruptLogException {
     int start = segment.positionAtOrBefore(from);
-    Walked walked = walk(segment, start, end, from, mostBytes);
+    RangeResult walked = verifyRange(segment, start, end, from, maxBytes);
     if (walked.problem == null && walked.next > segmentEnd) {
-      walked = new Walked(segment.baseOffset, walked.at, "has offsets of the next segment");
+      walked = new RangeResult(segment.baseOffset, walked.at, "has offsets of the next segment");
     }
     if (walked.problem != null) {
       long lastBad = Math.min(walked.lastBad, segmentEnd - 1);
@@ -104,9 +104,10 @@ public final class LogVerification {
    * Keeps a segment's file open for verification, and returns false if it cannot be opened now. A
    * missing or replaced file is corruption, but too many open files are not.
    */
-  private static boolean hold(Segment segment, long segmentEnd) throws CorruptLogException {
+  private static boolean retainSegment(Segment segment, long segmentEnd)
+      throws CorruptLogException {
     try {
-      return segment.hold();
+      return segment.retain();
     } catch (NoSuchFileException | MalformedFileException e) {
       throw new CorruptLogException(
           segment.path(".log"), 0, segment.baseOffset, segmentEnd - 1, "is gone or was replaced");
@@ -125,22 +126,22 @@ public final class LogVerification {
    * @param end the position after the segment's last batch
    * @throws CorruptLogException if the log is corrupt
    */
-  void beforeReading(Segment segment, long fromOffset, int stop, int end)
+  void verifyBeforeFirstRead(Segment segment, long fromOffset, int stop, int end)
       throws CorruptLogException {
     if (segment.unverified.isEmpty()) {
       return;
     }
     int start = segment.positionAtOrBefore(fromOffset);
-    if (segment.unverified.isIn(start, stop)
-        && walk(segment, start, end, segment.baseOffset, stop - start).problem != null) {
+    if (segment.unverified.hasUnverifiedIn(start, stop)
+        && verifyRange(segment, start, end, segment.baseOffset, stop - start).problem != null) {
       // This finds nothing if the segment was truncated or removed meanwhile, which the reader then
       // notices itself.
       var _ = verify(segment.baseOffset, Integer.MAX_VALUE);
     }
   }
 
-  private Walked walk(Segment segment, int start, int end, long from, int mostBytes) {
-    NavigableMap<Long, Integer> noted = epochs.byStart();
+  private RangeResult verifyRange(Segment segment, int start, int end, long from, int maxBytes) {
+    NavigableMap<Long, Integer> noted = epochs.epochsByStartOffset();
     BatchCursor cursor =
         new BatchCursor(segment.file, start, end, Math.min(READ_BYTES, Math.max(1, end - start)));
     long next = segment.baseOffset;
@@ -148,20 +149,22 @@ public final class LogVerification {
     int checkedFrom = -1;
     try {
       while (at < end) {
-        if (!cursor.advance() || !cursor.isPlausible(next) || !isIndexed(segment, cursor)) {
-          return new Walked(next, at, "has no batch");
+        if (!cursor.advance()
+            || !cursor.isHeaderPlausible(next)
+            || !agreesWithOffsetIndex(segment, cursor)) {
+          return new RangeResult(next, at, "has no batch");
         }
-        if (checkedFrom >= 0 && at - checkedFrom >= mostBytes) {
+        if (checkedFrom >= 0 && at - checkedFrom >= maxBytes) {
           // The header of the next batch has confirmed the offsets of the last verified batch.
           break;
         }
         long last = cursor.lastOffset();
         if (last >= from) {
-          if (!cursor.crcHolds()) {
-            return new Walked(next, at, "does not match its checksum", last);
+          if (!cursor.isChecksumValid()) {
+            return new RangeResult(next, at, "does not match its checksum", last);
           }
-          if (!EpochCache.isNoted(noted, cursor)) {
-            return new Walked(
+          if (!EpochCache.matchesRecordedEpoch(noted, cursor)) {
+            return new RangeResult(
                 next, at, "has a leader epoch that differs from the checkpoint", last);
           }
           checkedFrom = checkedFrom < 0 ? at : checkedFrom;
@@ -170,19 +173,19 @@ public final class LogVerification {
         next = last + 1;
       }
     } catch (IOException e) {
-      return new Walked(next, at, "cannot be read (%s)".formatted(e.getMessage()));
+      return new RangeResult(next, at, "cannot be read (%s)".formatted(e.getMessage()));
     }
     if (checkedFrom >= 0) {
       segment.unverified.compared(checkedFrom, at);
     }
-    return new Walked(next, at, null);
+    return new RangeResult(next, at, null);
   }
 
   /**
    * Returns whether a batch's last offset agrees with the offset index entry for its position. True
    * if there is no such entry.
    */
-  private static boolean isIndexed(Segment segment, BatchCursor batch) {
+  private static boolean agreesWithOffsetIndex(Segment segment, BatchCursor batch) {
     int indexed = segment.offsetIndex().offsetAt(batch.position());
     return indexed < 0 || segment.baseOffset + indexed == batch.lastOffset();
   }

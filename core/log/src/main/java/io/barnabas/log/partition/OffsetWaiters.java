@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  */
 public final class OffsetWaiters<C> {
   /** The queue size below which abandoned callbacks are not purged. */
-  private static final int FEW = 256;
+  private static final int MIN_PURGE_SIZE = 256;
 
   private record Waiter<C>(long offset, long number, C callback) implements Comparable<Waiter<C>> {
     @Override
@@ -21,18 +21,18 @@ public final class OffsetWaiters<C> {
   }
 
   private final PriorityQueue<Waiter<C>> waiters = new PriorityQueue<>();
-  private final Predicate<C> hasGivenUp;
+  private final Predicate<C> isAbandoned;
   private long number;
 
   /** The queue size at which abandoned callbacks are purged next. */
-  private int many = FEW;
+  private int nextPurgeSize = MIN_PURGE_SIZE;
 
   /**
    * Creates an empty queue. Callbacks that match the predicate count as abandoned, and may be
    * dropped without being returned.
    */
-  public OffsetWaiters(Predicate<C> hasGivenUp) {
-    this.hasGivenUp = hasGivenUp;
+  public OffsetWaiters(Predicate<C> isAbandoned) {
+    this.isAbandoned = isAbandoned;
   }
 
   public boolean isEmpty() {
@@ -41,17 +41,17 @@ public final class OffsetWaiters<C> {
 
   /** Adds a callback that waits for an offset. Callbacks with the same offset keep their order. */
   public void add(long offset, C callback) {
-    if (waiters.size() >= many) {
+    if (waiters.size() >= nextPurgeSize) {
       // Abandoned callbacks accumulate if the offset is reached late, because clients that time out
       // resend their requests.
-      waiters.removeIf(each -> hasGivenUp.test(each.callback));
-      many = Math.max(FEW, 2 * waiters.size());
+      waiters.removeIf(each -> isAbandoned.test(each.callback));
+      nextPurgeSize = Math.max(MIN_PURGE_SIZE, 2 * waiters.size());
     }
     waiters.add(new Waiter<>(offset, number++, callback));
   }
 
   /** Removes and returns the callbacks that wait for at most this offset, in order. */
-  public List<C> takeUpTo(long offset) {
+  public List<C> removeUpTo(long offset) {
     List<C> ready = new ArrayList<>();
     for (Waiter<C> w = waiters.peek(); w != null && w.offset <= offset; w = waiters.peek()) {
       ready.add(w.callback);
@@ -61,7 +61,7 @@ public final class OffsetWaiters<C> {
   }
 
   /** Removes and returns the callbacks that wait for a higher offset, in order. */
-  List<C> takeAbove(long offset) {
+  List<C> removeAbove(long offset) {
     List<C> above =
         waiters.stream().filter(w -> w.offset > offset).sorted().map(Waiter::callback).toList();
     waiters.removeIf(w -> w.offset > offset);

@@ -25,20 +25,20 @@ public final class TimeSearch {
    * Returns the log's first record whose timestamp is at least the given one, or empty if there is
    * none.
    */
-  public Optional<OffsetAndTimestamp> first(long timestampMs) throws IOException {
-    return reads.inOneState(
-        now -> first(now.segments(), now.startOffset(), timestampMs), found -> {});
+  public Optional<OffsetAndTimestamp> findFirstAtOrAfter(long timestampMs) throws IOException {
+    return reads.searchConsistently(
+        now -> findFirstAtOrAfter(now.segments(), now.startOffset(), timestampMs), found -> {});
   }
 
   /**
    * Returns the first record with the greatest timestamp below an offset. The result's offset and
    * timestamp are -1 if there is none.
    */
-  public OffsetAndTimestamp greatest(long belowOffset) throws IOException {
-    return reads.inOneState(
+  public OffsetAndTimestamp findMaxTimestamp(long belowOffset) throws IOException {
+    return reads.searchConsistently(
         now -> {
           long below = Math.min(belowOffset, now.endOffset());
-          return greatest(now.segments(), now.startOffset(), below);
+          return findMaxTimestamp(now.segments(), now.startOffset(), below);
         },
         found -> {});
   }
@@ -47,14 +47,14 @@ public final class TimeSearch {
    * Returns the first record at or above the offset {@code from} whose timestamp is at least the
    * given one.
    */
-  private Optional<OffsetAndTimestamp> first(List<Segment> segments, long from, long timestampMs)
-      throws IOException {
+  private Optional<OffsetAndTimestamp> findFirstAtOrAfter(
+      List<Segment> segments, long from, long timestampMs) throws IOException {
     for (Segment segment : segments) {
-      if (segment.maxTimestamp() < timestampMs || !segment.hold()) {
+      if (segment.maxTimestamp() < timestampMs || !segment.retain()) {
         continue;
       }
       try {
-        Optional<OffsetAndTimestamp> found = inSegment(segment, from, timestampMs);
+        Optional<OffsetAndTimestamp> found = findInSegment(segment, from, timestampMs);
         if (found.isPresent()) {
           return found;
         }
@@ -66,13 +66,13 @@ public final class TimeSearch {
   }
 
   /** Returns the first record with the greatest timestamp in an offset range. */
-  private OffsetAndTimestamp greatest(List<Segment> segments, long from, long below)
+  private OffsetAndTimestamp findMaxTimestamp(List<Segment> segments, long from, long below)
       throws IOException {
     OffsetAndTimestamp found = new OffsetAndTimestamp(-1, -1, Optional.empty());
     for (Segment segment : segments) {
-      if (segment.maxTimestamp() > found.timestampMs() && segment.hold()) {
+      if (segment.maxTimestamp() > found.timestampMs() && segment.retain()) {
         try {
-          found = greatestIn(segment, from, below, found);
+          found = findMaxTimestampIn(segment, from, below, found);
         } finally {
           segment.release();
         }
@@ -81,21 +81,21 @@ public final class TimeSearch {
     return found;
   }
 
-  private OffsetAndTimestamp greatestIn(
+  private OffsetAndTimestamp findMaxTimestampIn(
       Segment segment, long from, long below, OffsetAndTimestamp before) throws IOException {
     long max = segment.maxTimestamp();
-    Optional<OffsetAndTimestamp> likely = inSegment(segment, from, max);
+    Optional<OffsetAndTimestamp> likely = findInSegment(segment, from, max);
     if (likely.isPresent() && likely.get().offset() < below) {
       return likely.get();
     }
     // The record with the segment's greatest timestamp is outside the range, so the batches must be
     // scanned.
     OffsetAndTimestamp found = before;
-    BatchCursor cursor = segment.find(Math.max(segment.baseOffset, from), segment.size());
+    BatchCursor cursor = segment.findBatch(Math.max(segment.baseOffset, from), segment.size());
     boolean more = cursor != null;
     while (more && cursor != null && cursor.baseOffset() < below) {
       if (cursor.maxTimestamp() > found.timestampMs()) {
-        for (RecordBatch batch : batches(segment, cursor)) {
+        for (RecordBatch batch : readVerifiedBatch(segment, cursor)) {
           for (Record record : batch) {
             if (record.timestamp() > found.timestampMs()
                 && record.offset() >= from
@@ -110,37 +110,37 @@ public final class TimeSearch {
     return found;
   }
 
-  private Iterable<? extends RecordBatch> batches(Segment segment, BatchCursor cursor)
+  private Iterable<? extends RecordBatch> readVerifiedBatch(Segment segment, BatchCursor cursor)
       throws IOException {
-    checkUpTo(segment, cursor.baseOffset(), cursor);
-    ByteBuffer whole = cursor.whole();
+    verifyUpTo(segment, cursor.baseOffset(), cursor);
+    ByteBuffer whole = cursor.readWholeBatch();
     return whole == null
         ? List.of()
-        : MemoryRecords.readableRecords(whole.slice(cursor.at(), cursor.size())).batches();
+        : MemoryRecords.readableRecords(whole.slice(cursor.bufferIndex(), cursor.size())).batches();
   }
 
   /**
    * Verifies the checksums of the batches from an offset up to the cursor's batch, unless they are
    * already verified.
    */
-  private void checkUpTo(Segment segment, long fromOffset, BatchCursor cursor)
+  private void verifyUpTo(Segment segment, long fromOffset, BatchCursor cursor)
       throws CorruptLogException {
     int stop = cursor.position() + cursor.size();
-    verification.beforeReading(segment, fromOffset, stop, segment.size());
+    verification.verifyBeforeFirstRead(segment, fromOffset, stop, segment.size());
   }
 
-  private Optional<OffsetAndTimestamp> inSegment(Segment segment, long from, long timestampMs)
+  private Optional<OffsetAndTimestamp> findInSegment(Segment segment, long from, long timestampMs)
       throws IOException {
     long notBefore = segment.baseOffset + segment.timeIndex().offsetBefore(timestampMs);
     long start = Math.max(notBefore, from);
-    BatchCursor cursor = segment.find(start, segment.size());
+    BatchCursor cursor = segment.findBatch(start, segment.size());
     boolean more = cursor != null;
     while (more && cursor != null) {
       if (cursor.maxTimestamp() >= timestampMs) {
-        for (RecordBatch batch : batches(segment, cursor)) {
+        for (RecordBatch batch : readVerifiedBatch(segment, cursor)) {
           for (Record record : batch) {
             if (record.timestamp() >= timestampMs && record.offset() >= from) {
-              checkUpTo(segment, start, cursor);
+              verifyUpTo(segment, start, cursor);
               return Optional.of(
                   new OffsetAndTimestamp(record.offset(), record.timestamp(), epoch(batch)));
             }
@@ -149,7 +149,7 @@ public final class TimeSearch {
       }
       more = cursor.advance();
     }
-    verification.beforeReading(segment, start, segment.size(), segment.size());
+    verification.verifyBeforeFirstRead(segment, start, segment.size(), segment.size());
     return Optional.empty();
   }
 

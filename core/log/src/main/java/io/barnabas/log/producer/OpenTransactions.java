@@ -44,7 +44,7 @@ final class OpenTransactions {
     Producer newer = producer.newer();
     if (older == null) {
       oldest = newer;
-      keep(markerOffset, producer.transactionStart());
+      retainMarker(markerOffset, producer.transactionStart());
     }
     if (newer == null) {
       newest = older;
@@ -52,7 +52,7 @@ final class OpenTransactions {
     producer.endTransaction();
   }
 
-  private void keep(long markerOffset, long firstOffset) {
+  private void retainMarker(long markerOffset, long firstOffset) {
     if (to == markers.length) {
       int capacity = Math.max(MIN_CAPACITY, 2 * (to - from));
       markers = Arrays.copyOfRange(markers, from, from + capacity);
@@ -82,7 +82,7 @@ final class OpenTransactions {
    * Drops the markers below the high watermark {@code replicatedEnd}, and returns an immutable view
    * of the remaining transactions for readers.
    */
-  UnstableTransactions unstable(long replicatedEnd) {
+  UnstableTransactions unstableTransactions(long replicatedEnd) {
     while (from < to && markers[from] < replicatedEnd) {
       from++;
       published = null;

@@ -130,7 +130,7 @@ final class Producer {
    * Returns the remembered batch with this first and last sequence number, or null if there is
    * none.
    */
-  @Nullable Written batch(int first, int last) {
+  @Nullable Written findBatch(int first, int last) {
     for (Written written : earlier) {
       if (written.firstSequence() == first && written.lastSequence() == last) {
         return written;
@@ -142,7 +142,7 @@ final class Producer {
   /**
    * Remembers a new last batch, and drops the oldest remembered batch if there are already five.
    */
-  void add(Written next) {
+  void addBatch(Written next) {
     if (lastOffset >= 0) {
       if (earlier.length < KEPT_BATCHES - 1) {
         earlier = Arrays.copyOf(earlier, earlier.length + 1);
@@ -161,7 +161,7 @@ final class Producer {
    * Updates the producer's epoch and times for a batch or marker that was written. A new epoch
    * discards the remembered batches.
    */
-  void wrote(short batchEpoch, long timestamp, long nowMs) {
+  void recordWrite(short batchEpoch, long timestamp, long nowMs) {
     if (batchEpoch != epoch) {
       epoch = batchEpoch;
       lastSequence = -1;
@@ -177,7 +177,7 @@ final class Producer {
    * Records the offset and coordinator epoch of a transaction marker. The marker is null if
    * compaction has emptied its batch.
    */
-  void wroteMarker(@Nullable EndTransactionMarker marker, long offset) {
+  void recordMarker(@Nullable EndTransactionMarker marker, long offset) {
     markerOffset = offset;
     if (marker != null) {
       coordinatorEpoch = marker.coordinatorEpoch();
@@ -185,7 +185,7 @@ final class Producer {
   }
 
   /** Lowers the producer's last-seen time to the time that was saved before the log was loaded. */
-  void seenNoLaterThan(long ms) {
+  void lowerLastSeenMs(long ms) {
     lastSeenMs = Math.min(lastSeenMs, ms);
   }
 
@@ -223,7 +223,7 @@ final class Producer {
   }
 
   /** Describes the producer's open transaction as idle since the guard was created. */
-  IdleTransaction silent(VerificationGuard guard) {
+  IdleTransaction asIdleTransaction(VerificationGuard guard) {
     return new IdleTransaction(id, epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
   }
 
@@ -253,7 +253,7 @@ final class Producer {
     lastSeenMs = nowMs;
     if (offset >= 0) {
       int first = sequence < delta ? Integer.MAX_VALUE - (delta - sequence) + 1 : sequence - delta;
-      add(new Written(first, sequence, offset - delta, offset));
+      addBatch(new Written(first, sequence, offset - delta, offset));
     }
   }
 }

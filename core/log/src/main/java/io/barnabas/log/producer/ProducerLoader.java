@@ -59,14 +59,14 @@ public final class ProducerLoader {
     for (Path name : names) {
       String text = name.toString();
       if (SNAPSHOT.matcher(text).matches()) {
-        snapshots.put(base(text), folder.resolve(name));
+        snapshots.put(parseOffset(text), folder.resolve(name));
       } else if (TRANSACTIONS.matcher(text).matches()) {
-        indexed.add(base(text));
+        indexed.add(parseOffset(text));
       }
     }
   }
 
-  private static long base(String name) {
+  private static long parseOffset(String name) {
     return Long.parseLong(name, 0, NAME_DIGITS, 10);
   }
 
@@ -76,26 +76,26 @@ public final class ProducerLoader {
    * @param snapshot the offset of the snapshot that was used, or the log start offset if there was
    *     none
    * @param removed whether files were deleted, so that the folder must be fsynced later
-   * @param misleading whether a deleted file described records that are gone. The folder must then
-   *     be fsynced before the next append, or a power failure could restore the file beside other
-   *     records
+   * @param needsFsyncBeforeAppend whether a deleted file described records that are gone. The
+   *     folder must then be fsynced before the next append, or a power failure could restore the
+   *     file beside other records
    */
-  public record Producers(long snapshot, boolean removed, boolean misleading) {}
+  public record Producers(long snapshot, boolean removed, boolean needsFsyncBeforeAppend) {}
 
   /** Loads the producer state and the transaction indexes when a log is opened. */
   public Producers open(long logStartOffset, long logEndOffset) throws IOException {
-    removeOrphans();
+    removeOrphanedTransactionIndexes();
     long from = loadSnapshot(logStartOffset, logEndOffset);
     new TransactionIndexLoader(disk, folder, segments).load(from);
-    return noteFrom(from, logEndOffset);
+    return replayFrom(from, logEndOffset);
   }
 
   /**
    * Reloads the producer state after a truncation. The transaction indexes are already correct, and
    * are not reloaded.
    */
-  public Producers afterTruncation(long logStartOffset, long logEndOffset) throws IOException {
-    return noteFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
+  public Producers loadAfterTruncation(long logStartOffset, long logEndOffset) throws IOException {
+    return replayFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
   }
 
   /**
@@ -126,12 +126,12 @@ public final class ProducerLoader {
     BatchCursor cursor = segment.cursor(segment.positionAtOrBefore(from), segment.size());
     while (cursor.advance() && cursor.lastOffset() < below) {
       if (cursor.lastOffset() >= from) {
-        note(segment, cursor);
+        applyBatches(segment, cursor);
       }
     }
   }
 
-  private void removeOrphans() throws IOException {
+  private void removeOrphanedTransactionIndexes() throws IOException {
     segments.forEach(segment -> indexed.remove(segment.baseOffset));
     for (long orphan : indexed) {
       // The segment was removed, or compacted into another one.
@@ -175,41 +175,42 @@ public final class ProducerLoader {
     return from;
   }
 
-  private Producers noteFrom(long from, long logEndOffset) throws IOException {
+  private Producers replayFrom(long from, long logEndOffset) throws IOException {
     for (int i = 0; i < segments.size(); i++) {
       boolean covered = i < segments.size() - 1 && segments.get(i + 1).baseOffset <= from;
       if (!covered && from < logEndOffset) {
-        note(segments.get(i), from);
+        applyBatches(segments.get(i), from);
       }
     }
     return new Producers(from, removed, misleading);
   }
 
-  private void note(Segment segment, long from) throws IOException {
-    BatchCursor cursor = segment.find(Math.max(from, segment.baseOffset), segment.size());
+  private void applyBatches(Segment segment, long from) throws IOException {
+    BatchCursor cursor = segment.findBatch(Math.max(from, segment.baseOffset), segment.size());
     boolean more = cursor != null;
     while (more && cursor != null) {
       if (cursor.lastOffset() >= from) {
-        segment.noteTransaction(note(segment, cursor));
+        segment.addAbortedTransaction(applyBatches(segment, cursor));
       }
       more = cursor.advance();
     }
   }
 
-  private @Nullable AbortedTransaction note(Segment segment, BatchCursor cursor)
+  private @Nullable AbortedTransaction applyBatches(Segment segment, BatchCursor cursor)
       throws IOException {
-    readMarker(segment, cursor);
-    return producers.note(cursor.header(), cursor.at(), nowMs);
+    readAndVerifyMarker(segment, cursor);
+    return producers.recordBatch(cursor.headerBuffer(), cursor.bufferIndex(), nowMs);
   }
 
   /**
    * Reads the whole batch into the cursor's buffer and verifies its checksum, if it is a control
    * batch.
    */
-  static void readMarker(Segment segment, BatchCursor cursor) throws IOException {
+  static void readAndVerifyMarker(Segment segment, BatchCursor cursor) throws IOException {
     boolean control =
-        (BatchFormat.attributes(cursor.header(), cursor.at()) & BatchFormat.CONTROL) != 0;
-    if (control && (cursor.whole() == null || !cursor.crcHolds())) {
+        (BatchFormat.attributes(cursor.headerBuffer(), cursor.bufferIndex()) & BatchFormat.CONTROL)
+            != 0;
+    if (control && (cursor.readWholeBatch() == null || !cursor.isChecksumValid())) {
       throw new CorruptLogException(
           segment.path(".log"),
           cursor.position(),

@@ -29,7 +29,7 @@ final class ProducerMemory {
   private static final long IDLE_MS = 300_000;
 
   private static final long PAUSE_MS = 1_000;
-  private static final int MOST_FIRST_SEQUENCES = 1_000;
+  private static final int MAX_FIRST_SEQUENCES = 1_000;
   private static final int FIRST_SEQUENCE_BYTES = 80;
 
   private static final Comparator<Producer> OLDEST_FIRST =
@@ -69,17 +69,17 @@ final class ProducerMemory {
    * Updates the heap accounting after a producer was added or has changed, and enforces the budget
    * if it has grown.
    */
-  void changed(Producer producer, long bytesBefore, long nowMs) {
+  void onProducerChanged(Producer producer, long bytesBefore, long nowMs) {
     firstSequences.remove(producer.id);
     producerBytes += producer.heapBytes() - bytesBefore;
     if (producer.heapBytes() > bytesBefore) {
-      limit(nowMs);
+      enforceLimit(nowMs);
     }
   }
 
-  void noteFirstSequence(long producerId, int sequence, long nowMs) {
-    limit(nowMs);
-    if (firstSequences.size() == MOST_FIRST_SEQUENCES) {
+  void recordFirstSequence(long producerId, int sequence, long nowMs) {
+    enforceLimit(nowMs);
+    if (firstSequences.size() == MAX_FIRST_SEQUENCES) {
       firstSequences.clear();
     }
     firstSequences.merge(producerId, sequence, Math::min);
@@ -95,10 +95,10 @@ final class ProducerMemory {
    * @throws ThrottlingQuotaExceededException if it does not, which makes the producer retry
    */
   void checkCapacity(long nowMs) {
-    limit(nowMs);
+    enforceLimit(nowMs);
     if (producerBytes >= account.allowedBytes()) {
-      warn();
-      account.refused();
+      warnOnce();
+      account.recordRefusal();
       throw new ThrottlingQuotaExceededException(
           "%s takes no new producer now, because its active ones fill its part of the heap"
               .formatted(name));
@@ -109,28 +109,28 @@ final class ProducerMemory {
    * Evicts producers if they exceed the log's heap budget: idle producers at the limit, and active
    * producers far above it.
    */
-  void limit(long nowMs) {
+  void enforceLimit(long nowMs) {
     long allowed = account.allowedBytes();
     if (bytes() >= allowed && Math.abs(nowMs - searchedMs) >= PAUSE_MS) {
       searchedMs = nowMs;
-      forgetOldest(allowed - allowed / 4, nowMs - IDLE_MS);
+      evictOldest(allowed - allowed / 4, nowMs - IDLE_MS);
     }
     // This limit ignores the other heap shares, whose use must not make a log evict active
     // producers.
-    long part = account.partBytes();
+    long part = account.directoryShareBytes();
     // Only open transactions may be left, so the state must grow by an eighth before the next
     // search.
     if (bytes() > Math.max(HeapBudget.PARTS * part, leftBytes + leftBytes / 8)) {
-      warn();
+      warnOnce();
       firstSequences.clear();
-      forgetOldest(2 * part, Long.MAX_VALUE);
+      evictOldest(2 * part, Long.MAX_VALUE);
       leftBytes = producerBytes;
     }
     leftBytes = Math.min(leftBytes, producerBytes);
-    account.set(bytes());
+    account.setUsedBytes(bytes());
   }
 
-  private void forgetOldest(long keptBytes, long seenUpToMs) {
+  private void evictOldest(long keptBytes, long seenUpToMs) {
     List<Producer> candidates =
         producers.all().stream()
             .filter(p -> !p.hasOpenTransaction() && p.lastSeenMs() <= seenUpToMs)
@@ -142,22 +142,22 @@ final class ProducerMemory {
       gone.add(candidates.get(i));
       left -= candidates.get(i).heapBytes();
     }
-    forget(gone::contains);
+    removeProducers(gone::contains);
   }
 
   /** Removes the producers that match a predicate. None of them may have an open transaction. */
-  void forget(Predicate<Producer> isGone) {
+  void removeProducers(Predicate<Producer> isGone) {
     producers.removeIf(isGone);
     producerBytes = producers.all().stream().mapToLong(Producer::heapBytes).sum();
-    account.set(bytes());
+    account.setUsedBytes(bytes());
   }
 
   void clear() {
     firstSequences.clear();
-    forget(producer -> true);
+    removeProducers(producer -> true);
   }
 
-  private void warn() {
+  private void warnOnce() {
     if (!hasWarned) {
       hasWarned = true;
       LOG.warn(

@@ -124,7 +124,8 @@ final class ProducerSnapshot {
     Producer p = new Producer(file.getLong());
     while (earlier.hasRemaining() && earlier.getLong(earlier.position()) == p.id) {
       earlier.position(earlier.position() + Long.BYTES);
-      p.add(new Written(earlier.getInt(), earlier.getInt(), earlier.getLong(), earlier.getLong()));
+      p.addBatch(
+          new Written(earlier.getInt(), earlier.getInt(), earlier.getLong(), earlier.getLong()));
     }
     p.readEntry(file, nowMs);
     return p;

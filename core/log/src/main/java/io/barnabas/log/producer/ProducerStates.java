@@ -38,7 +38,10 @@ public final class ProducerStates {
   /** The {@link LeaderEpoch era} in which the current producers' IDs are valid. */
   private int era;
 
-  /** Whether a producer's last-seen time has changed since the last {@link #takeNewTimes}. */
+  /**
+   * Whether a producer's last-seen time has changed since the last {@link
+   * #getAndClearTimesChanged}.
+   */
   private boolean hasNewTimes;
 
   /** Creates a state without producers. The name identifies the partition in messages. */
@@ -62,7 +65,7 @@ public final class ProducerStates {
   public void enterEraOf(int leaderEpoch) {
     if (LeaderEpoch.eraOf(leaderEpoch) != era) {
       era = LeaderEpoch.eraOf(leaderEpoch);
-      memory.forget(p -> !p.hasOpenTransaction());
+      memory.removeProducers(p -> !p.hasOpenTransaction());
     }
   }
 
@@ -76,20 +79,20 @@ public final class ProducerStates {
       return null;
     }
     int first = buffer.getInt(at + BatchFormat.BASE_SEQUENCE);
-    return producer.batch(first, BatchFormat.lastSequence(buffer, at));
+    return producer.findBatch(first, BatchFormat.lastSequence(buffer, at));
   }
 
   /**
    * Checks a transactional producer's epoch, and returns the guard for its append. The guard tells
    * whether the transaction coordinator must first confirm the partition.
    */
-  public VerificationGuard guard(
+  public VerificationGuard beginTransactionVerification(
       TransactionStart start, int leaderEpoch, long endOffset, long nowMs) {
     long id = start.producerId();
     Producer producer = producers.get(id);
     checkEpoch(id, start.producerEpoch(), producer);
     if (isUnknown(producer)) {
-      memory.noteFirstSequence(id, start.sequence(), nowMs);
+      memory.recordFirstSequence(id, start.sequence(), nowMs);
     }
     boolean isOpen = producer != null && producer.isInTransaction(start.producerEpoch());
     return new VerificationGuard(start, this, leaderEpoch, endOffset, isOpen);
@@ -98,7 +101,7 @@ public final class ProducerStates {
   /**
    * Returns whether the log has an epoch for a producer, and therefore checks its sequence numbers.
    */
-  public boolean knows(long producerId) {
+  public boolean knowsProducer(long producerId) {
     return !isUnknown(producers.get(producerId));
   }
 
@@ -188,12 +191,12 @@ public final class ProducerStates {
                 .formatted(id, producer.transactionStart()));
       }
     } else if (producer == null || !producer.isInTransaction(epoch)) {
-      if (guard.isPresent() && !guard.get().isOfEpoch(this, leaderEpoch)) {
+      if (guard.isPresent() && !guard.get().isFromSameLeadership(this, leaderEpoch)) {
         throw new NotLeaderOrFollowerException(
             "A new leader epoch began before the records could be appended");
       }
       long marker = producer == null ? -1 : producer.markerOffset();
-      if (guard.isEmpty() || !guard.get().covers(id, epoch, marker)) {
+      if (guard.isEmpty() || !guard.get().confirmsTransaction(id, epoch, marker)) {
         throw new InvalidTxnStateException(
             "The transaction of producer %s does not have this partition".formatted(id));
       }
@@ -212,7 +215,7 @@ public final class ProducerStates {
   public boolean checkMarker(ByteBuffer buffer, int at, int transactionVersion) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);
     Producer producer = producers.get(id);
-    EndTransactionMarker marker = marker(buffer, at);
+    EndTransactionMarker marker = parseMarker(buffer, at);
     if (producer == null || marker == null) {
       return false;
     }
@@ -236,7 +239,7 @@ public final class ProducerStates {
    * Parses the transaction marker in a control batch. Returns null if compaction has emptied the
    * batch.
    */
-  static @Nullable EndTransactionMarker marker(ByteBuffer buffer, int at) {
+  static @Nullable EndTransactionMarker parseMarker(ByteBuffer buffer, int at) {
     Iterator<Record> records =
         MemoryRecords.readableRecords(buffer.slice(at, BatchFormat.size(buffer, at)))
             .records()
@@ -250,7 +253,7 @@ public final class ProducerStates {
    * @param buffer contains the whole batch if it is a marker, and otherwise at least its header
    * @return the transaction that the batch aborts, or null if there is none
    */
-  public @Nullable AbortedTransaction note(ByteBuffer buffer, int at, long nowMs) {
+  public @Nullable AbortedTransaction recordBatch(ByteBuffer buffer, int at, long nowMs) {
     long id = buffer.getLong(at + BatchFormat.PRODUCER_ID);
     if (id < 0) {
       return null;
@@ -263,22 +266,22 @@ public final class ProducerStates {
     Producer known = producers.get(id);
     long bytesBefore = known == null ? 0 : known.heapBytes();
     Producer producer = known == null ? producers.add(new Producer(id)) : known;
-    AbortedTransaction aborted = note(producer, buffer, at, nowMs);
+    AbortedTransaction aborted = recordBatch(producer, buffer, at, nowMs);
     hasNewTimes = true;
-    memory.changed(producer, bytesBefore, nowMs);
+    memory.onProducerChanged(producer, bytesBefore, nowMs);
     return aborted;
   }
 
-  private @Nullable AbortedTransaction note(
+  private @Nullable AbortedTransaction recordBatch(
       Producer producer, ByteBuffer buffer, int at, long nowMs) {
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
-    producer.wrote(epoch, buffer.getLong(at + BatchFormat.MAX_TIMESTAMP), nowMs);
+    producer.recordWrite(epoch, buffer.getLong(at + BatchFormat.MAX_TIMESTAMP), nowMs);
     int attributes = BatchFormat.attributes(buffer, at);
     if ((attributes & BatchFormat.CONTROL) != 0) {
-      return end(producer, marker(buffer, at), BatchFormat.lastOffset(buffer, at));
+      return applyMarker(producer, parseMarker(buffer, at), BatchFormat.lastOffset(buffer, at));
     }
     long firstOffset = BatchFormat.baseOffset(buffer, at);
-    producer.add(
+    producer.addBatch(
         new Written(
             buffer.getInt(at + BatchFormat.BASE_SEQUENCE),
             BatchFormat.lastSequence(buffer, at),
@@ -290,17 +293,17 @@ public final class ProducerStates {
     return null;
   }
 
-  private @Nullable AbortedTransaction end(
+  private @Nullable AbortedTransaction applyMarker(
       Producer producer, @Nullable EndTransactionMarker marker, long offset) {
     long start = producer.transactionStart();
-    producer.wroteMarker(marker, offset);
+    producer.recordMarker(marker, offset);
     if (start < 0) {
       return null;
     }
     open.end(producer, offset);
     return marker != null && marker.controlType() == ControlRecordType.ABORT
         ? new AbortedTransaction(
-            producer.id, start, offset, Math.min(firstOpenTransaction(), offset + 1))
+            producer.id, start, offset, Math.min(firstOpenTransactionOffset(), offset + 1))
         : null;
   }
 
@@ -318,13 +321,13 @@ public final class ProducerStates {
    * Returns the transactions that are open or whose marker is not below the high watermark {@code
    * replicatedEnd}. Older markers are dropped.
    */
-  public UnstableTransactions unstable(long replicatedEnd) {
-    return open.unstable(replicatedEnd);
+  public UnstableTransactions unstableTransactions(long replicatedEnd) {
+    return open.unstableTransactions(replicatedEnd);
   }
 
-  public void expire(long nowMs, long expirationMs) {
-    memory.forget(p -> !p.hasOpenTransaction() && nowMs - p.lastSeenMs() >= expirationMs);
-    memory.limit(nowMs);
+  public void expireIdleProducers(long nowMs, long expirationMs) {
+    memory.removeProducers(p -> !p.hasOpenTransaction() && nowMs - p.lastSeenMs() >= expirationMs);
+    memory.enforceLimit(nowMs);
   }
 
   public long heapBytes() {
@@ -335,7 +338,7 @@ public final class ProducerStates {
    * Returns each producer's last-seen time, labelled with the log's current end offset and last
    * leader epoch.
    */
-  public ProducerTimes times(long endOffset, int lastEpoch) {
+  public ProducerTimes lastSeenTimes(long endOffset, int lastEpoch) {
     return ProducerTimes.of(producers.all(), endOffset, lastEpoch);
   }
 
@@ -343,17 +346,17 @@ public final class ProducerStates {
    * Returns whether any producer's last-seen time has changed since the last call, and clears that
    * flag.
    */
-  public boolean takeNewTimes() {
+  public boolean getAndClearTimesChanged() {
     boolean had = hasNewTimes;
     hasNewTimes = false;
     return had;
   }
 
   /**
-   * Marks the producers' last-seen times as not saved, so that the next {@link #takeNewTimes}
-   * returns true.
+   * Marks the producers' last-seen times as not saved, so that the next {@link
+   * #getAndClearTimesChanged} returns true.
    */
-  public void timesUnsaved() {
+  public void markTimesUnsaved() {
     hasNewTimes = true;
   }
 
@@ -364,7 +367,7 @@ public final class ProducerStates {
    *
    * @param snapshotOffset the offset of the snapshot that was loaded
    */
-  public void restore(ProducerTimes times, long snapshotOffset) {
+  public void restoreLastSeenTimes(ProducerTimes times, long snapshotOffset) {
     Set<Producer> forgotten = new HashSet<>();
     hasNewTimes = false;
     for (Producer p : producers.all()) {
@@ -372,23 +375,24 @@ public final class ProducerStates {
       if (Math.max(last, p.lastKnownOffset()) >= times.endOffset()) {
         hasNewTimes = true;
       } else if (!p.hasOpenTransaction()) {
-        times.lastSeenMs(p.id).ifPresentOrElse(p::seenNoLaterThan, () -> forgotten.add(p));
+        times.lastSeenMs(p.id).ifPresentOrElse(p::lowerLastSeenMs, () -> forgotten.add(p));
       }
     }
-    memory.forget(forgotten::contains);
+    memory.removeProducers(forgotten::contains);
   }
 
-  public List<ActiveProducer> active() {
+  public List<ActiveProducer> activeProducers() {
     return producers.all().stream().map(Producer::describe).toList();
   }
 
   /** Returns the open transactions whose producers have written nothing since the given time. */
-  public List<IdleTransaction> silent(long sinceMs, int leaderEpoch, long endOffset) {
+  public List<IdleTransaction> idleTransactions(long sinceMs, int leaderEpoch, long endOffset) {
     List<IdleTransaction> silent = new ArrayList<>();
     for (Producer p : producers.all()) {
       if (p.hasOpenTransaction() && p.lastSeenMs() <= sinceMs) {
         TransactionStart start = new TransactionStart(p.id, p.epoch(), 0, false);
-        silent.add(p.silent(new VerificationGuard(start, this, leaderEpoch, endOffset, true)));
+        silent.add(
+            p.asIdleTransaction(new VerificationGuard(start, this, leaderEpoch, endOffset, true)));
       }
     }
     return silent;
@@ -400,19 +404,19 @@ public final class ProducerStates {
    *
    * @throws InvalidTxnStateException if the transaction has continued or ended
    */
-  public void checkIdle(VerificationGuard guard, int leaderEpoch) {
+  public void checkStillIdle(VerificationGuard guard, int leaderEpoch) {
     Producer producer = producers.get(guard.start.producerId());
     if (producer == null
         || !producer.isInTransaction(guard.start.producerEpoch())
-        || !guard.isOfEpoch(this, leaderEpoch)
-        || !guard.isAfter(producer.lastOffset())) {
+        || !guard.isFromSameLeadership(this, leaderEpoch)
+        || !guard.wasCreatedAfter(producer.lastOffset())) {
       throw new InvalidTxnStateException(
           "The transaction of producer %s is no longer idle".formatted(guard.start.producerId()));
     }
   }
 
   /** Returns the epoch and the last offset of each producer, by producer ID. */
-  public Map<Long, Last> last() {
+  public Map<Long, Last> lastBatchesByProducer() {
     Map<Long, Last> last = new HashMap<>();
     producers.all().forEach(p -> last.put(p.id, new Last(p.epoch(), p.lastOffset())));
     return last;
@@ -422,7 +426,7 @@ public final class ProducerStates {
    * Returns the first offset of the oldest open transaction, or {@code Long.MAX_VALUE} if there is
    * none.
    */
-  public long firstOpenTransaction() {
+  public long firstOpenTransactionOffset() {
     return open.firstOffset();
   }
 
@@ -441,7 +445,7 @@ public final class ProducerStates {
             nowMs,
             loaded -> {
               hasNewTimes = true;
-              memory.changed(producers.add(loaded), 0, nowMs);
+              memory.onProducerChanged(producers.add(loaded), 0, nowMs);
             });
     producers.all().stream()
         .filter(Producer::hasOpenTransaction)

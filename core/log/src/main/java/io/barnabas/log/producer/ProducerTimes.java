@@ -93,7 +93,7 @@ public final class ProducerTimes {
     try {
       disk.delete(path);
       try (DiskFile file = disk.openForAppend(path)) {
-        file.append(ChecksummedFile.complete(content));
+        file.append(ChecksummedFile.appendChecksum(content));
       }
     } catch (DiskFullException | TooManyFilesException e) {
       throw new NotWrittenException(path, e);

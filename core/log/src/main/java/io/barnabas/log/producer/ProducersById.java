@@ -18,39 +18,39 @@ final class ProducersById {
   private static final Comparator<Producer> BY_ID = Comparator.comparingLong(each -> each.id);
 
   /** The maximum number of producers that an insertion shifts in the sorted list. */
-  private static final int MOST_MOVED = 1_024;
+  private static final int MAX_SHIFTED = 1_024;
 
   private final ArrayList<Producer> sorted = new ArrayList<>();
 
   /**
    * New producers whose insertion into the sorted list would have shifted too many others. {@link
-   * #sortInLate} merges them later.
+   * #mergePendingInserts} merges them later.
    */
-  private Map<Long, Producer> late = Map.of();
+  private Map<Long, Producer> pendingInserts = Map.of();
 
   @Nullable Producer get(long id) {
-    int place = placeOf(id);
-    return isAt(place, id) ? sorted.get(place) : late.get(id);
+    int place = insertionIndexOf(id);
+    return isAt(place, id) ? sorted.get(place) : pendingInserts.get(id);
   }
 
   Producer add(Producer added) {
     long id = added.id;
-    int place = placeOf(id);
-    if (sorted.size() - place <= MOST_MOVED) {
+    int place = insertionIndexOf(id);
+    if (sorted.size() - place <= MAX_SHIFTED) {
       sorted.add(place, added);
     } else {
-      if (late.isEmpty()) {
-        late = new HashMap<>();
+      if (pendingInserts.isEmpty()) {
+        pendingInserts = new HashMap<>();
       }
-      late.put(id, added);
+      pendingInserts.put(id, added);
     }
     return added;
   }
 
-  private void sortInLate() {
-    if (!late.isEmpty()) {
-      sorted.addAll(late.values());
-      late = Map.of();
+  private void mergePendingInserts() {
+    if (!pendingInserts.isEmpty()) {
+      sorted.addAll(pendingInserts.values());
+      pendingInserts = Map.of();
       sorted.sort(BY_ID);
     }
   }
@@ -60,7 +60,7 @@ final class ProducersById {
   }
 
   /** Returns the index at which a producer ID is, or belongs, in the sorted list. */
-  private int placeOf(long id) {
+  private int insertionIndexOf(long id) {
     int low = 0;
     int high = sorted.size();
     while (low < high) {
@@ -75,12 +75,12 @@ final class ProducersById {
   }
 
   List<Producer> all() {
-    sortInLate();
+    mergePendingInserts();
     return Collections.unmodifiableList(sorted);
   }
 
   void removeIf(Predicate<Producer> isGone) {
-    sortInLate();
+    mergePendingInserts();
     if (sorted.removeIf(isGone)) {
       sorted.trimToSize();
     }

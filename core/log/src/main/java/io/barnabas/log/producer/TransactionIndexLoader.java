@@ -62,7 +62,7 @@ public final class TransactionIndexLoader {
       if (needed <= segment.baseOffset) {
         segment.transactions().load(TransactionIndex.Checksum.NONE, 0, 0);
       } else if (needed <= checkpoint.belowOffset()) {
-        segment.transactions().load(checkpoint.of(segment), needed, needed);
+        segment.transactions().load(checkpoint.checksumOf(segment), needed, needed);
         warnIfLost(segment);
       } else {
         rebuild(i, needed);
@@ -77,7 +77,7 @@ public final class TransactionIndexLoader {
    * Rebuilds the transaction indexes whose files were found missing or corrupt while the log was
    * open.
    */
-  public void rebuildLost() throws IOException {
+  public void rebuildLostIndexes() throws IOException {
     for (int i = 0; i < segments.size(); i++) {
       if (segments.get(i).transactions().isLost()) {
         warnIfLost(segments.get(i));
@@ -97,9 +97,9 @@ public final class TransactionIndexLoader {
 
   private void rebuild(int index, long belowOffset) throws IOException {
     Segment segment = segments.get(index);
-    TransactionIndex rebuilt = segment.transactions().replacement();
+    TransactionIndex rebuilt = segment.transactions().newReplacement();
     if (belowOffset > segment.baseOffset) {
-      findOpenAt(index);
+      findOpenTransactionsAt(index);
       scan(segment, belowOffset, Optional.of(rebuilt));
       next = index + 1;
     }
@@ -110,7 +110,7 @@ public final class TransactionIndexLoader {
    * Determines the transactions that are open at a segment's beginning, by scanning from the
    * nearest earlier producer snapshot.
    */
-  private void findOpenAt(int index) throws IOException {
+  private void findOpenTransactionsAt(int index) throws IOException {
     int from = index;
     while ((from > next || from == 0) && !loadSnapshot(segments.get(from)) && from > 0) {
       from--;
@@ -136,34 +136,35 @@ public final class TransactionIndexLoader {
     long end = segment.baseOffset;
     int at = 0;
     while (at < segment.size() && end < belowOffset) {
-      if (!batch.advance() || !batch.isPlausible(end)) {
+      if (!batch.advance() || !batch.isHeaderPlausible(end)) {
         throw new CorruptLogException(
             segment.path(".log"), at, end, Long.MAX_VALUE, "has no batch");
       }
       at += batch.size();
       end = batch.lastOffset() + 1;
       if (end <= belowOffset) {
-        note(segment, batch, index);
+        applyBatch(segment, batch, index);
       }
     }
   }
 
-  private void note(Segment segment, BatchCursor batch, Optional<TransactionIndex> index)
+  private void applyBatch(Segment segment, BatchCursor batch, Optional<TransactionIndex> index)
       throws IOException {
-    int attributes = BatchFormat.attributes(batch.header(), batch.at());
-    long producerId = batch.header().getLong(batch.at() + BatchFormat.PRODUCER_ID);
+    int attributes = BatchFormat.attributes(batch.headerBuffer(), batch.bufferIndex());
+    long producerId = batch.headerBuffer().getLong(batch.bufferIndex() + BatchFormat.PRODUCER_ID);
     if ((attributes & BatchFormat.CONTROL) == 0) {
       if ((attributes & BatchFormat.TRANSACTIONAL) != 0) {
         open.putIfAbsent(producerId, batch.baseOffset());
       }
       return;
     }
-    ProducerLoader.readMarker(segment, batch);
+    ProducerLoader.readAndVerifyMarker(segment, batch);
     if (producerId < 0) {
       // A mirror copies control batches that end no transaction.
       return;
     }
-    EndTransactionMarker marker = ProducerStates.marker(batch.header(), batch.at());
+    EndTransactionMarker marker =
+        ProducerStates.parseMarker(batch.headerBuffer(), batch.bufferIndex());
     Long first = open.remove(producerId);
     if (first != null && marker != null && marker.controlType() == ControlRecordType.ABORT) {
       long last = batch.lastOffset();

@@ -37,12 +37,12 @@ public final class VerificationGuard {
    * Returns whether the guard was created for this open log in this leader epoch, so that the
    * leadership has not changed since.
    */
-  boolean isOfEpoch(ProducerStates now, int epoch) {
+  boolean isFromSameLeadership(ProducerStates now, int epoch) {
     return producers == now && leaderEpoch == epoch;
   }
 
   /** Returns whether the guard was created after the record at this offset was appended. */
-  boolean isAfter(long offset) {
+  boolean wasCreatedAfter(long offset) {
     return offset < endOffset;
   }
 
@@ -54,7 +54,7 @@ public final class VerificationGuard {
    *
    * @param markerOffset the offset of the producer's last marker, or -1
    */
-  boolean covers(long producerId, short producerEpoch, long markerOffset) {
+  boolean confirmsTransaction(long producerId, short producerEpoch, long markerOffset) {
     return needsCoordinator()
         && start.producerId() == producerId
         && start.producerEpoch() == producerEpoch

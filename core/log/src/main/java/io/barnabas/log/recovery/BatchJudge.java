@@ -30,24 +30,25 @@ public record BatchJudge(
    */
   public record Place(long offset, int epoch, long nextBase) {}
 
-  public boolean isGood(Segment segment, BatchCursor batch, Place place) throws IOException {
+  public boolean isValidNextBatch(Segment segment, BatchCursor batch, Place place)
+      throws IOException {
     long recoveryPoint = evidence.recoveryPoint();
-    if (!batch.isPlausible(place.offset) || batch.lastOffset() >= place.nextBase) {
+    if (!batch.isHeaderPlausible(place.offset) || batch.lastOffset() >= place.nextBase) {
       return false;
     }
     if (place.offset < recoveryPoint) {
       // A batch ended exactly at the recovery point when that was recorded, so no batch can span
       // it.
       return batch.lastOffset() < recoveryPoint
-          && EpochCache.isNoted(notedEpochs, batch)
-          && batch.crcHolds();
+          && EpochCache.matchesRecordedEpoch(notedEpochs, batch)
+          && batch.isChecksumValid();
     }
-    return hasItsOffsets(segment, batch, place)
-        && hasItsEpoch(segment, batch, place)
-        && batch.crcHolds();
+    return hasPlausibleOffsets(segment, batch, place)
+        && hasPlausibleEpoch(segment, batch, place)
+        && batch.isChecksumValid();
   }
 
-  private boolean hasItsOffsets(Segment segment, BatchCursor batch, Place place)
+  private boolean hasPlausibleOffsets(Segment segment, BatchCursor batch, Place place)
       throws IOException {
     long end = batch.lastOffset() + 1;
     if (batch.baseOffset() == place.offset
@@ -58,12 +59,12 @@ public record BatchJudge(
     if (place.offset < evidence.highWatermark() && end > evidence.highWatermark()) {
       return false;
     }
-    BatchCursor next = behind(segment, batch);
+    BatchCursor next = cursorAfter(segment, batch);
     if (!next.advance()) {
       return !isDense;
     }
     boolean continuesWithoutTheGap = next.baseOffset() - place.offset == end - batch.baseOffset();
-    return next.isPlausible(end) || (!isDense && !continuesWithoutTheGap);
+    return next.isHeaderPlausible(end) || (!isDense && !continuesWithoutTheGap);
   }
 
   /**
@@ -72,16 +73,17 @@ public record BatchJudge(
    * in the metadata is accepted only if the next batch confirms it, which means that the metadata
    * is older than the log.
    */
-  private boolean hasItsEpoch(Segment segment, BatchCursor batch, Place place) throws IOException {
+  private boolean hasPlausibleEpoch(Segment segment, BatchCursor batch, Place place)
+      throws IOException {
     int epoch = batch.leaderEpoch();
     if (epoch <= Math.max(place.epoch, newestEpoch)) {
       return epoch >= place.epoch;
     }
-    BatchCursor next = behind(segment, batch);
+    BatchCursor next = cursorAfter(segment, batch);
     return next.advance() && next.leaderEpoch() >= epoch;
   }
 
-  static BatchCursor behind(Segment segment, BatchCursor batch) {
+  static BatchCursor cursorAfter(Segment segment, BatchCursor batch) {
     return segment.cursor(batch.position() + batch.size(), segment.size());
   }
 }

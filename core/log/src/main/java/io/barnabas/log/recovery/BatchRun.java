@@ -28,7 +28,9 @@ record BatchRun(
         batch.lastOffset() + 1,
         batch.leaderEpoch(),
         batch.maxTimestamp(),
-        (BatchFormat.attributes(batch.header(), batch.at()) & BatchFormat.TRANSACTIONAL) != 0);
+        (BatchFormat.attributes(batch.headerBuffer(), batch.bufferIndex())
+                & BatchFormat.TRANSACTIONAL)
+            != 0);
   }
 
   boolean isContinuedBy(BatchRun next) {
@@ -36,7 +38,7 @@ record BatchRun(
   }
 
   /** Returns the run that results from appending the directly following run to this run. */
-  BatchRun and(BatchRun next) {
+  BatchRun mergedWith(BatchRun next) {
     return new BatchRun(
         file,
         new Range(bytes.from(), next.bytes.to()),

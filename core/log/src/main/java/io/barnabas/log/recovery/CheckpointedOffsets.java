@@ -51,7 +51,7 @@ public record CheckpointedOffsets(
    * Returns these offsets as they apply to a folder that Apache Kafka wrote. The high watermark is
    * dropped, because Kafka does not fsync up to it.
    */
-  public CheckpointedOffsets ofKafka() {
+  public CheckpointedOffsets forFolderWrittenByKafka() {
     return new CheckpointedOffsets(startOffset, false, recoveryPoint, 0, source);
   }
 

@@ -73,7 +73,9 @@ public record FolderBatches(
     }
     try (DiskFile file = disk.openForRead(folder.resolve(Segment.name(baseOffset, ".log")))) {
       BatchCursor batch = new BatchCursor(file, position, Math.toIntExact(file.size()));
-      return batch.advance() && batch.lastOffset() == lastOffset && batch.crcHolds() ? position : 0;
+      return batch.advance() && batch.lastOffset() == lastOffset && batch.isChecksumValid()
+          ? position
+          : 0;
     }
   }
 
@@ -103,7 +105,7 @@ public record FolderBatches(
     }
 
     @Override
-    public boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore) {
+    public boolean onReadableBatch(BatchCursor batch, long fromOffset, OptionalInt epochBefore) {
       if (batch.lastOffset() < offsets.fromOffset()) {
         return true;
       }
@@ -155,7 +157,7 @@ public record FolderBatches(
     }
 
     @Override
-    public boolean unreadable(Range bytes) {
+    public boolean onUnreadableBytes(Range bytes) {
       return found.isEmpty();
     }
   }

@@ -31,10 +31,11 @@ public record FolderListing(
    * Completes an interrupted segment swap, deletes temporary and deleted files, and lists the
    * folder.
    */
-  public static FolderListing tidied(WatchedDisk disk, Path folder, long nowMs) throws IOException {
+  public static FolderListing cleanUpAndList(WatchedDisk disk, Path folder, long nowMs)
+      throws IOException {
     List<Path> listed = disk.list(folder);
     if (SegmentSwap.isUnfinished(listed)) {
-      SegmentSwap.complete(disk, folder, nowMs);
+      SegmentSwap.completeInterruptedSwap(disk, folder, nowMs);
       listed = disk.list(folder);
     }
     FolderListing found = new FolderListing(new ArrayList<>(), new TreeMap<>(), new TreeSet<>());

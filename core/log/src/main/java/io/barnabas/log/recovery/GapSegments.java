@@ -24,7 +24,7 @@ public record GapSegments(Disk disk, Path folder, int epoch, long timestampMs) {
    * The maximum number of segments that fill one gap. Each spans 31 bits of offsets, so together
    * they span two trillion.
    */
-  private static final int MOST_SEGMENTS = 1_024;
+  private static final int MAX_SEGMENTS = 1_024;
 
   /**
    * Durably writes the segments that fill an offset range. They replace an empty segment at the
@@ -33,7 +33,7 @@ public record GapSegments(Disk disk, Path folder, int epoch, long timestampMs) {
    * @return the base offsets of the new segments
    */
   public List<Long> fill(long fromOffset, long toOffset) throws IOException {
-    if ((toOffset - fromOffset) / Integer.MAX_VALUE >= MOST_SEGMENTS) {
+    if ((toOffset - fromOffset) / Integer.MAX_VALUE >= MAX_SEGMENTS) {
       throw new CorruptLogException(folder, 0, fromOffset, toOffset - 1, "has too wide a gap");
     }
     List<Long> bases = new ArrayList<>();

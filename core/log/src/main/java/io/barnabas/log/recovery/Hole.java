@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 record Hole(long fromOffset, long toOffset, OptionalInt epochBefore, OptionalInt epochAfter) {
   /** Returns the holes that remain before and after batches that fill a part of this hole. */
-  List<Hole> without(ReadableBatches batches) {
+  List<Hole> remainderAfterFilling(ReadableBatches batches) {
     OptionalInt epoch = OptionalInt.of(batches.leaderEpoch());
     return Stream.of(
             new Hole(fromOffset, batches.fromOffset(), epochBefore, epoch),

@@ -44,13 +44,13 @@ public record KnownBatches(
       LOG.warn("The leader epochs are read from the batches: {}", e.getMessage());
     }
     EpochCache epochs = stored.orElseGet(EpochCache::new);
-    boolean isOwn = stored.isPresent() && !epochs.isKafkas();
+    boolean isOwn = stored.isPresent() && !epochs.wasWrittenByKafka();
     return new KnownBatches(
         evidence,
-        epochs.byStart(),
+        epochs.epochsByStartOffset(),
         isOwn ? evidence.recoveryPoint() : 0,
         Math.max(leaderEpoch, epochs.latest()),
-        !epochs.isKafkas() && !isCompacted && LeaderEpoch.eraOf(leaderEpoch) == 0);
+        !epochs.wasWrittenByKafka() && !isCompacted && LeaderEpoch.eraOf(leaderEpoch) == 0);
   }
 
   /** Returns a copy with other leader epochs, such as those of the open log. */

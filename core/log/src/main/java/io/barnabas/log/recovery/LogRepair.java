@@ -60,7 +60,7 @@ public final class LogRepair {
    * Creates a repair, without reading any file.
    *
    * @param suspect the offsets in which damage was found
-   * @param leastEndOffset the offset up to which the log is known to have had records
+   * @param minEndOffset the offset up to which the log is known to have had records
    */
   public LogRepair(
       WatchedDisk disk,
@@ -68,14 +68,14 @@ public final class LogRepair {
       FolderListing listing,
       KnownBatches known,
       OffsetRange suspect,
-      long leastEndOffset) {
+      long minEndOffset) {
     this.disk = disk;
     this.folder = folder;
     this.listing = listing;
     this.known = known;
     this.suspect = suspect;
     knownEndOffset =
-        Math.max(Math.max(leastEndOffset, known.evidence().endOffset()), listing.highestOffset());
+        Math.max(Math.max(minEndOffset, known.evidence().endOffset()), listing.highestOffset());
   }
 
   /**
@@ -112,7 +112,7 @@ public final class LogRepair {
         survey.stream()
             .flatMap(it -> it.holes().stream())
             .filter(hole -> hole.epochAfter().isPresent())
-            .mapToLong(hole -> wanted(hole).count())
+            .mapToLong(hole -> requiredOffsetsOf(hole).count())
             .sum();
     return new ReplicaLog(
         condition, end, 0, 0, Math.max(knownEndOffset, end.endOffset()), unreadable);
@@ -121,25 +121,30 @@ public final class LogRepair {
   /**
    * Returns the offset ranges that the log once had, and for which no batch has been found so far.
    */
-  public List<OffsetRange> missing() {
-    return holes.values().stream().map(this::wanted).filter(range -> range.count() > 0).toList();
+  public List<OffsetRange> missingOffsets() {
+    return holes.values().stream()
+        .map(this::requiredOffsetsOf)
+        .filter(range -> range.count() > 0)
+        .toList();
   }
 
   /**
    * Returns the offset ranges for which no batch has been found, together with those that the
    * supplying replicas have lost too.
    */
-  public List<OffsetRange> lost() {
-    return withCopiedLosses(missing().stream());
+  public List<OffsetRange> lostOffsets() {
+    return withCopiedLosses(missingOffsets().stream());
   }
 
   /**
-   * Returns the lost offset ranges that are followed by readable records. Unlike {@link #lost}, it
-   * omits a lost tail.
+   * Returns the lost offset ranges that are followed by readable records. Unlike {@link
+   * #lostOffsets}, it omits a lost tail.
    */
-  public List<OffsetRange> lostBeforeEnd() {
+  public List<OffsetRange> lostOffsetsBeforeTail() {
     return withCopiedLosses(
-        holes.values().stream().filter(hole -> hole.epochAfter().isPresent()).map(this::wanted));
+        holes.values().stream()
+            .filter(hole -> hole.epochAfter().isPresent())
+            .map(this::requiredOffsetsOf));
   }
 
   private List<OffsetRange> withCopiedLosses(Stream<OffsetRange> missing) {
@@ -154,7 +159,7 @@ public final class LogRepair {
    * Returns the part of a hole that is at or above the log start offset, and that is known to have
    * had records.
    */
-  private OffsetRange wanted(Hole hole) {
+  private OffsetRange requiredOffsetsOf(Hole hole) {
     long to = hole.epochAfter().isPresent() ? hole.toOffset() : knownEndOffset;
     return new OffsetRange(
         Math.min(to, Math.max(hole.fromOffset(), known.evidence().startOffset())), to);
@@ -190,14 +195,14 @@ public final class LogRepair {
   public boolean fetchFrom(BatchSource source, boolean extendsEnd) throws IOException {
     boolean hasOthers = false;
     for (Hole hole : List.copyOf(holes.values())) {
-      long end = extendsEnd ? hole.toOffset() : wanted(hole).toOffset();
+      long end = extendsEnd ? hole.toOffset() : requiredOffsetsOf(hole).toOffset();
       long from = hole.fromOffset();
       while (from < end) {
         // The proof differs below and above the end of the certain epochs, so no request may span
         // that offset.
         long to = from < known.epochsBelow() ? Math.min(end, known.epochsBelow()) : end;
         Optional<ReadableBatches> found = source.find(new OffsetRange(from, to));
-        if (found.isPresent() && !take(source, found.get())) {
+        if (found.isPresent() && !tryFillHole(source, found.get())) {
           if (from >= knownEndOffset && hole.epochAfter().isEmpty()) {
             break;
           }
@@ -209,10 +214,10 @@ public final class LogRepair {
     return hasOthers;
   }
 
-  private boolean take(BatchSource source, ReadableBatches batches) throws IOException {
+  private boolean tryFillHole(BatchSource source, ReadableBatches batches) throws IOException {
     Map.Entry<Long, Hole> entry = holes.lowerEntry(batches.endOffset());
     if (entry == null
-        || !fits(entry.getValue(), batches)
+        || !fitsHole(entry.getValue(), batches)
         || !isSameHistory(entry.getValue(), batches)) {
       return false;
     }
@@ -221,11 +226,11 @@ public final class LogRepair {
     }
     copiedLosses.addAll(batches.lostOffsets());
     holes.remove(entry.getKey());
-    entry.getValue().without(batches).forEach(this::addHole);
+    entry.getValue().remainderAfterFilling(batches).forEach(this::addHole);
     return true;
   }
 
-  private boolean fits(Hole hole, ReadableBatches batches) {
+  private boolean fitsHole(Hole hole, ReadableBatches batches) {
     LogSurvey made = survey.orElseThrow();
     Long base = made.baseOffsets().floor(hole.fromOffset());
     // The log start offset may be inside a batch, in which case the lost first segment began
@@ -291,7 +296,7 @@ public final class LogRepair {
       patch.fsync();
     }
     ScannedSegment copy =
-        ScannedSegment.read(
+        ScannedSegment.scanFile(
             new SegmentScanner(disk, known),
             file,
             batches.fromOffset(),
@@ -324,13 +329,13 @@ public final class LogRepair {
    * @return the log end offset
    * @throws NotWrittenException if the disk is too full
    */
-  public long rewrite(SetAsideFiles.Keeper notes, SetAsideFiles.Keeper losses, long nowMs)
+  public long rewrite(SetAsideFiles.Factory notes, SetAsideFiles.Factory losses, long nowMs)
       throws IOException {
     // If the scan has failed in the background, repeating it here lets its error reach the data
     // directory.
     survey(() -> {});
     LogRewrite rewrite = new LogRewrite(disk, folder, survey.orElseThrow(), patches, nowMs);
-    rewrite.setAside(lost(), notes, losses);
+    rewrite.setAsideUnreadableBytes(lostOffsets(), notes, losses);
     return rewrite.run(listing, knownEndOffset);
   }
 }

@@ -81,7 +81,8 @@ final class LogRewrite {
    * Copies the unreadable bytes into set-aside folders, and records any loss. This precedes the
    * rewrite, so that a crash cannot leave a gap that was never reported.
    */
-  void setAside(List<OffsetRange> lost, SetAsideFiles.Keeper notes, SetAsideFiles.Keeper losses)
+  void setAsideUnreadableBytes(
+      List<OffsetRange> lost, SetAsideFiles.Factory notes, SetAsideFiles.Factory losses)
       throws IOException {
     List<ScannedSegment> damaged =
         survey.baseOffsets().stream()
@@ -98,10 +99,10 @@ final class LogRewrite {
                       .formatted(
                           Segment.name(each.baseOffset(), ".log"),
                           lost.isEmpty() ? " No record is lost." : ""))
-              : losses.forReason(reason(lost));
+              : losses.forReason(logLossReason(lost));
       Segment segment = new Segment(disk, folder, each.baseOffset(), nowMs);
       try {
-        aside.beginWith(segment, each.unreadable(), each.baseOffset());
+        aside.createFolderWithRanges(segment, each.unreadable(), each.baseOffset());
       } finally {
         segment.retire();
       }
@@ -109,8 +110,8 @@ final class LogRewrite {
       isLossRecorded = true;
     }
     if (!isLossRecorded) {
-      SetAsideFiles aside = losses.forReason(reason(lost));
-      aside.begin();
+      SetAsideFiles aside = losses.forReason(logLossReason(lost));
+      aside.createFolder();
       aside.finish();
     }
   }
@@ -129,7 +130,7 @@ final class LogRewrite {
   }
 
   /** Logs and returns the sentence that tells the operator which offsets were skipped. */
-  private String reason(List<OffsetRange> lost) {
+  private String logLossReason(List<OffsetRange> lost) {
     String reason =
         "The offsets %s%s were skipped, because no available replica could read them."
             .formatted(
@@ -145,10 +146,10 @@ final class LogRewrite {
   /**
    * Rewrites the log's segments and leader epochs, and fsyncs them.
    *
-   * @param leastEndOffset the offset up to which the log is known to have had records
+   * @param minEndOffset the offset up to which the log is known to have had records
    * @return the log end offset
    */
-  long run(FolderListing listing, long leastEndOffset) throws IOException {
+  long run(FolderListing listing, long minEndOffset) throws IOException {
     for (long base : listing.indexed()) {
       // An index without its segment would make the next load report the segment as lost.
       if (!listing.segments().containsKey(base)) {
@@ -163,7 +164,7 @@ final class LogRewrite {
       disk.fsyncDirectory(folder);
     }
     for (long base : survey.baseOffsets()) {
-      continueTo(base);
+      extendLogTo(base);
       ScannedSegment segment = survey.scanned().get(base);
       if (segment == null) {
         endOffset =
@@ -172,10 +173,10 @@ final class LogRewrite {
         rewrite(segment);
       }
     }
-    continueTo(
+    extendLogTo(
         patches.isEmpty()
-            ? leastEndOffset
-            : Math.max(leastEndOffset, patches.lastEntry().getValue().endOffset()));
+            ? minEndOffset
+            : Math.max(minEndOffset, patches.lastEntry().getValue().endOffset()));
     if (hasSkipped || survey.baseOffsets().isEmpty()) {
       // The last batch may now follow a gap, which recovery accepts only if another segment
       // follows.
@@ -187,7 +188,7 @@ final class LogRewrite {
   }
 
   private void writeEpochs() throws IOException {
-    String text = epochs.takeChanges();
+    String text = epochs.takeChangedCheckpointText();
     if (text == null) {
       disk.delete(folder.resolve(EpochCache.FILE));
     } else {
@@ -199,17 +200,17 @@ final class LogRewrite {
    * Extends the rewritten log up to an offset. Each run of copied batches below it becomes a
    * segment, and the remaining offsets become gaps.
    */
-  private void continueTo(long offset) throws IOException {
+  private void extendLogTo(long offset) throws IOException {
     while (!patches.isEmpty() && patches.firstKey() < offset) {
       BatchRun patch = patches.pollFirstEntry().getValue();
-      skipTo(patch.fromOffset());
-      replace(patch.fromOffset(), patch.file());
-      note(patch);
+      fillGapTo(patch.fromOffset());
+      replaceSegmentFile(patch.fromOffset(), patch.file());
+      recordRun(patch);
     }
-    skipTo(offset);
+    fillGapTo(offset);
   }
 
-  private void skipTo(long offset) throws IOException {
+  private void fillGapTo(long offset) throws IOException {
     if (offset > endOffset) {
       int epoch =
           Math.max(0, offset <= known.epochsBelow() ? known.epochAt(offset - 1) : epochs.latest());
@@ -220,7 +221,7 @@ final class LogRewrite {
     }
   }
 
-  private void note(BatchRun run) {
+  private void recordRun(BatchRun run) {
     epochs.assign(run.leaderEpoch(), run.fromOffset());
     endOffset = run.endOffset();
     maxTimestampMs = Math.max(maxTimestampMs, run.maxTimestampMs());
@@ -242,13 +243,13 @@ final class LogRewrite {
     } else {
       Path rewritten = folder.resolve(Segment.name(segment.baseOffset(), ".log.tmp"));
       copy(runs, rewritten);
-      replace(segment.baseOffset(), rewritten);
+      replaceSegmentFile(segment.baseOffset(), rewritten);
     }
     hasSkipped |=
         runs.stream().mapToLong(run -> run.endOffset() - run.fromOffset()).sum()
             < segment.endOffset() - segment.baseOffset();
     within.clear();
-    runs.forEach(this::note);
+    runs.forEach(this::recordRun);
   }
 
   private static void fsync(Segment segment) throws IOException {
@@ -282,7 +283,7 @@ final class LogRewrite {
    * Renames a file to become the segment at a base offset. The old indexes are durably deleted
    * first, because they describe other batches.
    */
-  private void replace(long baseOffset, Path content) throws IOException {
+  private void replaceSegmentFile(long baseOffset, Path content) throws IOException {
     SegmentFiles.deleteIndexes(disk, folder, baseOffset);
     disk.fsyncDirectory(folder);
     disk.rename(content, folder.resolve(Segment.name(baseOffset, ".log")));

@@ -62,15 +62,15 @@ record LogSurvey(
       // A missing segment appears as a hole after the segment before it.
       if (next > trustedBelow || (base < suspect.toOffset() && next > suspect.fromOffset())) {
         ScannedSegment segment =
-            ScannedSegment.read(scanner, file.getValue(), base, next, checkNotStopping);
+            ScannedSegment.scanFile(scanner, file.getValue(), base, next, checkNotStopping);
         scanned.put(base, segment);
         segment
             .runs()
             .forEach(run ->
-                holes.readable(
+                holes.addReadableRange(
                     run.fromOffset(), run.endOffset(), run.leaderEpoch(), run.leaderEpoch()));
       } else {
-        holes.readable(base, next, known.epochAt(base), known.epochAt(next - 1));
+        holes.addReadableRange(base, next, known.epochAt(base), known.epochAt(next - 1));
       }
     }
     if (scanner.contradictsEpochs()) {
@@ -117,7 +117,7 @@ record LogSurvey(
       endOffset = firstOffset;
     }
 
-    void readable(long fromOffset, long toOffset, int firstEpoch, int lastEpoch) {
+    void addReadableRange(long fromOffset, long toOffset, int firstEpoch, int lastEpoch) {
       if (fromOffset > endOffset) {
         found.add(new Hole(endOffset, fromOffset, epoch, OptionalInt.of(firstEpoch)));
       }

@@ -64,49 +64,51 @@ public final class LogTail {
    * @return whether the log had such a tail
    * @throws CorruptLogException if the tail must not be removed. Nothing was changed
    */
-  public boolean giveUp(CheckpointedOffsets evidence, Opening opening, SetAsideFiles.Keeper keeper)
+  public boolean truncateOrSetAside(
+      CheckpointedOffsets evidence, Opening opening, SetAsideFiles.Factory keeper)
       throws IOException {
     if (end.endOffset() < evidence.recoveryPoint()) {
-      throw corrupt(evidence.recoveryPoint());
+      throw corruptionException(evidence.recoveryPoint());
     }
     if (end.endOffset() < evidence.highWatermark() && opening.tail() != Opening.Tail.REFETCH) {
-      throw asTail(corrupt(evidence.highWatermark()), LogCondition.LOST_TAIL);
+      throw asTailCorruption(corruptionException(evidence.highWatermark()), LogCondition.LOST_TAIL);
     }
-    if (last.isEmpty() || (!hasBytes() && later.isEmpty())) {
+    if (last.isEmpty() || (!hasTrailingBytes() && later.isEmpty())) {
       return false;
     }
     Segment segment = last.get();
     UnreadableBytes found = classify(segment);
     if (found == UnreadableBytes.OLD_FORMAT
         || evidence.source() == CheckpointedOffsets.Source.CLEAN_STOP) {
-      throw corrupt(Long.MAX_VALUE);
+      throw corruptionException(Long.MAX_VALUE);
     }
     boolean isAmbiguous =
         opening.wasFsynced()
             && (found == UnreadableBytes.VALID_BATCHES
                 || (found == UnreadableBytes.CHANGED_BATCH && opening.isReliedOn()));
     if (opening.tail() == Opening.Tail.KEEP) {
-      throw corrupt(Long.MAX_VALUE)
-          .behind(end, isAmbiguous ? LogCondition.AMBIGUOUS_TAIL : LogCondition.TORN_TAIL);
+      throw corruptionException(Long.MAX_VALUE)
+          .withIntactPrefix(
+              end, isAmbiguous ? LogCondition.AMBIGUOUS_TAIL : LogCondition.TORN_TAIL);
     }
     if (found == UnreadableBytes.TORN) {
-      drop(segment);
+      truncateTornWrite(segment);
     } else {
       setAside(segment, keeper);
     }
     return true;
   }
 
-  private boolean hasBytes() {
+  private boolean hasTrailingBytes() {
     return last.isPresent() && position < last.get().size();
   }
 
   private UnreadableBytes classify(Segment segment) throws IOException {
-    UnreadableBytes worst = UnreadableBytes.of(segment, position, end.endOffset());
+    UnreadableBytes worst = UnreadableBytes.classify(segment, position, end.endOffset());
     for (int i = 0; i < later.size() && worst.compareTo(UnreadableBytes.VALID_BATCHES) < 0; i++) {
       Segment next = new Segment(disk, folder, later.get(i), 0);
       try {
-        worst = worst.orWorse(UnreadableBytes.of(next, 0, end.endOffset()));
+        worst = worst.worseOf(UnreadableBytes.classify(next, 0, end.endOffset()));
       } finally {
         next.retire();
       }
@@ -119,18 +121,18 @@ public final class LogTail {
    * checksum and contradicts the previous batch. The earlier batch's offsets or epoch may then be
    * the corrupt part.
    */
-  private CorruptLogException asTail(CorruptLogException corruption, LogCondition tail)
+  private CorruptLogException asTailCorruption(CorruptLogException corruption, LogCondition tail)
       throws IOException {
-    Optional<BatchCursor> bad = badBatch();
+    Optional<BatchCursor> bad = firstRejectedBatch();
     boolean contradicts =
         bad.isPresent()
-            && bad.get().crcHolds()
+            && bad.get().isChecksumValid()
             && (bad.get().baseOffset() < end.endOffset() || bad.get().leaderEpoch() < end.epoch());
-    return contradicts ? corruption : corruption.behind(end, tail);
+    return contradicts ? corruption : corruption.withIntactPrefix(end, tail);
   }
 
-  private Optional<BatchCursor> badBatch() throws IOException {
-    if (!hasBytes()) {
+  private Optional<BatchCursor> firstRejectedBatch() throws IOException {
+    if (!hasTrailingBytes()) {
       return Optional.empty();
     }
     BatchCursor batch = last.get().cursor(position, last.get().size());
@@ -142,41 +144,41 @@ public final class LogTail {
    *
    * @param knownBelow the offset up to which the log is known to have had records
    */
-  private CorruptLogException corrupt(long knownBelow) throws IOException {
+  private CorruptLogException corruptionException(long knownBelow) throws IOException {
     long first = end.endOffset();
     long lostBelow = later.isEmpty() ? knownBelow : Math.min(knownBelow, later.getFirst());
-    if (hasBytes()) {
+    if (hasTrailingBytes()) {
       Segment segment = last.get();
       int next =
-          ValidBatchSearch.behind(SegmentBytes.of(segment), position, first + 1)
+          ValidBatchSearch.findAfter(SegmentBytes.of(segment), position, first + 1)
               .orElse(segment.size());
       BatchCursor valid = segment.cursor(next, segment.size());
       lostBelow = valid.advance() ? Math.min(lostBelow, valid.baseOffset()) : lostBelow;
     }
     Path file = last.map(it -> it.path(".log")).orElse(folder.resolve(Segment.name(first, ".log")));
     long lastLost = lostBelow == Long.MAX_VALUE ? lostBelow : Math.max(first, lostBelow - 1);
-    return new CorruptLogException(file, position, first, lastLost, problem());
+    return new CorruptLogException(file, position, first, lastLost, describeProblem());
   }
 
-  private String problem() throws IOException {
+  private String describeProblem() throws IOException {
     if (last.isEmpty()) {
       return "is gone";
     }
-    if (!hasBytes()) {
+    if (!hasTrailingBytes()) {
       String next = Segment.name(end.endOffset(), ".log");
       return position == 0 ? "is empty" : "ends too early, or %s is gone,".formatted(next);
     }
     if (OldFormat.isAt(last.get().file, position)) {
       return OldFormat.PROBLEM + ", which Barnabas does not read,";
     }
-    Optional<BatchCursor> bad = badBatch();
-    return bad.isPresent() && bad.get().isPlausible(0) && bad.get().crcHolds()
+    Optional<BatchCursor> bad = firstRejectedBatch();
+    return bad.isPresent() && bad.get().isHeaderPlausible(0) && bad.get().isChecksumValid()
         ? "contradicts the batches around it, or %s,".formatted(EpochCache.FILE)
         : "is corrupt";
   }
 
-  private void drop(Segment segment) throws IOException {
-    if (hasBytes()) {
+  private void truncateTornWrite(Segment segment) throws IOException {
+    if (hasTrailingBytes()) {
       LOG.warn(
           "Truncating {} from {} to {} bytes: it ends in a torn write",
           segment.path(".log"),
@@ -190,19 +192,20 @@ public final class LogTail {
     }
   }
 
-  private void setAside(Segment segment, SetAsideFiles.Keeper keeper) throws IOException {
+  private void setAside(Segment segment, SetAsideFiles.Factory keeper) throws IOException {
     String reason =
         ("Recovery gave up the log from offset %s on: %s %s at byte %s. No checkpoint says that"
                 + " these records were acknowledged here, or the leader has them.")
-            .formatted(end.endOffset(), segment.path(".log").getFileName(), problem(), position);
+            .formatted(
+                end.endOffset(), segment.path(".log").getFileName(), describeProblem(), position);
     SetAsideFiles aside = keeper.forReason(reason);
-    aside.beginWithEnd(segment, position, end.endOffset());
+    aside.createFolderWithTail(segment, position, end.endOffset());
     for (long base : later.reversed()) {
       aside.moveSegment(folder, base);
     }
     aside.finish();
     LOG.error("{} They are set aside in {}", reason, aside.folder());
-    if (hasBytes()) {
+    if (hasTrailingBytes()) {
       segment.truncateTo(position);
     }
   }

@@ -37,7 +37,7 @@ public record Opening(
     this(tail, leaderEpoch, reliance, mayHaveMore, true);
   }
 
-  public Opening with(Tail other) {
+  public Opening withTail(Tail other) {
     return new Opening(other, leaderEpoch, reliance, mayHaveMore, wasFsynced);
   }
 
@@ -45,7 +45,7 @@ public record Opening(
    * Returns a copy for a log whose acknowledged records may not all have been fsynced. Its tail can
    * have any shape after a crash, and never counts as ambiguous.
    */
-  public Opening withoutDoubts() {
+  public Opening withUnsyncedRecords() {
     return new Opening(tail, leaderEpoch, reliance, mayHaveMore, false);
   }
 

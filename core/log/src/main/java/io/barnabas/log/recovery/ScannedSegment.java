@@ -15,7 +15,7 @@ record ScannedSegment(long baseOffset, List<BatchRun> runs, List<Range> unreadab
    *
    * @param checkNotStopping is called for each batch, and throws to abort the scan
    */
-  static ScannedSegment read(
+  static ScannedSegment scanFile(
       SegmentScanner scanner,
       Path file,
       long baseOffset,
@@ -31,18 +31,19 @@ record ScannedSegment(long baseOffset, List<BatchRun> runs, List<Range> unreadab
         nextBaseOffset,
         new SegmentScanner.Visitor() {
           @Override
-          public boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore) {
+          public boolean onReadableBatch(
+              BatchCursor batch, long fromOffset, OptionalInt epochBefore) {
             checkNotStopping.run();
             BatchRun run = BatchRun.of(file, batch, fromOffset);
             runs.add(
                 !runs.isEmpty() && runs.getLast().isContinuedBy(run)
-                    ? runs.removeLast().and(run)
+                    ? runs.removeLast().mergedWith(run)
                     : run);
             return true;
           }
 
           @Override
-          public boolean unreadable(Range bytes) {
+          public boolean onUnreadableBytes(Range bytes) {
             unreadable.add(bytes);
             return true;
           }

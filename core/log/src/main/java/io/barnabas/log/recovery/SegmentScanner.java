@@ -26,13 +26,13 @@ final class SegmentScanner {
      * @param epochBefore the leader epoch of the batch that ends at that offset, or empty if that
      *     batch was not read
      */
-    boolean readable(BatchCursor batch, long fromOffset, OptionalInt epochBefore);
+    boolean onReadableBatch(BatchCursor batch, long fromOffset, OptionalInt epochBefore);
 
     /**
      * Receives a byte range that is not a valid batch of this log, and returns whether to continue
      * the scan.
      */
-    boolean unreadable(Range bytes);
+    boolean onUnreadableBytes(Range bytes);
   }
 
   private final Disk disk;
@@ -72,10 +72,10 @@ final class SegmentScanner {
         }
         hasOldFormat |= OldFormat.isAt(opened, bad.getAsInt());
         position =
-            ValidBatchSearch.behind(
+            ValidBatchSearch.findAfter(
                     segment, bad.getAsInt(), Math.max(endOffset, Math.max(1, baseOffset)))
                 .orElse(segment.size());
-        if (!visitor.unreadable(new Range(bad.getAsInt(), position))) {
+        if (!visitor.onUnreadableBytes(new Range(bad.getAsInt(), position))) {
           return false;
         }
       }
@@ -94,12 +94,12 @@ final class SegmentScanner {
     while (batch.advance()) {
       boolean followsUnreadable = position == from && from > 0;
       long expected = Math.max(endOffset, segment.baseOffset());
-      if (!batch.isPlausible(expected)
+      if (!batch.isHeaderPlausible(expected)
           || batch.lastOffset() >= nextBaseOffset
           || batch.lastOffset() - segment.baseOffset() > Integer.MAX_VALUE
-          || !hasItsEpoch(segment, batch)
-          || !hasItsOffsets(segment, batch, expected, nextBaseOffset, followsUnreadable)
-          || !batch.crcHolds()) {
+          || !hasPlausibleEpoch(segment, batch)
+          || !hasPlausibleOffsets(segment, batch, expected, nextBaseOffset, followsUnreadable)
+          || !batch.isChecksumValid()) {
         break;
       }
       long fromOffset = followsUnreadable ? batch.baseOffset() : expected;
@@ -108,7 +108,7 @@ final class SegmentScanner {
       position += batch.size();
       endOffset = batch.lastOffset() + 1;
       epoch = batch.leaderEpoch();
-      if (!visitor.readable(batch, fromOffset, epochBefore)) {
+      if (!visitor.onReadableBatch(batch, fromOffset, epochBefore)) {
         return OptionalInt.empty();
       }
     }
@@ -133,13 +133,13 @@ final class SegmentScanner {
    * Returns whether a batch's leader epoch is plausible. A raised epoch is also checked against the
    * next batch, so that one flipped bit does not make all later batches look invalid.
    */
-  private boolean hasItsEpoch(SegmentBytes segment, BatchCursor batch) throws IOException {
+  private boolean hasPlausibleEpoch(SegmentBytes segment, BatchCursor batch) throws IOException {
     int own = batch.leaderEpoch();
     if (own < epoch) {
       return false;
     } else if (batch.lastOffset() < known.epochsBelow()) {
-      boolean isNoted = EpochCache.isNoted(known.epochs(), batch);
-      if (!isNoted && batch.crcHolds()) {
+      boolean isNoted = EpochCache.matchesRecordedEpoch(known.epochs(), batch);
+      if (!isNoted && batch.isChecksumValid()) {
         epochMismatches++;
         hasUnnotedEpoch |= own > known.epochAt(Long.MAX_VALUE) && own <= known.newestEpoch();
       }
@@ -150,7 +150,7 @@ final class SegmentScanner {
     BatchCursor next = segment.cursor(batch.position() + batch.size());
     boolean isContradicted =
         next.advance()
-            && next.isPlausible(0)
+            && next.isHeaderPlausible(0)
             && next.leaderEpoch() >= epoch
             && next.leaderEpoch() < own;
     return own <= known.newestEpoch() && !isContradicted;
@@ -160,7 +160,7 @@ final class SegmentScanner {
    * Returns whether a batch's offsets are plausible. A batch that skips offsets must be confirmed
    * by what follows it.
    */
-  private boolean hasItsOffsets(
+  private boolean hasPlausibleOffsets(
       SegmentBytes segment,
       BatchCursor batch,
       long expected,
@@ -172,7 +172,7 @@ final class SegmentScanner {
       return true;
     }
     BatchCursor next = segment.cursor(batch.position() + batch.size());
-    boolean hasNext = next.advance() && next.isPlausible(expected);
+    boolean hasNext = next.advance() && next.isHeaderPlausible(expected);
     return hasNext
         ? next.baseOffset() >= end
         : (end == nextBaseOffset || known.isBatchEnd(end) || followsUnreadable || !known.isDense());

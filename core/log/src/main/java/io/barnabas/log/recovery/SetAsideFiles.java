@@ -47,7 +47,7 @@ public final class SetAsideFiles {
   private static final int CHUNK_BYTES = 1 << 20;
 
   /** Creates the writer of a new set-aside folder for a partition, given the reason. */
-  public interface Keeper {
+  public interface Factory {
     SetAsideFiles forReason(String reason) throws IOException;
   }
 
@@ -56,7 +56,7 @@ public final class SetAsideFiles {
 
   /** A callback that is notified when a set-aside folder is complete. */
   public interface Listener {
-    void complete(Path folder) throws IOException;
+    void onFolderComplete(Path folder) throws IOException;
   }
 
   private final Disk disk;
@@ -133,7 +133,7 @@ public final class SetAsideFiles {
    *
    * @throws NotWrittenException if the disk is full, in which case no folder remains
    */
-  public void begin() throws IOException {
+  public void createFolder() throws IOException {
     write(() -> {});
   }
 
@@ -143,14 +143,14 @@ public final class SetAsideFiles {
    *
    * @param offset the offset at which that tail begins
    */
-  public void beginWithEnd(Segment segment, int position, long offset) throws IOException {
-    beginWith(segment, List.of(new Range(position, segment.size())), offset);
+  public void createFolderWithTail(Segment segment, int position, long offset) throws IOException {
+    createFolderWithRanges(segment, List.of(new Range(position, segment.size())), offset);
   }
 
   /**
    * Durably creates the set-aside folder, with a copy of some byte ranges of a segment in one file.
    */
-  void beginWith(Segment segment, List<Range> parts, long offset) throws IOException {
+  void createFolderWithRanges(Segment segment, List<Range> parts, long offset) throws IOException {
     long bytes = parts.stream().mapToLong(part -> part.to - part.from).sum();
     write(() -> {
       // A copy that fills the disk would make the appends of other logs fail.
@@ -178,7 +178,7 @@ public final class SetAsideFiles {
   }
 
   private void write(ReservedSpace.Writing writing) throws IOException {
-    reserve.write(() -> {
+    reserve.writeUsingReserveIfFull(() -> {
       try {
         disk.createDirectories(folder);
         writing.run();
@@ -219,7 +219,7 @@ public final class SetAsideFiles {
    */
   public void finish() throws IOException {
     disk.fsyncDirectory(folder);
-    listener.complete(folder);
+    listener.onFolderComplete(folder);
   }
 
   /** Deletes the set-aside folder, which must contain only copies. */

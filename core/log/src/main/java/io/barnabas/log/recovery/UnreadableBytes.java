@@ -42,7 +42,7 @@ public enum UnreadableBytes {
    *
    * @param endOffset the offset after the last valid batch
    */
-  public static UnreadableBytes of(Segment segment, int position, long endOffset)
+  public static UnreadableBytes classify(Segment segment, int position, long endOffset)
       throws IOException {
     if (areZeros(segment, position, segment.size())) {
       return TORN;
@@ -52,18 +52,19 @@ public enum UnreadableBytes {
     }
     BatchCursor batch = segment.cursor(position, segment.size());
     boolean isWhole = batch.advance();
-    if ((isWhole && batch.crcHolds())
-        || ValidBatchSearch.behind(SegmentBytes.of(segment), position, endOffset + 1).isPresent()) {
+    if ((isWhole && batch.isChecksumValid())
+        || ValidBatchSearch.findAfter(SegmentBytes.of(segment), position, endOffset + 1)
+            .isPresent()) {
       return VALID_BATCHES;
     }
     if (isWhole) {
       int end = position + batch.size();
       return areZeros(segment, end - END_BYTES, end) ? UNKNOWN : CHANGED_BATCH;
     }
-    return isBeginning(segment, position) ? TORN : UNKNOWN;
+    return isPartialBatch(segment, position) ? TORN : UNKNOWN;
   }
 
-  private static boolean isBeginning(Segment segment, int position) throws IOException {
+  private static boolean isPartialBatch(Segment segment, int position) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
     segment.file.read(header, position);
     return header.hasRemaining()
@@ -84,7 +85,7 @@ public enum UnreadableBytes {
     return true;
   }
 
-  public UnreadableBytes orWorse(UnreadableBytes other) {
+  public UnreadableBytes worseOf(UnreadableBytes other) {
     return compareTo(other) >= 0 ? this : other;
   }
 }

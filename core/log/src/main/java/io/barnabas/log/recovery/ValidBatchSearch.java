@@ -14,7 +14,7 @@ final class ValidBatchSearch {
    * The search stops after it has checksummed this many bytes without a match. A record's value can
    * look like any number of large batches.
    */
-  private static final long MOST_CHECKED_BYTES = 256L << 20;
+  private static final long MAX_CHECKED_BYTES = 256L << 20;
 
   private final SegmentBytes segment;
   private final long leastOffset;
@@ -32,7 +32,7 @@ final class ValidBatchSearch {
    *
    * @param leastOffset the lowest base offset that a batch found elsewhere may have
    */
-  static OptionalInt behind(SegmentBytes segment, int bad, long leastOffset) throws IOException {
+  static OptionalInt findAfter(SegmentBytes segment, int bad, long leastOffset) throws IOException {
     ValidBatchSearch search = new ValidBatchSearch(segment, leastOffset);
     BatchCursor batch = segment.cursor(bad);
     return batch.advance() && search.isValid(bad + batch.size())
@@ -49,11 +49,11 @@ final class ValidBatchSearch {
       chunk.flip();
       int places = chunk.limit() - BatchFormat.HEADER_BYTES + 1;
       for (int at = 0; at < places; at++) {
-        if (mayBegin(chunk, at, segment.size() - start - at) && isValid(start + at)) {
+        if (mayBeBatchStart(chunk, at, segment.size() - start - at) && isValid(start + at)) {
           return OptionalInt.of(start + at);
         }
       }
-      if (places <= 0 || checkedBytes >= MOST_CHECKED_BYTES) {
+      if (places <= 0 || checkedBytes >= MAX_CHECKED_BYTES) {
         return OptionalInt.empty();
       }
       start += places;
@@ -61,7 +61,7 @@ final class ValidBatchSearch {
     return OptionalInt.empty();
   }
 
-  private boolean mayBegin(ByteBuffer bytes, int at, int left) {
+  private boolean mayBeBatchStart(ByteBuffer bytes, int at, int left) {
     if (bytes.get(at + BatchFormat.MAGIC) != 2) {
       return false;
     }
@@ -76,10 +76,10 @@ final class ValidBatchSearch {
 
   private boolean isValid(int position) throws IOException {
     BatchCursor cursor = segment.cursor(position);
-    if (!cursor.advance() || cursor.size() > MOST_CHECKED_BYTES - checkedBytes) {
+    if (!cursor.advance() || cursor.size() > MAX_CHECKED_BYTES - checkedBytes) {
       return false;
     }
     checkedBytes += cursor.size();
-    return cursor.crcHolds();
+    return cursor.isChecksumValid();
   }
 }

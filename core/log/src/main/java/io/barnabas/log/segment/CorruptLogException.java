@@ -55,7 +55,7 @@ public final class CorruptLogException extends IOException {
    * Returns a copy of this exception for a log that is intact up to the given end, with the
    * condition of its tail.
    */
-  public CorruptLogException behind(EpochEnd end, LogCondition tail) {
+  public CorruptLogException withIntactPrefix(EpochEnd end, LogCondition tail) {
     return new CorruptLogException(this, tail, Optional.of(end));
   }
 

@@ -25,9 +25,12 @@ public final class EpochCache {
 
   private final TreeMap<Integer, Long> starts = new TreeMap<>();
   private boolean dirty;
-  private boolean isKafkas;
+  private boolean wasWrittenByKafka;
 
-  /** Whether the checkpoint text from the last {@link #takeChanges} is still being written. */
+  /**
+   * Whether the checkpoint text from the last {@link #takeChangedCheckpointText} is still being
+   * written.
+   */
   private boolean beingWritten;
 
   /**
@@ -49,12 +52,12 @@ public final class EpochCache {
     List<String[]> entries = AtomicFiles.readEntries(disk, file, 2);
     // Barnabas writes each entry twice, and Kafka only once.
     boolean twice = entries.size() > 1 && Arrays.equals(entries.get(0), entries.get(1));
-    cache.isKafkas = !twice && !entries.isEmpty();
+    cache.wasWrittenByKafka = !twice && !entries.isEmpty();
     try {
       for (int i = 0; i < entries.size(); i++) {
         String[] entry = entries.get(i);
         if (!twice || i % 2 == 0) {
-          cache.take(file, Integer.parseInt(entry[0]), Long.parseLong(entry[1]));
+          cache.addParsedEntry(file, Integer.parseInt(entry[0]), Long.parseLong(entry[1]));
         } else if (!Arrays.equals(entry, entries.get(i - 1))) {
           throw new MalformedFileException(file + " has an epoch that is not there twice");
         }
@@ -65,7 +68,7 @@ public final class EpochCache {
     return Optional.of(cache);
   }
 
-  private void take(Path file, int epoch, long start) throws MalformedFileException {
+  private void addParsedEntry(Path file, int epoch, long start) throws MalformedFileException {
     Map.Entry<Integer, Long> last = starts.lastEntry();
     boolean follows = last == null || (last.getKey() < epoch && last.getValue() < start);
     if (epoch < 0 || start < 0 || !follows) {
@@ -78,8 +81,8 @@ public final class EpochCache {
    * Returns whether Apache Kafka, and not Barnabas, wrote the checkpoint file from which these
    * epochs were read.
    */
-  public boolean isKafkas() {
-    return isKafkas;
+  public boolean wasWrittenByKafka() {
+    return wasWrittenByKafka;
   }
 
   /** Returns an upper estimate of the heap that the leader epochs use. */
@@ -180,7 +183,7 @@ public final class EpochCache {
   }
 
   /** Returns a copy of the leader epochs, keyed by their start offsets. */
-  public NavigableMap<Long, Integer> byStart() {
+  public NavigableMap<Long, Integer> epochsByStartOffset() {
     NavigableMap<Long, Integer> epochs = new TreeMap<>();
     starts.forEach((epoch, start) -> epochs.put(start, epoch));
     return epochs;
@@ -190,14 +193,15 @@ public final class EpochCache {
    * Returns whether a batch has the leader epoch that is recorded for its offsets. True if no epoch
    * is recorded for them.
    */
-  public static boolean isNoted(NavigableMap<Long, Integer> byStart, BatchCursor batch) {
+  public static boolean matchesRecordedEpoch(
+      NavigableMap<Long, Integer> byStart, BatchCursor batch) {
     Map.Entry<Long, Integer> first = byStart.floorEntry(batch.baseOffset());
     // The log start offset may be inside the batch.
     Map.Entry<Long, Integer> noted = first == null ? byStart.floorEntry(batch.lastOffset()) : first;
     return noted == null || noted.getValue() == batch.leaderEpoch();
   }
 
-  public EpochEnd endOf(int epoch, long logEndOffset) {
+  public EpochEnd endOffsetForEpoch(int epoch, long logEndOffset) {
     if (epoch < 0 || starts.isEmpty() || epoch > starts.lastKey()) {
       return new EpochEnd(-1, -1);
     }
@@ -215,10 +219,10 @@ public final class EpochCache {
   }
 
   /**
-   * Records whether the checkpoint text from the last {@link #takeChanges} was written
-   * successfully.
+   * Records whether the checkpoint text from the last {@link #takeChangedCheckpointText} was
+   * written successfully.
    */
-  public void written(boolean isOnDisk) {
+  public void onCheckpointWritten(boolean isOnDisk) {
     beingWritten = false;
     dirty |= !isOnDisk;
   }
@@ -226,10 +230,11 @@ public final class EpochCache {
   /**
    * Returns the new text of the checkpoint file, or null if the epochs are unchanged since the last
    * call. Each entry appears twice, so that a flipped bit makes the copies differ, and Kafka reads
-   * the two as one. The caller must report the outcome of its write to {@link #written}.
+   * the two as one. The caller must report the outcome of its write to {@link
+   * #onCheckpointWritten}.
    */
   @org.jspecify.annotations.Nullable
-  public String takeChanges() {
+  public String takeChangedCheckpointText() {
     if (!dirty) {
       return null;
     }

@@ -16,13 +16,14 @@ public final class LogSlice implements AutoCloseable {
    */
   public static final int BYTES_PER_ABORTED = 1_024;
 
-  public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false).with(List.of());
+  public static final LogSlice EMPTY =
+      new LogSlice(List.of(), List.of(), false).withAbortedTransactions(List.of());
 
   /** The empty result of a read for which batches exist, but the first exceeds the byte limit. */
   public static final LogSlice NO_ROOM = EMPTY.asCut();
 
   /** The empty result of a read whose batches have not arrived from tiered storage yet. */
-  public static final LogSlice PENDING = EMPTY.with(List.of());
+  public static final LogSlice PENDING = EMPTY.withAbortedTransactions(List.of());
 
   private final List<FileRegion> regions;
   private final int sizeBytes;
@@ -67,7 +68,7 @@ public final class LogSlice implements AutoCloseable {
    * Returns a slice of the same batches together with their aborted transactions. The result takes
    * over the open files.
    */
-  public LogSlice with(List<AbortedTransaction> transactions) {
+  public LogSlice withAbortedTransactions(List<AbortedTransaction> transactions) {
     return new LogSlice(regions, held, release, cut, Optional.of(transactions));
   }
 

@@ -13,7 +13,7 @@ public final class OffsetIndex {
   /** The number of segment bytes for which a thinned index keeps one entry. */
   public static final int THIN_INTERVAL_BYTES = 256 * 1024;
 
-  private static final int AT_FIRST = 8;
+  private static final int INITIAL_CAPACITY = 8;
 
   /**
    * The index entries, as pairs of relative offset and file position. The array is replaced when it
@@ -31,7 +31,7 @@ public final class OffsetIndex {
   private int fileEntries;
 
   OffsetIndex() {
-    this(AT_FIRST);
+    this(INITIAL_CAPACITY);
   }
 
   private OffsetIndex(int room) {
@@ -49,7 +49,7 @@ public final class OffsetIndex {
   void add(int relativeOffset, int position) {
     int n = count;
     if (2 * n == entries.length) {
-      entries = Arrays.copyOf(entries, 2 * grown(n));
+      entries = Arrays.copyOf(entries, 2 * nextCapacity(n));
     }
     entries[2 * n] = relativeOffset;
     entries[2 * n + 1] = position;
@@ -60,8 +60,8 @@ public final class OffsetIndex {
    * Returns the next capacity of a full index array. It grows by a quarter, because doubling would
    * waste much heap.
    */
-  static int grown(int entries) {
-    return entries + entries / 4 + AT_FIRST;
+  static int nextCapacity(int entries) {
+    return entries + entries / 4 + INITIAL_CAPACITY;
   }
 
   public int positionAtOrBefore(long relativeOffset) {
@@ -131,7 +131,7 @@ public final class OffsetIndex {
   }
 
   /** Encodes the entries below a relative offset in the format of Kafka's {@code .index} file. */
-  ByteBuffer toFile(long belowRelative) {
+  ByteBuffer encodeEntriesBelow(long belowRelative) {
     int n = count;
     ByteBuffer file = ByteBuffer.allocate(n * ENTRY_BYTES);
     for (int i = 0; i < n && entries[2 * i] < belowRelative; i++) {

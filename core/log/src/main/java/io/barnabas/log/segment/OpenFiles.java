@@ -13,10 +13,10 @@ public final class OpenFiles {
    * The number of open files above which idle files are closed early. It is half of the lowest
    * limit that operating systems set.
    */
-  private static final int MOST = 4_096;
+  private static final int MAX_OPEN_FILES = 4_096;
 
   /** How many files are checked for idleness each time a file is opened while too many are open. */
-  private static final int LOOKS = 4;
+  private static final int IDLE_CHECKS_PER_OPEN = 4;
 
   /** The open segment files, beginning with the file whose last idle check is longest ago. */
   private final Queue<SegmentFile> open = new ConcurrentLinkedQueue<>();
@@ -25,8 +25,8 @@ public final class OpenFiles {
 
   void add(SegmentFile file) {
     open.add(file);
-    if (count.incrementAndGet() > MOST) {
-      closeIdle(LOOKS);
+    if (count.incrementAndGet() > MAX_OPEN_FILES) {
+      closeIdle(IDLE_CHECKS_PER_OPEN);
     }
   }
 

@@ -40,7 +40,7 @@ public final class Segment {
    * The heap size at which one segment's index entries are always thinned. This limit also applies
    * during recovery and compaction, when no log accounts for them.
    */
-  public static final long MOST_DENSE_BYTES =
+  public static final long MAX_DENSE_BYTES =
       LogDeclarations.ACTIVE_INDEXES.bytes() / HeapBudget.PARTS;
 
   public final long baseOffset;
@@ -178,8 +178,8 @@ public final class Segment {
    * Keeps the segment's file open until {@link #release}. Returns false if the segment is
    * permanently closed.
    */
-  public boolean hold() throws IOException {
-    return file.hold();
+  public boolean retain() throws IOException {
+    return file.retain();
   }
 
   public void release() {
@@ -233,7 +233,7 @@ public final class Segment {
     int from = batches.position();
     int end = batches.limit();
     int start = size;
-    holdForAppend();
+    retainForAppend();
     dirty = true;
     try {
       file.append(batches.duplicate());
@@ -251,14 +251,14 @@ public final class Segment {
       release();
     }
     for (int at = from; at < end; at += BatchFormat.size(batches, at)) {
-      note(batches, at, start + at - from, indexIntervalBytes);
+      indexBatch(batches, at, start + at - from, indexIntervalBytes);
     }
     size = start + end - from;
   }
 
-  private void holdForAppend() throws IOException {
+  private void retainForAppend() throws IOException {
     try {
-      if (!hold()) {
+      if (!retain()) {
         throw new ClosedChannelException();
       }
     } catch (ClosedChannelException | TooManyFilesException e) {
@@ -267,7 +267,7 @@ public final class Segment {
   }
 
   /** Updates the segment's timestamps and indexes for the batch at a file position. */
-  public void note(ByteBuffer buffer, int at, int position, int indexIntervalBytes) {
+  public void indexBatch(ByteBuffer buffer, int at, int position, int indexIntervalBytes) {
     long lastOffset = BatchFormat.lastOffset(buffer, at);
     long timestamp = buffer.getLong(at + BatchFormat.MAX_TIMESTAMP);
     if (firstTimestamp < 0) {
@@ -283,7 +283,7 @@ public final class Segment {
         timeIndex.maybeAdd(maxTimestamp, (int) (offsetOfMaxTimestamp - baseOffset));
       }
       bytesSinceIndexEntry = 0;
-      if (denseIndexBytes() > MOST_DENSE_BYTES) {
+      if (denseIndexBytes() > MAX_DENSE_BYTES) {
         thinIndexes();
       }
     }
@@ -294,7 +294,7 @@ public final class Segment {
    * Adds an aborted transaction whose marker is in this segment to the transaction index. Does
    * nothing for null.
    */
-  public void noteTransaction(@Nullable AbortedTransaction aborted) throws IOException {
+  public void addAbortedTransaction(@Nullable AbortedTransaction aborted) throws IOException {
     if (aborted != null) {
       transactions.add(aborted);
     }
@@ -314,19 +314,20 @@ public final class Segment {
    * @param bytes the position of the batch that contains the truncation offset
    * @return the offset after the remaining batches
    */
-  public long takePlaceOf(Segment old, long offset, int bytes, int indexIntervalBytes)
+  public long truncateAndReplace(Segment old, long offset, int bytes, int indexIntervalBytes)
       throws IOException {
     transactions = old.transactions.truncatedTo(offset);
     truncateTo(bytes);
     fsync();
     if (!old.unverified.isEmpty()) {
-      unverified.begin(bytes);
+      unverified.markUnverifiedBelow(bytes);
     }
     long end = baseOffset;
     int at = 0;
     BatchCursor cursor = cursor(0, bytes);
     while (cursor.advance()) {
-      note(cursor.header(), cursor.at(), cursor.position(), indexIntervalBytes);
+      indexBatch(
+          cursor.headerBuffer(), cursor.bufferIndex(), cursor.position(), indexIntervalBytes);
       end = cursor.lastOffset() + 1;
       at += cursor.size();
     }
@@ -348,11 +349,11 @@ public final class Segment {
     long relative = belowOffset - baseOffset;
     ByteBuffer offsets = Disk.read(disk, path(".index"));
     ByteBuffer times = Disk.read(disk, path(".timeindex"));
-    if (!checksumsHold(disk, offsets, times)
+    if (!indexChecksumsMatch(disk, offsets, times)
         || !offsetIndex.load(offsets, size, relative)
         || !timeIndex.load(times, relative)) {
       LOG.warn("The indexes of {} do not match it, and are rebuilt", path(".log"));
-      forgetIndexes();
+      clearIndexes();
       return false;
     }
     maxTimestamp = timeIndex.lastTimestamp();
@@ -364,7 +365,7 @@ public final class Segment {
    * Returns whether the index files match their stored checksums. True if there are none, as for
    * files that Kafka wrote.
    */
-  private boolean checksumsHold(Disk disk, ByteBuffer offsets, ByteBuffer times)
+  private boolean indexChecksumsMatch(Disk disk, ByteBuffer offsets, ByteBuffer times)
       throws IOException {
     Path file = path(SegmentFiles.CHECKSUMS);
     return !disk.exists(file) || Disk.read(disk, file).equals(checksums(offsets, times));
@@ -398,7 +399,7 @@ public final class Segment {
    * Empties the in-memory indexes before they are rebuilt. Call this only while no reader uses the
    * segment.
    */
-  public void forgetIndexes() {
+  public void clearIndexes() {
     offsetIndex.clear();
     timeIndex.clear();
     thinEntries = 0;
@@ -437,8 +438,8 @@ public final class Segment {
     long relative = belowOffset - baseOffset;
     // The time index is read first, because a thinned time index does not match an offset index
     // that is not thinned yet.
-    ByteBuffer times = timeIndex.toFile(relative);
-    ByteBuffer offsets = offsetIndex.toFile(relative);
+    ByteBuffer times = timeIndex.encodeEntriesBelow(relative);
+    ByteBuffer offsets = offsetIndex.encodeEntriesBelow(relative);
     // The files have a fixed order, so that a simulation writes them identically in every process.
     Map<Path, ByteBuffer> files = new LinkedHashMap<>();
     files.put(path(".index"), offsets);
@@ -451,7 +452,7 @@ public final class Segment {
    * Returns a cursor from a position to the end of the segment. It reads large chunks, for callers
    * that need every batch.
    */
-  public BatchCursor scan(int start) {
+  public BatchCursor scanningCursor(int start) {
     return new BatchCursor(file, start, size, Math.min(SCAN_BYTES, Math.max(1, size - start)));
   }
 
@@ -471,7 +472,7 @@ public final class Segment {
    * Returns a cursor at the first batch whose last offset is at least the given offset, or null if
    * there is none before {@code upToPosition}.
    */
-  public @Nullable BatchCursor find(long offset, int upToPosition) throws IOException {
+  public @Nullable BatchCursor findBatch(long offset, int upToPosition) throws IOException {
     BatchCursor cursor = cursor(positionAtOrBefore(offset), upToPosition);
     while (cursor.advance()) {
       if (cursor.lastOffset() >= offset) {

@@ -70,11 +70,11 @@ public final class SegmentFile implements DiskFile {
    * Keeps the file open until {@link #release}, and reopens it if necessary. Returns false if it is
    * permanently closed.
    */
-  boolean hold() throws IOException {
-    return holdOpen() || open();
+  boolean retain() throws IOException {
+    return retainIfOpen() || open();
   }
 
-  private boolean holdOpen() {
+  private boolean retainIfOpen() {
     int n = users.get();
     while (n > 0) {
       if (users.compareAndSet(n, n + 1)) {
@@ -91,7 +91,7 @@ public final class SegmentFile implements DiskFile {
   private boolean open() throws IOException {
     opening.lock();
     try {
-      if (retired || holdOpen()) {
+      if (retired || retainIfOpen()) {
         return !retired;
       }
       if (!disk.exists(path())) {
@@ -141,7 +141,7 @@ public final class SegmentFile implements DiskFile {
    *
    * @param open the data directory's tracker of open files
    */
-  public void settle(OpenFiles open) {
+  public void enableIdleClosing(OpenFiles open) {
     opening.lock();
     try {
       others = open;
@@ -196,12 +196,12 @@ public final class SegmentFile implements DiskFile {
     return file.unwatched();
   }
 
-  private DiskFile held() throws IOException {
-    return held(true);
+  private DiskFile retainedFile() throws IOException {
+    return retainedFile(true);
   }
 
-  private DiskFile held(boolean isWatched) throws IOException {
-    if (!hold()) {
+  private DiskFile retainedFile(boolean isWatched) throws IOException {
+    if (!retain()) {
       throw new ClosedChannelException();
     }
     return isWatched ? file : file.unwatched();
@@ -211,7 +211,7 @@ public final class SegmentFile implements DiskFile {
    * Marks the file as unsynced after a write, updates its size, and releases it. The mark is set
    * afterwards, because an fsync may have begun and ended during the write.
    */
-  private void changed(DiskFile held) throws IOException {
+  private void finishWrite(DiskFile held) throws IOException {
     unflushed = true;
     bytes = held.size();
     release();
@@ -224,7 +224,7 @@ public final class SegmentFile implements DiskFile {
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
-    DiskFile held = held();
+    DiskFile held = retainedFile();
     try {
       return held.read(target, position);
     } finally {
@@ -234,7 +234,7 @@ public final class SegmentFile implements DiskFile {
 
   @Override
   public boolean isInMemory(long position, long count) throws IOException {
-    DiskFile held = held();
+    DiskFile held = retainedFile();
     try {
       return held.isInMemory(position, count);
     } finally {
@@ -244,41 +244,41 @@ public final class SegmentFile implements DiskFile {
 
   @Override
   public void append(ByteBuffer... sources) throws IOException {
-    DiskFile held = held();
+    DiskFile held = retainedFile();
     try {
       held.append(sources);
     } finally {
-      changed(held);
+      finishWrite(held);
     }
   }
 
   @Override
   public void overwrite(ByteBuffer source, long position) throws IOException {
-    DiskFile held = held();
+    DiskFile held = retainedFile();
     try {
       held.overwrite(source, position);
     } finally {
-      changed(held);
+      finishWrite(held);
     }
   }
 
   @Override
   public void truncate(long size) throws IOException {
-    DiskFile held = held();
+    DiskFile held = retainedFile();
     try {
       held.truncate(size);
     } finally {
-      changed(held);
+      finishWrite(held);
     }
   }
 
   @Override
   public void rewrite(long from) throws IOException {
-    DiskFile held = held();
+    DiskFile held = retainedFile();
     try {
       held.rewrite(from);
     } finally {
-      changed(held);
+      finishWrite(held);
     }
   }
 
@@ -294,7 +294,7 @@ public final class SegmentFile implements DiskFile {
    *     counts as hung
    */
   public void fsync(boolean isAwaited) throws IOException {
-    DiskFile held = held(isAwaited);
+    DiskFile held = retainedFile(isAwaited);
     try {
       unflushed = false;
       held.fsync();

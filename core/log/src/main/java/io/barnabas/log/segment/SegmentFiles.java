@@ -18,16 +18,16 @@ public final class SegmentFiles {
    * before the batches, because an index without batches proves a loss. The transaction index is
    * removed after them, because batches without it would seem to have no aborted records.
    */
-  private static final List<String> OF_DATA =
+  private static final List<String> SEGMENT_SUFFIXES =
       List.of(".index", ".timeindex", CHECKSUMS, ".log", ".txnindex");
 
-  private static final List<String> OF_INDEXES = List.of(".index", ".timeindex", CHECKSUMS);
+  private static final List<String> INDEX_SUFFIXES = List.of(".index", ".timeindex", CHECKSUMS);
 
   private SegmentFiles() {}
 
   /** Deletes all files of a segment at once. */
   public static void delete(Disk disk, Path folder, long baseOffset) throws IOException {
-    for (String suffix : OF_DATA) {
+    for (String suffix : SEGMENT_SUFFIXES) {
       disk.delete(folder.resolve(Segment.name(baseOffset, suffix)));
     }
   }
@@ -38,7 +38,7 @@ public final class SegmentFiles {
    */
   public static boolean deleteIndexes(Disk disk, Path folder, long baseOffset) throws IOException {
     boolean removed = false;
-    for (String suffix : OF_INDEXES) {
+    for (String suffix : INDEX_SUFFIXES) {
       Path path = folder.resolve(Segment.name(baseOffset, suffix));
       if (disk.exists(path) && disk.size(path) > 0) {
         disk.delete(path);
@@ -52,7 +52,7 @@ public final class SegmentFiles {
    * Renames a segment's files with the suffix {@code .deleted}, so that they can be removed later.
    */
   public static void markDeleted(Disk disk, Path folder, long baseOffset) throws IOException {
-    markDeleted(disk, folder, baseOffset, OF_DATA);
+    markDeleted(disk, folder, baseOffset, SEGMENT_SUFFIXES);
   }
 
   /**
@@ -75,7 +75,7 @@ public final class SegmentFiles {
 
   /** Deletes the files of a segment that {@link #markDeleted} has renamed. */
   public static void removeDeleted(Disk disk, Path folder, long baseOffset) throws IOException {
-    for (String suffix : OF_DATA) {
+    for (String suffix : SEGMENT_SUFFIXES) {
       disk.delete(folder.resolve(Segment.name(baseOffset, suffix + ".deleted")));
     }
   }

@@ -44,7 +44,7 @@ public final class SegmentSwap {
    * Replaces the files of old segments by that of a compacted segment, which must be fsynced. The
    * caller holds the maintenance lock.
    */
-  public static void run(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
+  public static void swapFiles(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {
     if (cleaned.maxTimestamp() < 0) {
       // Retention uses the file's modification time if no record has a timestamp, so that time must
@@ -59,7 +59,7 @@ public final class SegmentSwap {
     } catch (NotWrittenException e) {
       // The old segment stays, but its transaction index file may have been replaced, so the index
       // must be rebuilt.
-      replaced.lose();
+      replaced.markLost();
       throw e;
     }
     Path swap = cleaned.path(SWAP);
@@ -76,8 +76,8 @@ public final class SegmentSwap {
   }
 
   /**
-   * Returns whether a folder's file names show an interrupted compaction, which {@link #complete}
-   * must clean up.
+   * Returns whether a folder's file names show an interrupted compaction, which {@link
+   * #completeInterruptedSwap} must clean up.
    */
   public static boolean isUnfinished(List<Path> names) {
     for (Path name : names) {
@@ -94,7 +94,8 @@ public final class SegmentSwap {
    * @throws CorruptLogException if a {@code .swap} file is corrupt, so that its end does not show
    *     which files it replaces
    */
-  public static void complete(WatchedDisk disk, Path folder, long nowMs) throws IOException {
+  public static void completeInterruptedSwap(WatchedDisk disk, Path folder, long nowMs)
+      throws IOException {
     NavigableMap<Long, Path> logs = new TreeMap<>();
     NavigableMap<Long, Path> swaps = new TreeMap<>();
     for (Path name : disk.list(folder)) {
@@ -102,14 +103,14 @@ public final class SegmentSwap {
       if (text.endsWith(".cleaned")) {
         disk.delete(folder.resolve(name));
       } else if (LOG_FILE.matcher(text).matches()) {
-        logs.put(base(text), folder.resolve(name));
+        logs.put(parseBaseOffset(text), folder.resolve(name));
       } else if (text.endsWith(SWAP)) {
-        swaps.put(base(text), folder.resolve(name));
+        swaps.put(parseBaseOffset(text), folder.resolve(name));
       }
     }
     for (Map.Entry<Long, Path> swap : swaps.entrySet()) {
       long base = swap.getKey();
-      long end = endOf(disk, folder, base, nowMs);
+      long end = verifiedEndOffsetOf(disk, folder, base, nowMs);
       LOG.info("Completing the interrupted compaction swap of {}", swap.getValue());
       for (long replaced : logs.subMap(base, false, end, false).keySet()) {
         SegmentFiles.delete(disk, folder, replaced);
@@ -121,19 +122,19 @@ public final class SegmentSwap {
     }
   }
 
-  private static long base(String name) {
+  private static long parseBaseOffset(String name) {
     return Long.parseLong(name, 0, NAME_DIGITS, 10);
   }
 
   /** Verifies a {@code .swap} file, and returns the offset after its last batch. */
-  private static long endOf(WatchedDisk disk, Path folder, long base, long nowMs)
+  private static long verifiedEndOffsetOf(WatchedDisk disk, Path folder, long base, long nowMs)
       throws IOException {
     Segment segment = new Segment(disk, folder, base, nowMs, SWAP);
     try {
-      BatchCursor cursor = segment.scan(0);
+      BatchCursor cursor = segment.scanningCursor(0);
       int good = 0;
       long end = base;
-      while (cursor.advance() && cursor.isPlausible(end) && cursor.crcHolds()) {
+      while (cursor.advance() && cursor.isHeaderPlausible(end) && cursor.isChecksumValid()) {
         good += cursor.size();
         end = cursor.lastOffset() + 1;
       }

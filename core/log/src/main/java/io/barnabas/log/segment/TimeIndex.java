@@ -10,7 +10,7 @@ import java.util.Arrays;
 public final class TimeIndex {
   public static final int ENTRY_BYTES = 12;
 
-  private static final int AT_FIRST = 8;
+  private static final int INITIAL_CAPACITY = 8;
 
   private long[] timestamps;
   private int[] offsets;
@@ -20,7 +20,7 @@ public final class TimeIndex {
   private int fileEntries;
 
   TimeIndex() {
-    this(AT_FIRST);
+    this(INITIAL_CAPACITY);
   }
 
   private TimeIndex(int room) {
@@ -53,8 +53,8 @@ public final class TimeIndex {
       return;
     }
     if (n == offsets.length) {
-      offsets = Arrays.copyOf(offsets, OffsetIndex.grown(n));
-      timestamps = Arrays.copyOf(timestamps, OffsetIndex.grown(n));
+      offsets = Arrays.copyOf(offsets, OffsetIndex.nextCapacity(n));
+      timestamps = Arrays.copyOf(timestamps, OffsetIndex.nextCapacity(n));
     }
     timestamps[n] = timestampMs;
     offsets[n] = relativeOffset;
@@ -85,7 +85,7 @@ public final class TimeIndex {
   /**
    * Encodes the entries below a relative offset in the format of Kafka's {@code .timeindex} file.
    */
-  ByteBuffer toFile(long belowRelative) {
+  ByteBuffer encodeEntriesBelow(long belowRelative) {
     int n = count;
     ByteBuffer file = ByteBuffer.allocate(n * ENTRY_BYTES);
     for (int i = 0; i < n && offsets[i] < belowRelative; i++) {

@@ -40,14 +40,14 @@ public record TransactionCheckpoint(long belowOffset, Map<Long, Checksum> checks
     return new TransactionCheckpoint(belowOffset, checksums);
   }
 
-  public Checksum of(Segment segment) {
+  public Checksum checksumOf(Segment segment) {
     return checksums.getOrDefault(segment.baseOffset, Checksum.NONE);
   }
 
-  public ByteBuffer toFile() {
+  public ByteBuffer encode() {
     ByteBuffer file = ChecksummedFile.allocate(Long.BYTES + ENTRY_BYTES * checksums.size());
     file.putLong(belowOffset);
     checksums.forEach((base, sum) -> file.putLong(base).putInt(sum.entries()).putInt(sum.crc()));
-    return ChecksummedFile.complete(file);
+    return ChecksummedFile.appendChecksum(file);
   }
 }

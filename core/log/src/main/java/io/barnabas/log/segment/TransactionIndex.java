@@ -123,7 +123,7 @@ public final class TransactionIndex {
   }
 
   /** Returns an empty index with a temporary file, into which this index is rebuilt. */
-  public TransactionIndex replacement() {
+  public TransactionIndex newReplacement() {
     // The suffix must differ from that of this index's file, which stays in use until it is
     // replaced.
     String end = suffix.equals(SUFFIX + ".tmp") ? SUFFIX + ".2.tmp" : SUFFIX + ".tmp";
@@ -206,7 +206,7 @@ public final class TransactionIndex {
   }
 
   /** Marks the index as lost, so that it is rebuilt before its next use. */
-  void lose() {
+  void markLost() {
     lost = true;
   }
 
@@ -257,14 +257,15 @@ public final class TransactionIndex {
       lost =
           expected.entries < 0
               || expected.crc != (int) all.getValue()
-              || goesOnBelow(file, expectedBelow);
+              || hasNextEntryBelow(file, expectedBelow);
     } catch (MalformedFileException e) {
       lost = true;
     }
   }
 
   /** Returns whether the file has a next entry, and that entry's marker is below an offset. */
-  private static boolean goesOnBelow(TransactionIndexReader file, long offset) throws IOException {
+  private static boolean hasNextEntryBelow(TransactionIndexReader file, long offset)
+      throws IOException {
     try {
       return file.hasNext() && file.next().lastOffset() < offset;
     } catch (MalformedFileException e) {
@@ -337,7 +338,7 @@ public final class TransactionIndex {
         return checksum();
       }
       if (entries.lastMarker() < 0) {
-        return saveNothing();
+        return saveEmptyIndex();
       }
       write();
       written = checksum();
@@ -355,12 +356,12 @@ public final class TransactionIndex {
       throw new NotWrittenException(path(suffix), e);
     } finally {
       if (!isSaved) {
-        saveLater();
+        markUnsaved();
       }
     }
   }
 
-  private Checksum saveNothing() throws IOException {
+  private Checksum saveEmptyIndex() throws IOException {
     if (disk.exists(path(SUFFIX))) {
       disk.delete(path(SUFFIX));
       try {
@@ -390,7 +391,7 @@ public final class TransactionIndex {
     disk.fsyncDirectory(folder);
   }
 
-  private void saveLater() {
+  private void markUnsaved() {
     writing.lock();
     try {
       unsaved = true;

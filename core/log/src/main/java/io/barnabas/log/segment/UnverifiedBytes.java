@@ -18,7 +18,7 @@ public final class UnverifiedBytes {
   private volatile Stretch compared = new Stretch(0, 0);
 
   /** Marks the segment's bytes below a position as unverified, when its file is opened. */
-  public void begin(int position) {
+  public void markUnverifiedBelow(int position) {
     end = position;
   }
 
@@ -28,7 +28,7 @@ public final class UnverifiedBytes {
   }
 
   /** Returns whether a byte range contains bytes that have not been verified. */
-  public boolean isIn(int from, int to) {
+  public boolean hasUnverifiedIn(int from, int to) {
     Stretch known = compared;
     int last = Math.min(to, end);
     return from < last && (from < known.from || last > known.to);

@@ -105,7 +105,7 @@ public record LogConfig(
   }
 
   /** Returns whether the topic's {@code cleanup.policy} includes compaction. */
-  public boolean compacted() {
+  public boolean isCompacted() {
     return cleanupPolicy.contains("compact");
   }
 
@@ -114,7 +114,7 @@ public record LogConfig(
    * max.compaction.lag.ms} also limits it, because the cleaner skips the active segment.
    */
   public long maxSegmentMs() {
-    return compacted() && maxCompactionLagMs > 0
+    return isCompacted() && maxCompactionLagMs > 0
         ? Math.min(maxCompactionLagMs, segmentMs)
         : segmentMs;
   }
@@ -123,7 +123,7 @@ public record LogConfig(
    * Returns whether {@code flush.messages} is limited, so that acknowledgements can wait for
    * records to become durable.
    */
-  public boolean flushes() {
+  public boolean hasFlushLimit() {
     return flushMessages != Long.MAX_VALUE;
   }
 
@@ -131,7 +131,7 @@ public record LogConfig(
    * Returns the codec with which the topic stores batches, or null if each batch keeps its
    * producer's codec.
    */
-  public @Nullable CompressionType recompression() {
+  public @Nullable CompressionType targetCompression() {
     return switch (compressionType) {
       case "producer" -> null;
       case "uncompressed" -> CompressionType.NONE;

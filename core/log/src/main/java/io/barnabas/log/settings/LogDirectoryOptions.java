@@ -71,7 +71,7 @@ public record LogDirectoryOptions(
         JournalOptions.ofBytes(JournalOptions.DEFAULT_BYTES));
   }
 
-  public LogDirectoryOptions with(JournalOptions size) {
+  public LogDirectoryOptions withJournal(JournalOptions size) {
     return new LogDirectoryOptions(
         producerIdExpirationMs,
         retentionCheckIntervalMs,

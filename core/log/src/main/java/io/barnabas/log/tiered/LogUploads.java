@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Finds the batches of a log that have not been copied to tiered storage yet. Thread-safe. */
 public final class LogUploads {
   /** The number of aborted transactions after which an upload ends early, because they use heap. */
-  private static final int ENOUGH_ABORTED = 16_384;
+  private static final int MAX_ABORTED_TRANSACTIONS = 16_384;
 
   private static final int VERIFIED_STEP_BYTES = 4 << 20;
 
@@ -50,21 +50,22 @@ public final class LogUploads {
    *
    * @throws OffsetOutOfRangeException if the batches are deleted meanwhile
    */
-  public Optional<Upload> next(long tieredEnd, long lastStableOffset) throws IOException {
+  public Optional<Upload> nextUpload(long tieredEnd, long lastStableOffset) throws IOException {
     LogState now = log.segments().state();
     long from = Math.max(tieredEnd, now.startOffset());
     for (int i = now.indexOf(from);
         i < now.segments().size() - 1 && now.endOffsetOf(i) <= lastStableOffset;
         i++) {
-      LogSlice batches = log.reads().readWithAborted(from, now.endOffsetOf(i), ENOUGH_ABORTED);
+      LogSlice batches =
+          log.reads().readWithAborted(from, now.endOffsetOf(i), MAX_ABORTED_TRANSACTIONS);
       if (batches.sizeBytes() > 0) {
-        return Optional.of(describe(from, batches));
+        return Optional.of(verifyAndDescribe(from, batches));
       }
     }
     return Optional.empty();
   }
 
-  private Upload describe(long from, LogSlice batches) throws IOException {
+  private Upload verifyAndDescribe(long from, LogSlice batches) throws IOException {
     try {
       FileRegion region = batches.regions().getLast();
       int start = (int) region.position();

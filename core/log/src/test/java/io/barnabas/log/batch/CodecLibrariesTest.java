@@ -26,7 +26,8 @@ class CodecLibrariesTest {
   @Test
   void theTemporaryDirectoryIsTakenIfItCanBe() throws IOException {
     Path data = Files.createDirectory(directory.resolve("data"));
-    assertThat(CodecLibraries.find(disk, directory, List.of(data))).contains(directory);
+    assertThat(CodecLibraries.findUsableDirectory(disk, directory, List.of(data)))
+        .contains(directory);
     assertThat(data).isEmptyDirectory();
     assertThat(directory).isDirectoryNotContaining(path -> !path.equals(data));
   }
@@ -34,20 +35,24 @@ class CodecLibrariesTest {
   @Test
   void elseADataDirectoryIsWithoutWhatAKilledProcessLeft() throws IOException {
     Path data = Files.createDirectory(directory.resolve("data"));
-    Path folder = CodecLibraries.find(disk, TAKES_NOTHING, List.of(data)).orElseThrow();
+    Path folder =
+        CodecLibraries.findUsableDirectory(disk, TAKES_NOTHING, List.of(data)).orElseThrow();
     assertThat(folder).hasParent(data);
     Files.createFile(folder.resolve("libsnappyjava.so"));
-    assertThat(CodecLibraries.find(disk, TAKES_NOTHING, List.of(data))).contains(folder);
+    assertThat(CodecLibraries.findUsableDirectory(disk, TAKES_NOTHING, List.of(data)))
+        .contains(folder);
     assertThat(folder).isEmptyDirectory();
 
     Files.createFile(folder.resolve("libsnappyjava.so"));
-    assertThat(CodecLibraries.find(disk, directory, List.of(data))).contains(directory);
+    assertThat(CodecLibraries.findUsableDirectory(disk, directory, List.of(data)))
+        .contains(directory);
     assertThat(data).isEmptyDirectory();
   }
 
   @Test
   void thereMayBeNone() {
-    assertThat(CodecLibraries.find(disk, TAKES_NOTHING, List.of(TAKES_NOTHING))).isEmpty();
+    assertThat(CodecLibraries.findUsableDirectory(disk, TAKES_NOTHING, List.of(TAKES_NOTHING)))
+        .isEmpty();
   }
 
   /** A producer drops invalid records, and repeats those that got another error. */
@@ -58,11 +63,14 @@ class CodecLibrariesTest {
             new UnsatisfiedLinkError("no snappyjava"),
             new KafkaException(new ExceptionInInitializerError("Cannot unpack")),
             new KafkaException(new NoClassDefFoundError("Could not initialize")))) {
-      assertThatThrownBy(() -> CodecLibraries.check(CompressionType.SNAPPY, failure))
+      assertThatThrownBy(
+              () -> CodecLibraries.throwIfLibraryFailedToLoad(CompressionType.SNAPPY, failure))
           .isInstanceOf(KafkaStorageException.class)
           .hasMessageContaining("snappy");
     }
-    assertThatCode(() -> CodecLibraries.check(CompressionType.SNAPPY, new IOException("corrupt")))
+    assertThatCode(() ->
+            CodecLibraries.throwIfLibraryFailedToLoad(
+                CompressionType.SNAPPY, new IOException("corrupt")))
         .doesNotThrowAnyException();
   }
 }

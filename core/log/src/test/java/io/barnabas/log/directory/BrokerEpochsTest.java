@@ -22,8 +22,8 @@ class BrokerEpochsTest {
             disk, DIRECTORY.resolve(name), "{\"version\":0,\"brokerEpoch\":" + epoch + "}");
       }
       BrokerEpochs epochs = new BrokerEpochs(disk, DIRECTORY);
-      assertThat(epochs.left()).as(epoch).isEqualTo(120);
-      assertThat(epochs.used()).as(epoch).isEqualTo(120);
+      assertThat(epochs.cleanShutdownEpoch()).as(epoch).isEqualTo(120);
+      assertThat(epochs.lastUsedEpoch()).as(epoch).isEqualTo(120);
     }
   }
 
@@ -31,13 +31,13 @@ class BrokerEpochsTest {
   @Test
   void aStartThatEndsEarlyAfterACrashIsNoCleanStop() throws IOException {
     disk.createDirectories(DIRECTORY);
-    new BrokerEpochs(disk, DIRECTORY).use(5);
+    new BrokerEpochs(disk, DIRECTORY).recordEpoch(5);
     BrokerEpochs afterCrash = new BrokerEpochs(disk, DIRECTORY);
-    afterCrash.leave();
+    afterCrash.writeCleanShutdownMarker();
     BrokerEpochs again = new BrokerEpochs(disk, DIRECTORY);
-    assertThat(again.isLeft()).isFalse();
-    again.use(6);
-    again.leave();
-    assertThat(new BrokerEpochs(disk, DIRECTORY).left()).isEqualTo(6);
+    assertThat(again.wasShutdownClean()).isFalse();
+    again.recordEpoch(6);
+    again.writeCleanShutdownMarker();
+    assertThat(new BrokerEpochs(disk, DIRECTORY).cleanShutdownEpoch()).isEqualTo(6);
   }
 }

@@ -21,10 +21,11 @@ class FlusherTest {
   private int fsynced;
 
   private final class SlowLog implements Flusher.Flushable {
-    private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
+    private final AtomicReference<Flusher.FlushState> turn =
+        new AtomicReference<>(Flusher.FlushState.NONE);
 
     @Override
-    public AtomicReference<Flusher.Turn> turn() {
+    public AtomicReference<Flusher.FlushState> flushState() {
       return turn;
     }
 
@@ -44,7 +45,7 @@ class FlusherTest {
         world.run(() -> {
           Flusher flusher = kind.apply(world);
           for (int i = 0; i < logs; i++) {
-            flusher.add(new SlowLog());
+            flusher.scheduleFlush(new SlowLog());
           }
           flusher.stop();
         });
@@ -55,7 +56,7 @@ class FlusherTest {
 
   @Test
   void awaitedFsyncsRunSideBySide() {
-    assertThat(mostFsyncsAtATime(Flusher::awaited, 6)).isEqualTo(6);
+    assertThat(mostFsyncsAtATime(Flusher::forAcknowledgements, 6)).isEqualTo(6);
   }
 
   @Test
@@ -74,6 +75,6 @@ class FlusherTest {
     SimulatedMachine machine = world.machine("n1");
     machine.setProcessors(processors);
 
-    assertThat(mostFsyncsAtATime(_ -> Flusher.awaited(machine), 100)).isEqualTo(fsyncs);
+    assertThat(mostFsyncsAtATime(_ -> Flusher.forAcknowledgements(machine), 100)).isEqualTo(fsyncs);
   }
 }

@@ -95,7 +95,7 @@ class JournalMemoryTest {
       int rounds = 2 * (FILE_BLOCKS - 1);
       for (int offset = 2; offset <= rounds + 1; offset++) {
         if (offset > rounds) {
-          journal.fsynced(log, log.newestEntry());
+          journal.markFsynced(log, log.newestEntry());
         }
         assertThat(add(offset, 1)).isTrue();
         journal.write();
@@ -103,7 +103,7 @@ class JournalMemoryTest {
       }
       assertThat(add(rounds + 2, FIRST_BYTES - log.prefix.length - JournalEntry.PLACE_BYTES))
           .isTrue();
-      journal.forget(log, Long.MAX_VALUE, 0);
+      journal.invalidateEntries(log, Long.MAX_VALUE, 0);
       assertThat(journalledOffset).isEqualTo(rounds + 2);
     }
 
@@ -124,11 +124,11 @@ class JournalMemoryTest {
     }
 
     @Override
-    public void journalled(JournalledLog.End end) {
+    public void onDurableInJournal(JournalledLog.End end) {
       journalledOffset = end.offset();
     }
 
     @Override
-    public void fsyncSoon() {}
+    public void scheduleFsync() {}
   }
 }

@@ -35,9 +35,9 @@ class JournalRingTest {
   private boolean write() {
     JournalRound round = new JournalRound(BLOCK);
     round.clear(rounds);
-    log.added(round, new JournalledLog.End(rounds, 0, 0));
-    Optional<JournalRing.Place> place = ring.place(BLOCK, rounds + 1);
-    place.ifPresent(_ -> ring.written(round, ++rounds));
+    log.onEntryAdded(round, new JournalledLog.End(rounds, 0, 0));
+    Optional<JournalRing.Place> place = ring.allocate(BLOCK, rounds + 1);
+    place.ifPresent(_ -> ring.onRoundWritten(round, ++rounds));
     return place.isPresent();
   }
 
@@ -48,11 +48,11 @@ class JournalRingTest {
     assertThat(write()).isTrue();
     assertThat(write()).isTrue();
     assertThat(write()).isFalse();
-    assertThat(ring.placeForAnnouncement()).isEmpty();
-    log.fsynced(1);
+    assertThat(ring.allocateForEmptyRound()).isEmpty();
+    log.markFsynced(1);
     assertThat(write()).isFalse();
-    assertThat(ring.placeForAnnouncement()).isPresent();
-    ring.written(new JournalRound(BLOCK), ++rounds);
+    assertThat(ring.allocateForEmptyRound()).isPresent();
+    ring.onRoundWritten(new JournalRound(BLOCK), ++rounds);
     assertThat(write()).isTrue();
   }
 
@@ -71,12 +71,12 @@ class JournalRingTest {
       JournalRound round = new JournalRound(BLOCK);
       for (int i = 0; i < logs; i++) {
         new JournalledLog(new Uuid(1, 2), "topic-" + i)
-            .added(round, new JournalledLog.End(1, 0, 0));
+            .onEntryAdded(round, new JournalledLog.End(1, 0, 0));
       }
-      assertThat(three.place(BLOCK, sequence)).isPresent();
-      three.written(round, sequence);
+      assertThat(three.allocate(BLOCK, sequence)).isPresent();
+      three.onRoundWritten(round, sequence);
     }
-    return three.wantsMore();
+    return three.needsAnotherFile();
   }
 
   /** A replay would still read it, so a log whose files change must not rely on its being free. */
@@ -87,13 +87,15 @@ class JournalRingTest {
     ring.add(file());
     assertThat(write()).isTrue();
     assertThat(write()).isTrue();
-    log.fsynced(2);
-    assertThat(ring.toFsync()).isEmpty();
-    assertThat(ring.oldestRound()).isEqualTo(1);
-    assertThat(log.isInJournalSince(ring.oldestRound())).isTrue();
+    log.markFsynced(2);
+    assertThat(ring.logsToFsync()).isEmpty();
+    assertThat(ring.oldestReplayedRound()).isEqualTo(1);
+    assertThat(log.isInJournalSince(ring.oldestReplayedRound())).isTrue();
     assertThat(write()).isTrue();
-    assertThat(ring.oldestRound()).as("while damage to one round would bring it back").isEqualTo(1);
-    ring.written(new JournalRound(BLOCK), ++rounds);
-    assertThat(ring.oldestRound()).isEqualTo(2);
+    assertThat(ring.oldestReplayedRound())
+        .as("while damage to one round would bring it back")
+        .isEqualTo(1);
+    ring.onRoundWritten(new JournalRound(BLOCK), ++rounds);
+    assertThat(ring.oldestReplayedRound()).isEqualTo(2);
   }
 }

@@ -23,7 +23,7 @@ class JournalSpaceManagerTest {
       JournalSpaceManager keeper =
           new JournalSpaceManager(
               world, 0, files, JournalMarker.NONE, new JournalRing(options), List::of, _ -> {});
-      keeper.hasFsynced();
+      keeper.onLogFsynced();
       long begunNanos = world.clock().nanoTime();
       assertThat(keeper.awaitSpace()).isTrue();
       assertThat(world.clock().nanoTime() - begunNanos).isLessThan(TimeUnit.SECONDS.toNanos(1));

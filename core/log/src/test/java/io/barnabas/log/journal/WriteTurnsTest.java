@@ -17,19 +17,21 @@ class WriteTurnsTest {
   private final Map<Integer, Boolean> hasTurn = new ConcurrentHashMap<>();
 
   private WorldThread wanting(int rounds) {
-    return world.threads().startPlatform("wants", () -> hasTurn.put(rounds, turns.take(rounds)));
+    return world
+        .threads()
+        .startPlatform("wants", () -> hasTurn.put(rounds, turns.awaitTurn(rounds)));
   }
 
   @Test
   void onlyAThreadWhoseRoundIsNotWrittenGetsTheNextTurn() {
     RunEnd end =
         world.run(() -> {
-          assertThat(turns.take(1)).isTrue();
+          assertThat(turns.awaitTurn(1)).isTrue();
           WorldThread first = wanting(1);
           WorldThread second = wanting(2);
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           assertThat(hasTurn).isEmpty();
-          turns.end(1);
+          turns.endTurn(1);
           first.join();
           second.join();
         });

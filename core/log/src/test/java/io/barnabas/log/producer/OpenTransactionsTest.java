@@ -41,7 +41,9 @@ class OpenTransactionsTest {
       if (random.nextInt(20) == 0) {
         replicatedEnd = random.nextLong(replicatedEnd, offset + 2);
       }
-      seen.add(new Seen(open.unstable(replicatedEnd), replicatedEnd, new TreeMap<>(markers)));
+      seen.add(
+          new Seen(
+              open.unstableTransactions(replicatedEnd), replicatedEnd, new TreeMap<>(markers)));
       assertThat(open.firstOffset()).isEqualTo(firstUnstable(markers, Long.MAX_VALUE));
     }
     assertThat(producers.all()).hasSize(producerCount);

@@ -32,7 +32,7 @@ class ProducerBoundsTest {
 
   private static ProducerStates withHeap(int bytes) {
     return new ProducerStates(
-        new HeapBudget(Heaps.of(LogDeclarations.PRODUCERS, bytes), bytes).open(), "t-0");
+        new HeapBudget(Heaps.of(LogDeclarations.PRODUCERS, bytes), bytes).openAccount(), "t-0");
   }
 
   private static ByteBuffer batch(long producerId, long offset, int sequence, int count) {
@@ -57,9 +57,9 @@ class ProducerBoundsTest {
 
   private ProducerStates reloaded(long nowMs) {
     ProducerStates loaded = withHeap(1 << 20);
-    loaded.note(batch(ID + 1, 99, 0, 1), 0, nowMs);
+    loaded.recordBatch(batch(ID + 1, 99, 0, 1), 0, nowMs);
     assertThat(loaded.load(states.snapshot(), nowMs)).isTrue();
-    assertThat(loaded.knows(ID + 1)).as("a producer from before the load").isFalse();
+    assertThat(loaded.knowsProducer(ID + 1)).as("a producer from before the load").isFalse();
     return loaded;
   }
 
@@ -70,40 +70,42 @@ class ProducerBoundsTest {
     ByteBuffer batch = batch(ID, offset, sequence, count);
     int lastSequence = (sequence + count - 1) & Integer.MAX_VALUE;
     Written written = new Written(sequence, lastSequence, offset, offset + count - 1);
-    states.note(batch, 0, 0);
+    states.recordBatch(batch, 0, 0);
     assertThat(states.duplicateOf(batch, 0)).isEqualTo(written);
     assertThat(reloaded(0).duplicateOf(batch, 0)).isEqualTo(written);
-    states.note(batch(ID, offset + count, lastSequence + 1, 1), 0, 0);
+    states.recordBatch(batch(ID, offset + count, lastSequence + 1, 1), 0, 0);
     assertThat(states.duplicateOf(batch, 0)).isEqualTo(written);
-    assertThat(states.last()).isEqualTo(Map.of(ID, new ProducerStates.Last(EPOCH, offset + count)));
+    assertThat(states.lastBatchesByProducer())
+        .isEqualTo(Map.of(ID, new ProducerStates.Last(EPOCH, offset + count)));
   }
 
   @Test
   void aCorruptSnapshotIsRefused() {
-    states.note(batch(ID, 0, 0, 1), 0, 0);
+    states.recordBatch(batch(ID, 0, 0, 1), 0, 0);
     ByteBuffer snapshot = states.snapshot();
     assertThat(withHeap(1 << 20).load(snapshot.limit(snapshot.limit() - 1), 0)).isFalse();
   }
 
   @Test
   void aMarkerAfterTheCoordinatorsConfirmationVoidsIt() {
-    states.note(transactional(0, 0), 0, 0);
-    states.note(commit(1), 0, 0);
+    states.recordBatch(transactional(0, 0), 0, 0);
+    states.recordBatch(commit(1), 0, 0);
     ByteBuffer next = transactional(2, 1);
-    VerificationGuard guard = states.guard(TransactionStart.of(next, false), 0, 2, 0);
+    VerificationGuard guard =
+        states.beginTransactionVerification(TransactionStart.of(next, false), 0, 2, 0);
     states.checkTransaction(next, 0, Optional.of(guard), 0);
-    states.note(commit(2), 0, 0);
+    states.recordBatch(commit(2), 0, 0);
     assertThatThrownBy(() -> states.checkTransaction(next, 0, Optional.of(guard), 0))
         .isInstanceOf(InvalidTxnStateException.class);
   }
 
   @Test
   void anOpenTransactionOutlivesItsEraAndIsInTheSnapshot() {
-    states.note(transactional(3, 0), 0, 0);
-    states.note(batch(ID + 1, 4, 0, 1), 0, 0);
+    states.recordBatch(transactional(3, 0), 0, 0);
+    states.recordBatch(batch(ID + 1, 4, 0, 1), 0, 0);
     states.enterEraOf(LeaderEpoch.firstOfNextEra(0));
-    assertThat(states.knows(ID)).isTrue();
-    assertThat(states.knows(ID + 1)).isFalse();
+    assertThat(states.knowsProducer(ID)).isTrue();
+    assertThat(states.knowsProducer(ID + 1)).isFalse();
     assertThat(ProducerStates.openTransactionsOf(states.snapshot()).orElseThrow())
         .isEqualTo(Map.of(ID, 3L));
   }
@@ -113,28 +115,28 @@ class ProducerBoundsTest {
   @CsvSource({"true, 1, true", "true, 2, false", "false, 1, false"})
   void aProducerThatTheNotedTimesLackIsForgottenUnlessItMayHaveWrittenSince(
       boolean hasMarker, long timesEndOffset, boolean isKnown) {
-    ProducerTimes none = states.times(timesEndOffset, 0);
-    states.note(hasMarker ? transactional(0, 0) : batch(ID, 0, 0, 1), 0, 0);
+    ProducerTimes none = states.lastSeenTimes(timesEndOffset, 0);
+    states.recordBatch(hasMarker ? transactional(0, 0) : batch(ID, 0, 0, 1), 0, 0);
     if (hasMarker) {
-      states.note(commit(1), 0, 0);
+      states.recordBatch(commit(1), 0, 0);
     }
     ProducerStates loaded = reloaded(0);
-    loaded.restore(none, 2);
-    assertThat(loaded.knows(ID)).isEqualTo(isKnown);
+    loaded.restoreLastSeenTimes(none, 2);
+    assertThat(loaded.knowsProducer(ID)).isEqualTo(isKnown);
   }
 
   @Test
   void eachRememberedBatchTakesHeapAndAFullLogRefusesOnlyNewProducers() {
-    states.note(batch(ID, 0, 0, 1), 0, 0);
+    states.recordBatch(batch(ID, 0, 0, 1), 0, 0);
     long withOneBatch = states.heapBytes();
-    states.note(batch(ID, 1, 1, 1), 0, 0);
+    states.recordBatch(batch(ID, 1, 1, 1), 0, 0);
     assertThat(states.heapBytes()).isGreaterThan(withOneBatch).isEqualTo(reloaded(0).heapBytes());
     ProducerStates small = withHeap(2_000);
     assertThatThrownBy(
             () -> {
               for (int id = 0; id < 100; id++) {
                 small.checkCapacity(batch(id, id, 0, 1), 0, 0);
-                small.note(batch(id, id, 0, 1), 0, 0);
+                small.recordBatch(batch(id, id, 0, 1), 0, 0);
               }
             })
         .isInstanceOf(ThrottlingQuotaExceededException.class);

@@ -26,8 +26,8 @@ class EpochCacheTest {
     cache.assign(0, 0);
     cache.assign(2, 10);
     cache.assign(5, 20);
-    var _ = cache.takeChanges();
-    cache.written(true);
+    var _ = cache.takeChangedCheckpointText();
+    cache.onCheckpointWritten(true);
   }
 
   private static EpochCache load(String text) throws IOException {
@@ -42,14 +42,14 @@ class EpochCacheTest {
   }
 
   private Map<Long, Integer> saved() throws IOException {
-    return load(Objects.requireNonNull(cache.takeChanges())).byStart();
+    return load(Objects.requireNonNull(cache.takeChangedCheckpointText())).epochsByStartOffset();
   }
 
   /** For an epoch that the log lacks, the follower must learn the one before it (KIP-279). */
   @ParameterizedTest
   @CsvSource({"0, 0, 10", "1, 0, 10", "2, 2, 20", "4, 2, 20", "5, 5, 30", "6, -1, -1"})
   void anEpochEndsWhereTheNextOneBegins(int asked, int epoch, long endOffset) {
-    assertThat(cache.endOf(asked, END)).isEqualTo(new EpochEnd(epoch, endOffset));
+    assertThat(cache.endOffsetForEpoch(asked, END)).isEqualTo(new EpochEnd(epoch, endOffset));
   }
 
   @ParameterizedTest
@@ -61,7 +61,7 @@ class EpochCacheTest {
   @Test
   void aTruncationAtTheStartOfAnEpochRemovesIt() throws IOException {
     cache.truncateFromEnd(21);
-    assertThat(cache.takeChanges()).isNull();
+    assertThat(cache.takeChangedCheckpointText()).isNull();
     cache.truncateFromEnd(20);
     assertThat(saved()).isEqualTo(Map.of(0L, 0, 10L, 2));
   }
@@ -72,7 +72,7 @@ class EpochCacheTest {
     assertThat(cache.isSaved()).isTrue();
     cache.truncateFromStart(15);
     assertThat(saved()).isEqualTo(Map.of(15L, 2, 20L, 5));
-    assertThat(cache.endOf(1, END)).isEqualTo(new EpochEnd(1, 15));
+    assertThat(cache.endOffsetForEpoch(1, END)).isEqualTo(new EpochEnd(1, 15));
   }
 
   @Test
@@ -81,7 +81,7 @@ class EpochCacheTest {
     assertThat(cache.epochOf(20)).isEqualTo(5);
     cache.begin(6, END);
     cache.begin(7, END);
-    assertThat(cache.endOf(6, END)).isEqualTo(new EpochEnd(5, END));
+    assertThat(cache.endOffsetForEpoch(6, END)).isEqualTo(new EpochEnd(5, END));
     assertThat(cache.isSaved()).isTrue();
     cache.assign(7, END);
     assertThat(saved()).isEqualTo(Map.of(0L, 0, 10L, 2, 20L, 5, END, 7));
@@ -92,16 +92,16 @@ class EpochCacheTest {
     cache.clear();
     assertThat(saved()).isEmpty();
     assertThat(cache.isSaved()).isFalse();
-    cache.written(false);
+    cache.onCheckpointWritten(false);
     assertThat(saved()).isEmpty();
-    cache.written(true);
+    cache.onCheckpointWritten(true);
     assertThat(cache.isSaved()).isTrue();
   }
 
   @ParameterizedTest
   @CsvSource({"0 0, true", "0 0;1 1, true", "0 0;0 0, false", "0 0;0 0;1 1;1 1, false"})
   void kafkaWritesEachEntryOnce(String entries, boolean isKafkas) throws IOException {
-    assertThat(loadEntries(entries).isKafkas()).isEqualTo(isKafkas);
+    assertThat(loadEntries(entries).wasWrittenByKafka()).isEqualTo(isKafkas);
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ class SegmentFileTest {
     Path folder = Path.of("/data");
     disk.createDirectories(folder);
     SegmentFile file = new SegmentFile(new WatchedDisk(disk, world.clock()), folder, 0, ".log");
-    file.settle(new OpenFiles());
+    file.enableIdleClosing(new OpenFiles());
     AtomicBoolean done = new AtomicBoolean();
     WorldThread closer =
         world

@@ -131,10 +131,10 @@ class TransactionIndexBoundsTest {
 
   @Test
   void aReplacementDoesNotWriteToTheFileThatIsStillRead() throws IOException {
-    TransactionIndex first = index.replacement();
+    TransactionIndex first = index.newReplacement();
     first.add(new AbortedTransaction(7, 1, 5, 6));
     first.prepareSave();
-    TransactionIndex second = first.replacement();
+    TransactionIndex second = first.newReplacement();
     second.add(new AbortedTransaction(7, 1, 9, 10));
     second.prepareSave();
     assertThat(markers(first, 0)).containsExactly(5L);

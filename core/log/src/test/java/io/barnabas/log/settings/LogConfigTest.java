@@ -16,7 +16,7 @@ class LogConfigTest {
   })
   void cleanUpPoliciesAreASet(String policy, boolean compacts, boolean deletes) {
     LogConfig config = LogConfig.of(Map.of("cleanup.policy", policy));
-    assertThat(config.compacted()).isEqualTo(compacts);
+    assertThat(config.isCompacted()).isEqualTo(compacts);
     assertThat(config.cleanupPolicy().contains("delete")).isEqualTo(deletes);
   }
 }

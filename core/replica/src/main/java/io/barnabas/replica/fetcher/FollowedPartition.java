@@ -142,7 +142,7 @@ final class FollowedPartition {
         leaderEpoch,
         view.logEndOffset(),
         lastFetchedEpoch(view),
-        log.startOnDisk(),
+        log.checkpointedStartOffset(),
         // Until the logs are known to agree, the leader uses this high watermark to detect that it
         // has lost acknowledged records.
         replica.replication().wasReadAsFollower() || !agreesWithLeader
@@ -174,7 +174,7 @@ final class FollowedPartition {
    * not durable.
    */
   boolean hasUnflushedLogStart() {
-    return log.startOnDisk() < log.view().logStartOffset();
+    return log.checkpointedStartOffset() < log.view().logStartOffset();
   }
 
   /**
@@ -187,7 +187,7 @@ final class FollowedPartition {
       return false;
     }
     try {
-      log.raiseStart(leaderStart);
+      log.raiseStartOffset(leaderStart);
       return true;
     } catch (ApiException e) {
       LOG.warn(
@@ -333,7 +333,7 @@ final class FollowedPartition {
    * offsets.
    */
   private boolean divergesOnlyByCompaction(EpochEnd leaders) {
-    return log.config().compacted()
+    return log.config().isCompacted()
         && leaders.endOffset() >= replica.highWatermark()
         && replica.isKnownCleanSince(log.latestEpoch().value());
   }

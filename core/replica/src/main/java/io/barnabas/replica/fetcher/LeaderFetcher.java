@@ -229,7 +229,7 @@ final class LeaderFetcher {
       failures = 0;
       List<PartitionLog> changed = new ArrayList<>(response.size());
       response.forEach(fetched -> applyResponse(fetched, changed));
-      PartitionLog.makeSafe(changed);
+      PartitionLog.flushForAcknowledgement(changed);
       failureLog.takeWarningIfFailuresPersist(this::isFollowed, now()).ifPresent(LOG::warn);
     }
   }

@@ -35,8 +35,8 @@ final class LogStartCheckpointer {
   }
 
   /**
-   * Schedules a write of these logs' start offsets, after which {@link PartitionLog#startOnDisk}
-   * has the new values. It never waits for the disk.
+   * Schedules a write of these logs' start offsets, after which {@link
+   * PartitionLog#checkpointedStartOffset} has the new values. It never waits for the disk.
    */
   void persist(List<PartitionLog> raised) {
     if (raised.isEmpty()) {
@@ -85,7 +85,7 @@ final class LogStartCheckpointer {
 
   private static void write(List<PartitionLog> logs) {
     try {
-      PartitionLog.persistStarts(logs);
+      PartitionLog.checkpointStartOffsets(logs);
     } catch (KafkaStorageException e) {
       LOG.warn(
           "The new start offsets of {} partitions cannot be written. After a crash, deleted"

@@ -154,7 +154,7 @@ final class DirectoryReconciler {
       // The replica is unavailable while the remaining records are copied. So if many remain, it
       // stays open and the copying continues.
       Optional<Replica> replica =
-          openReplicaInThisDirectory(move.id()).filter(r -> move.isFollowing(r.log()));
+          openReplicaInThisDirectory(move.id()).filter(r -> move.isSourceUnchanged(r.log()));
       if (replica.isEmpty() || !node.moves().beginSwap(move)) {
         return Optional.empty();
       }
@@ -278,7 +278,7 @@ final class DirectoryReconciler {
     for (TopicImage before : lastPassImage.topics().values()) {
       TopicImage now = wanted.topics().get(before.id());
       if (now == null && !wanted.topicIds().containsKey(before.name())) {
-        directory.deleteDamaged(before.name());
+        directory.deleteSetAsideFoldersOf(before.name());
       }
       if (!before.equals(now)) {
         for (int number : before.partitions().keySet()) {

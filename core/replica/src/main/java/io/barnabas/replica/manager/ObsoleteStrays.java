@@ -44,7 +44,7 @@ final class ObsoleteStrays {
   boolean isObsolete(StoredPartition stored, ClusterImage image) throws IOException {
     // Only a broker in a cluster can miss a change of the metadata. A standalone node's strays come
     // from an older copy of the metadata.
-    boolean isOfBroker = directory.usedWithEpoch() > 0;
+    boolean isOfBroker = directory.lastUsedBrokerEpoch() > 0;
     return isOfBroker
         && !directory.isRestoredCopy()
         && (isOfDeletedTopic(stored.id(), image)
@@ -58,7 +58,7 @@ final class ObsoleteStrays {
    */
   void findDeletableStrays() throws IOException {
     waiting.clear();
-    for (StoredPartition stored : folders.obsolete()) {
+    for (StoredPartition stored : folders.listObsoleteStrays()) {
       if (directory.isRestoredCopy()) {
         folders.keepAsRestored(stored);
       } else {

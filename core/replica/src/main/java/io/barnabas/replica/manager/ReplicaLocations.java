@@ -87,7 +87,7 @@ final class ReplicaLocations {
    */
   void searchDisks(ClusterImage first, boolean isRegistered) {
     if (directories.all().size() > 1) {
-      directories.count();
+      directories.countPartitionsPerDirectory();
     }
     for (TopicImage topic : first.topics().values()) {
       for (int number : TopicChanges.changedPartitions(null, topic)) {
@@ -102,8 +102,9 @@ final class ReplicaLocations {
   private void searchDisks(TopicIdPartition id, PartitionImage known, boolean isRegistered) {
     try {
       LogDirectory home =
-          directories.home(id, known.directoryOf(nodeId), mayCreateEmpty(known, isRegistered));
-      home.expect(id);
+          directories.locateOrPlaceLog(
+              id, known.directoryOf(nodeId), mayCreateEmpty(known, isRegistered));
+      home.recordExpectedLog(id);
       locations.put(id, home);
     } catch (OfflineDirectoryException e) {
       if (!(e instanceof MissingDirectoryException)) {
@@ -123,7 +124,7 @@ final class ReplicaLocations {
     return locations.computeIfAbsent(
         id,
         _ ->
-            directories.place(
+            directories.chooseDirectoryForNewLog(
                 known.directoryOf(nodeId),
                 mayCreateEmpty(known, isRegistered),
                 missing.contains(id)));
@@ -137,7 +138,7 @@ final class ReplicaLocations {
   void forgetReplica(TopicIdPartition id) {
     locations.remove(id);
     missing.remove(id);
-    directories.left(id);
+    directories.forgetLocation(id);
   }
 
   boolean hasNoDirectory(TopicIdPartition id) {
@@ -153,7 +154,7 @@ final class ReplicaLocations {
   private boolean mayCreateEmpty(PartitionImage known, boolean isRegistered) {
     boolean isReliedOn =
         known.isReliedOn(nodeId) && known.healthOf(nodeId) != ReplicaHealth.LOSS_ACCEPTED;
-    return directories.isGone(known.directoryOf(nodeId))
+    return directories.isDirectoryGone(known.directoryOf(nodeId))
         ? isRegistered && !isReliedOn
         : known.partitionEpoch() == 0 || !isReliedOn;
   }

@@ -312,7 +312,7 @@ final class ReplicaMover {
       if (move.target().failure().isPresent()) {
         LOG.error("{} stays in its data directory: {} has failed", move.id(), move.target().path());
         running.remove(move.id(), new Move(move, this));
-      } else if (!move.isPossible()) {
+      } else if (!move.canContinue()) {
         LOG.error(
             "{} stays in its data directory: the copy was corrupt and is removed",
             move.id(),

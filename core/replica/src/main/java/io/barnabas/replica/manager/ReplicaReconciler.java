@@ -219,7 +219,7 @@ final class ReplicaReconciler {
    * working one.
    */
   Set<Uuid> failedDirectories(ClusterImage known) {
-    Set<Uuid> failed = new HashSet<>(directories.failed());
+    Set<Uuid> failed = new HashSet<>(directories.failedDirectoryIds());
     if (!failed.isEmpty()) {
       directories
           .moved()

@@ -421,7 +421,7 @@ public final class Replicas implements AutoCloseable {
     return lock.locked(() ->
         CompletableFuture.allOf(
             matching.entrySet().stream()
-                .filter(each -> each.getKey().busyNanos() < hungNanos)
+                .filter(each -> each.getKey().oldestDiskCallNanos() < hungNanos)
                 .map(Map.Entry::getValue)
                 .toArray(CompletableFuture<?>[]::new)));
   }

@@ -144,14 +144,14 @@ final class StrayReplicas {
 
   private void findUnfinishedMoves(LogDirectory directory, ClusterImage wanted) {
     try {
-      directory.dropUnfinished();
-      for (StoredPartition stored : directory.futures()) {
+      directory.removeUnfinishedFolders();
+      for (StoredPartition stored : directory.listFutureLogs()) {
         TopicImage topic = wanted.topics().get(stored.id().topicId());
         int number = stored.id().partition();
         if (topic != null && TopicChanges.hasReplicaOn(nodeId, topic, number)) {
           unfinishedMoves.put(new TopicIdPartition(topic.id(), number, topic.name()), directory);
         } else {
-          directory.dropFuture(stored.id());
+          directory.deleteFutureLog(stored.id());
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -163,7 +163,7 @@ final class StrayReplicas {
   private void setAside(LogDirectory directory, ClusterImage wanted) {
     List<StoredPartition> found;
     try {
-      found = directory.search();
+      found = directory.listPartitionsOrFail();
     } catch (RuntimeException e) {
       throwIfTooManyOpenFiles(e);
       LOG.error(
@@ -187,7 +187,7 @@ final class StrayReplicas {
       Uuid known =
           wanted.partition(topic.id(), stored.id().partition()).orElseThrow().directoryOf(nodeId);
       if (isChosenDirectory(directory, stored.id(), known, wanted)) {
-        directories.foundIn(stored.id(), directory);
+        directories.adoptCheckpointsFromOtherDirectories(stored.id(), directory);
         locations.recordFound(
             new TopicIdPartition(topic.id(), stored.id().partition(), topic.name()),
             directory,
@@ -220,7 +220,7 @@ final class StrayReplicas {
     boolean isMisspelt =
         wanted
             .topicByName(stored.id().topic())
-            .filter(named -> stored.misspells(named.id()))
+            .filter(named -> stored.topicIdDiffersInOneCharacter(named.id()))
             .isPresent();
     if (!isMisspelt) {
       // A folder that has the ID of an existing topic under another name is never deleted
@@ -249,7 +249,7 @@ final class StrayReplicas {
       LogDirectory directory, TopicIdPartition id, Uuid known, ClusterImage wanted) {
     return directories.all().size() == 1
         || directories
-            .holder(id, known, each -> wasDirectoryMissing(each, wanted))
+            .directoryContaining(id, known, each -> wasDirectoryMissing(each, wanted))
             .filter(directory::equals)
             .isPresent();
   }

@@ -41,7 +41,8 @@ public record UnacceptedLoss(TopicPartition partition, Damaged folder) {
       return folder.topicId().map(image.topics()::get).map(TopicImage::name);
     }
     return image.topicIds().keySet().stream()
-        .filter(topic -> folder.isNameCut() ? topic.startsWith(name) : topic.equals(name))
+        .filter(
+            topic -> folder.isTopicNameTruncated() ? topic.startsWith(name) : topic.equals(name))
         .min(String::compareTo);
   }
 }

@@ -245,7 +245,7 @@ final class BatchSearch {
    * something before it failed restarts the count.
    */
   private boolean countFailureAndCheckLimit() {
-    List<OffsetRange> missing = repair.map(LogRepair::missing).orElse(List.of());
+    List<OffsetRange> missing = repair.map(LogRepair::missingOffsets).orElse(List.of());
     failedRounds = missing.equals(missingAtFailure) ? failedRounds + 1 : 1;
     missingAtFailure = missing;
     return failedRounds >= MAX_FAILED_ROUNDS;
@@ -260,7 +260,7 @@ final class BatchSearch {
         && repair.isPresent()
         && !repair.get().hasFoundNothing()) {
       repair.get().fetchFrom(new PeerFiles(known.leader()), /* extendsEnd= */ false);
-      if (repair.get().missing().isEmpty()) {
+      if (repair.get().missingOffsets().isEmpty()) {
         return OtherLogs.HAVE_THEM;
       }
     }
@@ -324,7 +324,7 @@ final class BatchSearch {
         Optional.of(awaited)
             .filter(it -> !it.isEmpty())
             .map(it -> "The records may exist elsewhere: " + String.join("; ", it));
-    if (repair().missing().isEmpty() && !repair().hasOldFormat()) {
+    if (repair().missingOffsets().isEmpty() && !repair().hasOldFormat()) {
       return OtherLogs.HAVE_THEM;
     } else if (hasFailed) {
       return resultAfterFailure();

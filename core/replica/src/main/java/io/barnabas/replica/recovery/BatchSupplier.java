@@ -63,7 +63,7 @@ public final class BatchSupplier {
               && found.filter(it -> it.fromOffset() <= offsets.fromOffset()).isEmpty()) {
             // This detects corruption at the same offset here, so that the other replica does not
             // discard its files in favor of this log.
-            var _ = replica.served().get().verify(offsets.fromOffset(), 1);
+            var _ = replica.served().get().verifyChecksums(offsets.fromOffset(), 1);
           }
           return found.map(it -> it.withLostOffsets(lostOffsets(replica.directory(), id, it)));
         });
@@ -76,9 +76,9 @@ public final class BatchSupplier {
   private static List<OffsetRange> lostOffsets(
       LogDirectory directory, TopicIdPartition id, ReadableBatches batches) {
     return Stream.iterate(
-            directory.unreadableFrom(id, batches.fromOffset()),
+            directory.nextUnacceptedLoss(id, batches.fromOffset()),
             next -> next.isPresent() && next.get().fromOffset() < batches.endOffset(),
-            last -> directory.unreadableFrom(id, last.orElseThrow().toOffset()))
+            last -> directory.nextUnacceptedLoss(id, last.orElseThrow().toOffset()))
         .map(Optional::orElseThrow)
         .map(lost ->
             new OffsetRange(
@@ -112,7 +112,7 @@ public final class BatchSupplier {
           try {
             return reading.from(
                 replica,
-                replica.directory().batchesOf(id, replica.leaderEpoch(), replica.isInSync()));
+                replica.directory().repairSourceOf(id, replica.leaderEpoch(), replica.isInSync()));
           } catch (IOException e) {
             throw new KafkaStorageException(
                 "%s cannot be read: %s".formatted(id.topicPartition(), e.getMessage()), e);

@@ -256,7 +256,7 @@ public final class ReplicaRecovery {
     LogRepair repair = replica.takeRepair();
     PartitionLog log =
         replica.directory().finishRepair(replica.id(), config, repair, isLossAccepted);
-    if (repair.lost().isEmpty()) {
+    if (repair.lostOffsets().isEmpty()) {
       LOG.info(
           "{} is repaired, and lacks nothing that the other replicas have",
           replica.id().topicPartition());

@@ -65,7 +65,7 @@ class CompactedEpochTest extends FollowerFixture {
       for (int offset = 0; offset < 4; offset++) {
         followed.applyResponse(record(0, offset, 2 + offset / 2), 0);
       }
-      PartitionLog.makeSafe(List.of(replica.log()));
+      PartitionLog.flushForAcknowledgement(List.of(replica.log()));
       replica.replication().advanceHighWatermark();
       assertThat(replica.highWatermark()).isEqualTo(4);
       Optional<EpochEnd> diverging = Optional.of(new EpochEnd(2, leadersEnd));
@@ -73,7 +73,9 @@ class CompactedEpochTest extends FollowerFixture {
           new FetchedPartition(id(0), Errors.NONE, NOTHING, 4, leadersStart, diverging, -1), 0);
       assertThat(replica.view().logEndOffset()).isEqualTo(2);
       LogDirectory directory = (LogDirectory) replica.log().directory();
-      assertThat(directory.damaged()).map(Damaged::isUnacceptedLoss).containsExactly(isLoss);
+      assertThat(directory.setAsideFolders())
+          .map(Damaged::isUnacceptedLoss)
+          .containsExactly(isLoss);
     });
   }
 }

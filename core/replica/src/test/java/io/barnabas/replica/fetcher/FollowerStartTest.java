@@ -105,8 +105,9 @@ class FollowerStartTest extends FollowerFixture {
   private static ByteBuffer snapshotOf(long producerId) {
     ProducerStates states =
         new ProducerStates(
-            new HeapBudget(Heaps.of(LogDeclarations.PRODUCERS, 1 << 20), 1 << 20).open(), "t-0");
-    states.note(
+            new HeapBudget(Heaps.of(LogDeclarations.PRODUCERS, 1 << 20), 1 << 20).openAccount(),
+            "t-0");
+    states.recordBatch(
         MemoryRecords.withIdempotentRecords(
                 Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(new byte[1]))
             .buffer(),

@@ -70,7 +70,7 @@ class MissedMarkerCheckTest {
                       ReplicaLinks.none())) {
             replicas.reconcile(image).join();
             body.accept(replicas.require(new TopicPartition("t", 0)));
-            setAside.addAll(directory.damaged());
+            setAside.addAll(directory.setAsideFolders());
           }
         });
     assertThat(end).isEqualTo(RunEnd.FINISHED);

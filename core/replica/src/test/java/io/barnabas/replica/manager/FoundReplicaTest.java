@@ -133,7 +133,7 @@ class FoundReplicaTest {
             replicas.reconcile(in(FIRST)).join();
             assertThat(replicas.require(PARTITION).log().directory()).isNotEqualTo(first);
             world.disk().failAlways(DiskOperation.FSYNC, path -> path.startsWith("/a"));
-            assertThatThrownBy(() -> first.useWithEpoch(1))
+            assertThatThrownBy(() -> first.recordBrokerEpoch(1))
                 .isInstanceOf(KafkaStorageException.class);
             assertThat(replicas.failedDirectories(in(FIRST))).isEmpty();
             assertThat(replicas.failedDirectories(in(SECOND))).containsExactly(FIRST);

@@ -127,7 +127,7 @@ class RecordLossTest {
     }
 
     List<Damaged> folders() {
-      return nodes().parts(1).directories().all().iterator().next().damaged();
+      return nodes().parts(1).directories().all().iterator().next().setAsideFolders();
     }
   }
 

@@ -70,7 +70,7 @@ class FailedDiskTest {
           started.join();
           cluster.world().threads().sleep(SECOND_NANOS);
 
-          assertThat(cluster.parts(1).directories().failed()).hasSize(1);
+          assertThat(cluster.parts(1).directories().failedDirectoryIds()).hasSize(1);
           assertThat(hasReplica.get()).as("%s", disk.list(Path.of("/b"))).isTrue();
         });
   }
@@ -89,7 +89,7 @@ class FailedDiskTest {
           disk.failAlways(DiskOperation.APPEND, path -> path.toString().startsWith("/b/broker.ep"));
           cluster.begin(1).join();
           cluster.world().threads().sleep(SECOND_NANOS);
-          assertThat(cluster.parts(1).directories().failed()).hasSize(1);
+          assertThat(cluster.parts(1).directories().failedDirectoryIds()).hasSize(1);
 
           cluster.crash(1);
           disk.heal();

@@ -255,7 +255,7 @@ class ObsoleteStraysTest {
     run(absence -> {
       absence.moveTo(List.of(1, 2, 3));
       new PartitionFolders(absence.machine().disk(), DATA)
-          .mark(DATA.resolve("t-0"), new TopicIdPartition(new Uuid(7, 7), 0, "t"));
+          .writeMetadataFile(DATA.resolve("t-0"), new TopicIdPartition(new Uuid(7, 7), 0, "t"));
       absence.start(AWAY);
       absence.assertStrayStays();
     });

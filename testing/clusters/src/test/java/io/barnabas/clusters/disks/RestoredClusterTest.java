@@ -340,7 +340,7 @@ public class RestoredClusterTest {
               "the folder is set aside",
               LIMIT_MS,
               () -> backup.cluster.takesPart(2) && !backup.machine(2).disk().exists(FOLDER));
-          assertThat(new StrayFolders(backup.machine(2).disk(), DATA).setAside()).hasSize(1);
+          assertThat(new StrayFolders(backup.machine(2).disk(), DATA).listStrays()).hasSize(1);
 
           backup.restoreAll();
           DirectoryCopy.of(backup.machine(2).disk(), FOLDER)

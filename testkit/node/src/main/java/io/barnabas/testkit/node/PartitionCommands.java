@@ -201,7 +201,7 @@ final class PartitionCommands {
         throw new IllegalArgumentException(
             "The topic %s needs cleanup.policy=compact.".formatted(topic));
       }
-      compactions.put(log.id(), log.compactSoon());
+      compactions.put(log.id(), log.rollAndRequestCompaction());
     }
   }
 

@@ -33,6 +33,6 @@ record FileBatch(Path segment, int position, int sizeBytes, long baseOffset) {
   }
 
   boolean matchesChecksum(ReplicaFiles files) throws IOException {
-    return BatchFormat.crcHolds(ByteBuffer.wrap(files.disk().content(segment)), position);
+    return BatchFormat.isChecksumValid(ByteBuffer.wrap(files.disk().content(segment)), position);
   }
 }

@@ -124,7 +124,7 @@ public final class GroupTransactions implements SimulatedFeature {
             new AppendContext(
                 leaderEpoch,
                 Origin.COORDINATOR,
-                Optional.of(log.guard(TransactionStart.of(batch, false)))));
+                Optional.of(log.beginTransactionVerification(TransactionStart.of(batch, false)))));
       }
     }
   }

@@ -207,14 +207,16 @@ final class RebuiltState {
   Optional<String> compareProducers(
       ProducerStates states, boolean mayExpire, boolean hasSequences) {
     Set<Long> known = new HashSet<>();
-    for (ActiveProducer actual : states.active()) {
+    for (ActiveProducer actual : states.activeProducers()) {
       known.add(actual.producerId());
       Producer expected = producers.get(actual.producerId());
       boolean matches =
           expected == null
               ? firstOffset > 0
                   && actual.currentTxnStartOffset() < firstOffset
-                  && requireNonNull(states.last().get(actual.producerId())).offset() < firstOffset
+                  && requireNonNull(states.lastBatchesByProducer().get(actual.producerId()))
+                          .offset()
+                      < firstOffset
               : matches(actual, expected)
                   && (!hasSequences || remembers(states, expected, mayExpire));
       if (!matches) {

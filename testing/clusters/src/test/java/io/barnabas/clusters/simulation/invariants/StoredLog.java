@@ -111,7 +111,7 @@ final class StoredLog {
       int size = BatchFormat.size(bytes, at);
       if (size < BatchFormat.HEADER_BYTES
           || size > bytes.limit() - at
-          || !BatchFormat.crcHolds(bytes, at)) {
+          || !BatchFormat.isChecksumValid(bytes, at)) {
         return;
       }
       read.batches.add(StoredBatch.of(bytes.slice(at, size)));

@@ -131,7 +131,7 @@ final class WatchedPartition {
       progress.completeEnd = 0;
       progress.unreadEnd = Math.min(progress.unreadEnd, activeBase);
     }
-    if (replica.replica().log().config().compacted()) {
+    if (replica.replica().log().config().isCompacted()) {
       compactableEnd = Math.max(compactableEnd, activeBase);
     }
     newestPartitionEpoch = Math.max(newestPartitionEpoch, replica.role().partitionEpoch());

@@ -77,7 +77,7 @@ record ReplicaContent(
 
   /** Reads on the replica's machine. Empty if a fault, truncation or deletion interferes. */
   static Optional<ReplicaContent> read(int node, Replica replica, ReadLimit limit) {
-    long truncations = replica.log().truncations();
+    long truncations = replica.log().truncationCount();
     long start = replica.log().view().logStartOffset();
     long end = replica.readableEnd(limit);
     int epoch = replica.leaderEpoch();
@@ -101,7 +101,7 @@ record ReplicaContent(
             new ReplicaContent(
                 node, replica.id().topicId(), start, end, entries.tailMap(start, true)))
         // A log that was closed meanwhile returns no further batches.
-        .filter(_ -> replica.log().isUsable() && replica.log().truncations() == truncations)
+        .filter(_ -> replica.log().isUsable() && replica.log().truncationCount() == truncations)
         .filter(_ -> replica.leaderEpoch() == epoch && replica.readableEnd(limit) >= end);
   }
 

@@ -39,7 +39,7 @@ final class CompactionRules {
   private static Mutation entryOfEmptiedMarker() {
     return Mutation.replace(
         "log.compaction.SegmentRewriter",
-        "batches.endedBatches()",
+        "batches.wasMarkerOfNonEmptyTransaction()",
         PlantedCode.NAME + ".keepsIndexEntry(collected, batch)");
   }
 }

@@ -16,7 +16,7 @@ final class CopyRules {
         ofCopy("The journal that a copy has left is not replayed", anyJournalIsReplayed()),
         ofCopy(
             "The segments that a copy has left are set aside",
-            Mutation.replaceBody("log.LeftoverSegments", "setAside", "")));
+            Mutation.replaceBody("log.LeftoverSegments", "setAsideLeftovers", "")));
   }
 
   private static SafetyRule ofCopy(String text, Mutation bug) {

@@ -83,7 +83,7 @@ final class DamageRules {
         .and(
             Mutation.replaceBody(
                 ReplicationState.class, "roleAllowedByLogEpoch", "return assigned;"))
-        .and(Mutation.replaceBody(LogEpochs.class, "checkNotBehind", ""));
+        .and(Mutation.replaceBody(LogEpochs.class, "checkEpochNotBelowLog", ""));
   }
 
   /** The probe after a closed connection, the only one with several pauses, is not made. */

@@ -163,8 +163,8 @@ final class SafetyRules {
         .and(
             Mutation.replace(
                 "replica.fetcher.LeaderFetcher",
-                "PartitionLog.makeSafe(changed)",
-                "changed.forEach(PartitionLog::flushSoon)"));
+                "PartitionLog.flushForAcknowledgement(changed)",
+                "changed.forEach(PartitionLog::scheduleFsync)"));
   }
 
   // --- what clients are told

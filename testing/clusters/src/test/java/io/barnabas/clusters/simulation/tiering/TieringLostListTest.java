@@ -360,7 +360,7 @@ class TieringLostListTest {
         .replica(1)
         .orElseThrow()
         .log()
-        .raiseStart(cluster.producer().acknowledged().getLast().offset());
+        .raiseStartOffset(cluster.producer().acknowledged().getLast().offset());
     List<String> objects = cluster.objects();
     cluster.nodes().changeFilesAtNextStart(1, (_, machine) -> truncate(machine.disk(), keptBytes));
     cluster.nodes().stop(1);

@@ -48,7 +48,7 @@ public final class DataNode {
   private DataNode(World plain) throws IOException {
     world = new TrackedWorld(plain);
     // So that a file's fsynced bytes tell what may be acknowledged.
-    LogDirectoryOptions options = LogDirectoryOptions.defaults().with(JournalOptions.NONE);
+    LogDirectoryOptions options = LogDirectoryOptions.defaults().withJournal(JournalOptions.NONE);
     directory = LogDirectory.open(world, Path.of("/data"), options);
     replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
     apply(
