@@ -13,7 +13,6 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.diagnostics.DiagnosticsFeature;
-import io.barnabas.diagnostics.NodeStorage;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.CodecLibraries;
@@ -33,7 +32,6 @@ import io.barnabas.server.StartProgress.Stage;
 import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.server.membership.ClusterMembership;
 import io.barnabas.server.membership.DirectoryStatus;
-import io.barnabas.server.membership.DiskHealth;
 import io.barnabas.server.membership.MemberSessions;
 import io.barnabas.server.membership.MetadataNotes;
 import io.barnabas.server.membership.OlderMetadata;
@@ -47,248 +45,72 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. It serves clients as soon as {@link #start} returns, and serves each partition as
- * soon as that is recovered. Thread-safe.
+ * One Barnabas node: a broker, a controller, or both. Constructing a node has no side effects;
+ * {@link #start} constructs one and then starts its parts. The node serves clients as soon as that
+ * returns, and serves each partition as soon as the partition is recovered. Thread-safe.
  */
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
+  /** The parts that run once the node has locked its directories and has the cluster metadata. */
+  private record Base(
+      NodeSecurity security,
+      DataDirectories data,
+      LogDirectories directories,
+      Controller controller,
+      NodeIdentity self,
+      MissingVoters missingVoters,
+      MetadataNotes notes) {}
+
+  /**
+   * The parts of a node that serves clients.
+   *
+   * @param membership empty on a standalone node
+   * @param ready completes when each partition is served or known to be offline
+   */
+  private record Running(
+      Base base,
+      Replicas replicas,
+      RequestPipeline pipeline,
+      DiagnosticsFeature diagnostics,
+      Optional<ClusterMembership> membership,
+      CompletableFuture<Void> ready) {}
+
   private final World world;
   private final NodeSettings settings;
   private final LiveSettings live;
-  private final AuditTrail trail;
-  private final NodeSecurity security;
-  private final Lifecycle lifecycle;
-  private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
-  private final ReentrantLock closing = new ReentrantLock();
+  private final QuorumFactory quorums;
   private final NodeWatch watch;
-  private final StartProgress progress;
-  private final ClientServer server;
-  private final DataDirectories data;
-  private final LogDirectories directories;
-  private final String clusterId;
-  private final MissingVoters missingVoters;
-  private final MetadataNotes notes;
-  private final Controller controller;
-  private final NodeIdentity self;
-  private final Replicas replicas;
-  private final Reconciler reconciler;
-  private final Quotas quotas;
-  private final Optional<MemberSessions> sessions;
-  private final AuditLog audit;
-  private final RequestPipeline pipeline;
-  private final DiagnosticsFeature diagnostics;
+  private final Lifecycle lifecycle = new Lifecycle();
+  private final ReentrantLock closing = new ReentrantLock();
 
-  // Set once, by startServing.
-  private volatile Optional<ClusterMembership> membership = Optional.empty();
-  private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
+  /** Completes with the reason when a vital part fails, or empty when the node is closed. */
+  private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
+
+  /** Null until the startup has finished. No caller gets the node before that. */
+  private volatile @Nullable Running running;
 
   /** Whether the quorum's leadership was handed over. Guarded by {@link #closing}. */
   private boolean handedOver;
 
-  /** Builds the parts, each from those before it. They stop in the opposite order. */
-  private Node(
-      World world,
-      NodeSettings settings,
-      Lifecycle lifecycle,
-      QuorumFactory quorums,
-      NodeWatch watch)
-      throws IOException, SettingsException, StartupException {
+  private Node(World world, NodeSettings settings, QuorumFactory quorums, NodeWatch watch) {
     this.world = world;
     this.settings = settings;
-    this.lifecycle = lifecycle;
+    this.quorums = quorums;
     this.watch = watch;
-    world.heap().reserve(NodeCatalog.HEAP_SHARES);
-    world.tasks().reportInOrder(NodeCatalog.TASKS);
     live = new LiveSettings(settings);
-    trail = AuditFeature.newTrail(world, settings);
-    // Comes first, so that a node without certificates or ports leaves new directories empty.
-    security = new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
-    progress = new StartProgress(world, settings, watch);
-    server = acceptConnections();
-    data = lockDirectories(quorums);
-    ControllerStart control = new ControllerStart(world, settings, security);
-    QuorumFactory.Opened opened = control.openQuorum(data, quorums);
-    clusterId = opened.clusterId();
-    directories = data.logs();
-    progress.reached(Stage.WAITS_FOR_CONTROLLER);
-    CodecLibraries.chooseUnpackDirectory(
-        world.disk(), directories.all().stream().map(LogDirectory::path).toList());
-    missingVoters =
-        lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
-    notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
-    controller = lifecycle.add("The controller", control.start(opened, directories, this::fail));
-    awaitMetadata(opened);
-    self = identity();
-    replicas = newReplicas();
-    reconciler = followPartitions();
-    quotas = new Quotas(world.clock(), controller::image);
-    followSettings();
-    sessions = watchMembers();
-    audit = new AuditLog(world.clock(), trail);
-    pipeline =
-        new RequestPipeline(world, controller, security.admission(), quotas, audit, forwarder());
-    diagnostics =
-        new DiagnosticsFeature(
-            world, live, controller, new NodeStorage(replicas, directories, DiskHealth.HUNG_NANOS));
-  }
-
-  /** Starts the features, registers the broker, and lets the clients' requests in. */
-  private void startServing() throws IOException, StartupException {
-    Started features = startFeatures();
-    reconciler.release();
-    membership = join();
-    // Must follow the registration: until then the image describes the previous start.
-    ready = reconciler.carriedOut();
-    // Must follow it too: clients would see no broker, or the addresses of the previous start.
-    serve(features);
-    membership.ifPresent(each -> each.onDisk(this::standAside));
-    data.logHowTheyWereLeft();
-    watch.serves(ready);
-    progress.logEnd(ready, replicas);
-  }
-
-  private ClientServer acceptConnections() {
-    return lifecycle.add(
-        "The early server", progress.serve(security.listeners(), security.admission()));
-  }
-
-  private DataDirectories lockDirectories(QuorumFactory quorums)
-      throws IOException, SettingsException, StartupException {
-    var locked = new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
-    progress.hasDirectories(locked);
-    return locked;
-  }
-
-  /** Catches up with the quorum, and checks the directories and settings against its metadata. */
-  private void awaitMetadata(QuorumFactory.Opened opened) throws IOException, StartupException {
-    controller.onLeadership(missingVoters::heard);
-    security.follow(controller::image);
-    MetadataCatchUp.await(world, opened.quorum(), controller, ended);
-    controller.logEventsFor(nodeId());
-    data.checkAgainst(controller.image());
-    progress.reached(Stage.TAKES_PART);
-    OverriddenSettings.log(live, controller.image());
-  }
-
-  private Replicas newReplicas() {
-    PeerLinks peers = new PeerLinks(security.amongNodes(), self, controller, live);
-    ReplicaLinks links = lifecycle.add("The links to other replicas", peers).links();
-    return lifecycle.add(
-        "The replicas", new Replicas(world, directories, nodeId(), live::topicDefaults, links));
-  }
-
-  private Reconciler followPartitions() {
-    Reconciler following = new Reconciler(replicas, settings.get(StoreSettings.ENABLED));
-    controller.onImage(following::accept);
-    return following;
-  }
-
-  private void followSettings() {
-    controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
-    controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);
-  }
-
-  private Started startFeatures() throws StartupException {
-    controller.countHeapFor(nodeId(), world.heap());
-    return new NodeFeatures(
-            world,
-            live,
-            security,
-            controller,
-            replicas,
-            directories,
-            quotas,
-            audit,
-            trail,
-            pipeline,
-            diagnostics,
-            sessions.map(MemberSessions::requests))
-        .start(lifecycle, server, watch);
-  }
-
-  /** Empty on a standalone node. */
-  private Optional<MemberSessions> watchMembers() {
-    return settings.cluster().hasQuorum()
-        ? Optional.of(
-            lifecycle.add(
-                "The sessions of brokers",
-                new MemberSessions(
-                    world, security.amongNodes(), self, settings.cluster(), controller)))
-        : Optional.empty();
-  }
-
-  /** Joins the cluster. Empty if this node is the whole cluster. */
-  private Optional<ClusterMembership> join() throws IOException, StartupException {
-    DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
-    if (sessions.isEmpty()) {
-      new StandaloneBroker(self, controller, directories, news).join();
-      // In this order: a mark beside a new note would make a backup's folders pass for newer ones.
-      OlderMetadata.removeMarks(world.disk(), settings, directories);
-      controller.onImage(notes::accept);
-      return Optional.empty();
-    }
-    ClusterMembership member =
-        lifecycle.add(
-            "The membership",
-            new ClusterMembership(
-                world,
-                security.amongNodes(),
-                self,
-                settings.cluster(),
-                controller,
-                directories,
-                news,
-                sessions.get()));
-    member.join(ended);
-    return Optional.of(member);
-  }
-
-  private void serve(Started features) {
-    // Added again, so that it stops before the coordinators and replicas that its requests use.
-    lifecycle.add("The server", server);
-    features.all().forEach(feature -> feature.startTasks(lifecycle));
-    server.open(
-        pipeline.byListener(
-            nodeId(), security.listenersForNodes(), settings.controllerListenerName()),
-        client -> {
-          sessions.ifPresent(each -> each.connectionGone(client.connectionId()));
-          features.queues().connectionGone(client.connectionId());
-        });
-  }
-
-  /**
-   * Takes requests to the active controller. Empty on a standalone node, which is always active.
-   */
-  private Optional<Forwarder> forwarder() {
-    if (!settings.cluster().hasQuorum()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Forwarder(
-            security.amongNodes(),
-            controller,
-            new Forwarder.Connections(
-                forwards("barnabas-forward-"), forwards("barnabas-forward-slow-")),
-            nodeId(),
-            settings.cluster().interBrokerListener(),
-            security.admission()));
-  }
-
-  private Peers forwards(String purpose) {
-    return lifecycle.add(
-        "Forwarding",
-        new Peers(security.amongNodes(), purpose + nodeId(), PeerLimits.forClients()));
   }
 
   /**
@@ -302,13 +124,14 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Starts a node that shows its state in a watch from the first moment on, and keeps samples of
-   * the last hour. Simulated clusters do without these, which would add a thread to every seed.
+   * Starts a node that publishes its state to the watch during startup, and that samples its
+   * diagnostics for the last hour. Simulated clusters do not sample, which saves them a thread.
    */
   public static Node start(World world, NodeSettings settings, NodeWatch watch)
       throws StartupException {
     Node node = start(world, settings, new Quorums(), watch);
-    node.lifecycle.add("The sampling", node.diagnostics.beginSampling(node.ready));
+    node.lifecycle.add(
+        "The sampling", node.running().diagnostics().beginSampling(node.running().ready()));
     return node;
   }
 
@@ -322,43 +145,211 @@ public final class Node implements AutoCloseable {
   public static Node start(
       World world, NodeSettings settings, QuorumFactory quorums, NodeWatch watch)
       throws StartupException {
-    Lifecycle lifecycle = new Lifecycle();
+    Node node = new Node(world, settings, quorums, watch);
     try {
-      Node node = new Node(world, settings, lifecycle, quorums, watch);
-      node.startServing();
+      node.running = node.startParts();
       return node;
     } catch (IOException e) {
-      lifecycle.stopAll();
+      node.lifecycle.stopAll();
       throw new StartupException(
           "The data directory %s cannot be used: %s."
               .formatted(settings.metadataLogDir(), DiskErrors.reason(e)),
           e);
     } catch (SettingsException e) {
-      lifecycle.stopAll();
+      node.lifecycle.stopAll();
       throw new StartupException(StartupException.sentence(e), e);
     } catch (StartupException | RuntimeException e) {
-      lifecycle.stopAll();
+      node.lifecycle.stopAll();
       throw e;
     }
   }
 
-  private NodeIdentity identity() {
-    return new NodeIdentity(
-        nodeId(),
-        clusterId,
-        NewIds.draw(world.randomness()),
-        settings.rack(),
-        security.endpoints(),
-        settings.cluster().interBrokerListener(),
-        List.copyOf(directories.byId().keySet()),
-        SchemaSettings.withRegistry(settings, Features.supported()));
+  /** Starts the parts, each after those that it needs. They stop in the opposite order. */
+  private Running startParts() throws IOException, SettingsException, StartupException {
+    world.heap().reserve(NodeCatalog.HEAP_SHARES);
+    world.tasks().reportInOrder(NodeCatalog.TASKS);
+    AuditTrail trail = AuditFeature.newTrail(world, settings);
+    // Ports and certificates come first, so that a failure there leaves new directories empty.
+    var security =
+        new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
+    var progress = new StartProgress(world, settings, watch);
+    ClientServer server = progress.serve(security.listeners(), security.admission());
+    lifecycle.add("The early server", server);
+
+    Base base = openDirectoriesAndMetadata(security, progress);
+    Controller controller = base.controller();
+    LogDirectories directories = base.directories();
+    Replicas replicas = startReplicas(base);
+    var reconciler = new Reconciler(replicas, settings.get(StoreSettings.ENABLED));
+    controller.onImage(reconciler::accept);
+    var quotas = new Quotas(world.clock(), controller::image);
+    controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
+    controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);
+    Optional<MemberSessions> sessions = startMemberSessions(base);
+
+    var audit = new AuditLog(world.clock(), trail);
+    var pipeline =
+        new RequestPipeline(
+            world, controller, security.admission(), quotas, audit, forwarder(base));
+    controller.countHeapFor(nodeId(), world.heap());
+    Started features =
+        new NodeFeatures(
+                world,
+                live,
+                security,
+                controller,
+                replicas,
+                directories,
+                quotas,
+                audit,
+                trail,
+                pipeline,
+                sessions.map(MemberSessions::requests))
+            .start(lifecycle, server, watch);
+    reconciler.release();
+
+    // Until the broker has registered, the image describes its previous run. So the node may
+    // neither judge its readiness nor give clients the brokers' addresses before that.
+    Optional<ClusterMembership> membership = joinCluster(base, replicas, sessions);
+    CompletableFuture<Void> ready = reconciler.carriedOut();
+    // The server is added again so that it stops before the coordinators and replicas that it uses.
+    lifecycle.add("The server", server);
+    features.all().forEach(feature -> feature.startTasks(lifecycle));
+    server.open(
+        pipeline.byListener(
+            nodeId(), security.listenersForNodes(), settings.controllerListenerName()),
+        client -> {
+          sessions.ifPresent(each -> each.connectionGone(client.connectionId()));
+          features.queues().connectionGone(client.connectionId());
+        });
+    membership.ifPresent(each -> each.onDisk(disk -> applyDiskHealth(disk, replicas, server)));
+    base.data().logHowTheyWereLeft();
+    watch.serves(ready);
+    progress.logEnd(ready, replicas);
+    return new Running(base, replicas, pipeline, features.diagnostics(), membership, ready);
+  }
+
+  /**
+   * Locks the data directories, starts the controller, waits until it has caught up with the
+   * quorum, and checks the directories and the settings against the cluster metadata.
+   */
+  private Base openDirectoriesAndMetadata(NodeSecurity security, StartProgress progress)
+      throws IOException, SettingsException, StartupException {
+    var data = new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
+    progress.hasDirectories(data);
+    var control = new ControllerStart(world, settings, security);
+    QuorumFactory.Opened opened = control.openQuorum(data, quorums);
+    LogDirectories directories = data.logs();
+    progress.reached(Stage.WAITS_FOR_CONTROLLER);
+    CodecLibraries.chooseUnpackDirectory(
+        world.disk(), directories.all().stream().map(LogDirectory::path).toList());
+    var voters =
+        lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
+    var notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
+    Controller controller =
+        lifecycle.add("The controller", control.start(opened, directories, this::fail));
+    controller.onLeadership(voters::heard);
+    security.follow(controller::image);
+    MetadataCatchUp.await(world, opened.quorum(), controller, ended);
+    controller.logEventsFor(nodeId());
+    data.checkAgainst(controller.image());
+    progress.reached(Stage.TAKES_PART);
+    OverriddenSettings.log(live, controller.image());
+    var self =
+        new NodeIdentity(
+            nodeId(),
+            opened.clusterId(),
+            NewIds.draw(world.randomness()),
+            settings.rack(),
+            security.endpoints(),
+            settings.cluster().interBrokerListener(),
+            List.copyOf(directories.byId().keySet()),
+            SchemaSettings.withRegistry(settings, Features.supported()));
+    return new Base(security, data, directories, controller, self, voters, notes);
+  }
+
+  private Replicas startReplicas(Base base) {
+    var peers = new PeerLinks(base.security().amongNodes(), base.self(), base.controller(), live);
+    ReplicaLinks links = lifecycle.add("The links to other replicas", peers).links();
+    var replicas = new Replicas(world, base.directories(), nodeId(), live::topicDefaults, links);
+    return lifecycle.add("The replicas", replicas);
+  }
+
+  /** Starts tracking the other brokers' heartbeats. Returns empty on a standalone node. */
+  private Optional<MemberSessions> startMemberSessions(Base base) {
+    if (!settings.cluster().hasQuorum()) {
+      return Optional.empty();
+    }
+    var sessions =
+        new MemberSessions(
+            world,
+            base.security().amongNodes(),
+            base.self(),
+            settings.cluster(),
+            base.controller());
+    return Optional.of(lifecycle.add("The sessions of brokers", sessions));
+  }
+
+  /** Registers this node and waits until it has joined. Returns empty on a standalone node. */
+  private Optional<ClusterMembership> joinCluster(
+      Base base, Replicas replicas, Optional<MemberSessions> sessions)
+      throws IOException, StartupException {
+    DirectoryStatus status =
+        DirectoryStatus.of(base.controller(), replicas, live, base.directories());
+    if (sessions.isEmpty()) {
+      new StandaloneBroker(base.self(), base.controller(), base.directories(), status).join();
+      // The restore markers must be gone before a new metadata note is written. With both on
+      // disk, the next startup would take a backup's folders for newer than the metadata.
+      OlderMetadata.removeMarks(world.disk(), settings, base.directories());
+      base.controller().onImage(base.notes()::accept);
+      return Optional.empty();
+    }
+    var member =
+        new ClusterMembership(
+            world,
+            base.security().amongNodes(),
+            base.self(),
+            settings.cluster(),
+            base.controller(),
+            base.directories(),
+            status,
+            sessions.get());
+    lifecycle.add("The membership", member).join(ended);
+    return Optional.of(member);
+  }
+
+  /** Creates the forwarder of requests to the active controller. A standalone node needs none. */
+  private Optional<Forwarder> forwarder(Base base) {
+    if (!settings.cluster().hasQuorum()) {
+      return Optional.empty();
+    }
+    World amongNodes = base.security().amongNodes();
+    return Optional.of(
+        new Forwarder(
+            amongNodes,
+            base.controller(),
+            new Forwarder.Connections(
+                forwardingPeers(amongNodes, "barnabas-forward-"),
+                forwardingPeers(amongNodes, "barnabas-forward-slow-")),
+            nodeId(),
+            settings.cluster().interBrokerListener(),
+            base.security().admission()));
+  }
+
+  private Peers forwardingPeers(World amongNodes, String clientIdPrefix) {
+    var peers = new Peers(amongNodes, clientIdPrefix + nodeId(), PeerLimits.forClients());
+    return lifecycle.add("Forwarding", peers);
+  }
+
+  private Running running() {
+    return Objects.requireNonNull(running, "The node has not started");
   }
 
   /**
    * While the disk hangs, refuses requests for partitions that other brokers can lead, and closes
    * connections whose requests wait for the disk.
    */
-  private void standAside(Health disk) {
+  private static void applyDiskHealth(Health disk, Replicas replicas, ClientServer server) {
     replicas.setDiskHung(disk.isHung());
     if (disk.isHung()) {
       server.endStuck(new StuckAppends(replicas), "the disk holds its request up");
@@ -368,23 +359,17 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Must run while this node still serves, so that the cluster is not without an active controller.
+   * Hands the leaderships of partitions, and then of the quorum, to other nodes. Must run while
+   * this node still serves. A failure is only logged, because the node must stop anyway.
    */
-  private void handOver() {
-    if (!handedOver && membership.isPresent() && !controller.handOver()) {
-      LOG.warn("The node stops while no other node can become the active controller");
-    }
-    handedOver = true;
-  }
-
-  /**
-   * Hands over all leaderships. A failure is only logged, because the node must stop anyway,
-   * perhaps because of that failure.
-   */
-  private void leave() {
+  private void handOverLeaderships() {
+    Optional<ClusterMembership> membership = running().membership();
     try {
       membership.ifPresent(ClusterMembership::leave);
-      handOver();
+      if (!handedOver && membership.isPresent() && !running().base().controller().handOver()) {
+        LOG.warn("The node stops while no other node can become the active controller");
+      }
+      handedOver = true;
     } catch (RuntimeException e) {
       LOG.error("The node stops without having handed over all its leaderships", e);
     }
@@ -397,7 +382,7 @@ public final class Node implements AutoCloseable {
   }
 
   List<Operation> operations() {
-    return pipeline.operations();
+    return running().pipeline().operations();
   }
 
   public int nodeId() {
@@ -405,23 +390,23 @@ public final class Node implements AutoCloseable {
   }
 
   public String clusterId() {
-    return clusterId;
+    return running().base().self().clusterId();
   }
 
   /** The newest cluster metadata that this node has. */
   public ClusterImage image() {
-    return controller.image();
+    return running().base().controller().image();
   }
 
   /** The bound addresses with their real ports, in the order of the listeners setting. */
   public List<InetSocketAddress> addresses() {
-    return security.listeners().addresses();
+    return running().base().security().listeners().addresses();
   }
 
   /** Waits until each partition is served or known to be offline. False if the node closes. */
   public boolean awaitReady() {
     try {
-      ready.join();
+      running().ready().join();
       return true;
     } catch (CompletionException e) {
       if (e.getCause() instanceof KafkaStorageException) {
@@ -433,7 +418,7 @@ public final class Node implements AutoCloseable {
 
   /** The offline partitions of this node, with the reasons. */
   public Map<TopicPartition, String> offlinePartitions() {
-    return replicas.offline();
+    return running().replicas().offline();
   }
 
   /**
@@ -455,9 +440,9 @@ public final class Node implements AutoCloseable {
     watch.stops();
     closing.lock();
     try {
-      // The last nodes of a cluster that stops would warn of those that have stopped before.
-      missingVoters.close();
-      leave();
+      // Otherwise, when a whole cluster stops, its last nodes would warn of unreachable voters.
+      running().base().missingVoters().close();
+      handOverLeaderships();
     } finally {
       lifecycle.stopAll();
       closing.unlock();

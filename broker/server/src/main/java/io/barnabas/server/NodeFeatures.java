@@ -24,6 +24,7 @@ import io.barnabas.control.Controller;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.ReplicaEndOffsets;
 import io.barnabas.diagnostics.DiagnosticsFeature;
+import io.barnabas.diagnostics.NodeStorage;
 import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.diagnostics.history.HistoryFeature;
 import io.barnabas.groups.Groups;
@@ -77,9 +78,8 @@ record NodeFeatures(
     AuditLog audit,
     AuditTrail trail,
     RequestPipeline pipeline,
-    DiagnosticsFeature diagnostics,
     Optional<MembershipRequests> members) {
-  record Started(List<Feature> all, QueuesFeature queues) {}
+  record Started(List<Feature> all, QueuesFeature queues, DiagnosticsFeature diagnostics) {}
 
   /** Builds all features, then starts them in the order of the list. */
   Started start(Lifecycle lifecycle, ClientServer server, NodeWatch watch) throws StartupException {
@@ -106,6 +106,8 @@ record NodeFeatures(
             world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
     MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client, audit);
     var schemas = new SchemasFeature(world, settings, images, registry(client, lifecycle));
+    var storage = new NodeStorage(replicas, directories, DiskHealth.HUNG_NANOS);
+    var diagnostics = new DiagnosticsFeature(world, live, controller, storage);
     List<Feature> features =
         List.of(
             new RecordsFeature(world, images, replicas, quotas, verifier, limits, schemas),
@@ -150,7 +152,7 @@ record NodeFeatures(
             mirror::report,
             tiering.stats(),
             schemas.stats()));
-    return new Started(features, queues);
+    return new Started(features, queues, diagnostics);
   }
 
   private MetadataWriter writer() {

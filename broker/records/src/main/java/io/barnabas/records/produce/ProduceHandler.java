@@ -115,24 +115,24 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   @Override
-  public void handle(ProduceRequestData request, Call call) {
-    Waits waits =
-        new Waits(
+  public void handle(ProduceRequestData data, Call call) {
+    Request request =
+        new Request(
+            data,
+            call,
             replicas.lookup(call.client().hasConnection(), call::waited),
             world.clock().nanoTime() + NEWS_NANOS);
-    if (!isTransactional(request)) {
-      appendInBurst(request, call, waits, _ -> Optional.empty());
-    } else if (!mayWriteAs(request.transactionalId(), call)) {
+    if (!isTransactional(data)) {
+      appendInBurst(request, _ -> Optional.empty());
+    } else if (!mayWriteAs(data.transactionalId(), call)) {
       ApiException reason = new TransactionalIdAuthorizationException("Not for this client");
       appendInBurst(
           request,
-          call,
-          waits,
           _ -> {
             throw reason;
           });
     } else {
-      appendVerified(request, call, waits);
+      appendVerified(request);
     }
   }
 
@@ -153,10 +153,11 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   /** Appends at once if the coordinator need not be asked. Otherwise holds the connection. */
-  private void appendVerified(ProduceRequestData request, Call call, Waits waits) {
-    CompletableFuture<VerifiedBatches> verified = verify(request, call, waits);
+  private void appendVerified(Request request) {
+    Call call = request.call();
+    CompletableFuture<VerifiedBatches> verified = verify(request);
     if (verified.isDone()) {
-      appendInBurst(request, call, waits, verified.join()::guard);
+      appendInBurst(request, verified.join()::guard);
       return;
     }
     CompletableFuture<Void> appended = new CompletableFuture<>();
@@ -170,7 +171,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                     "produce-verified",
                     () -> {
                       try {
-                        var _ = append(request, call, Runnable::run, waits, batches::guard);
+                        var _ = append(request, Runnable::run, batches::guard);
                       } catch (RuntimeException | Error e) {
                         Defects.rethrowIfFatal(e);
                         LOG.error("A defect: transactional records were not appended", e);
@@ -181,17 +182,17 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                     }));
   }
 
-  private CompletableFuture<VerifiedBatches> verify(
-      ProduceRequestData request, Call call, Waits waits) {
-    VerifiedBatches batches = new VerifiedBatches(request.transactionalId(), call.version());
-    for (TopicProduceData topic : request.topicData()) {
+  private CompletableFuture<VerifiedBatches> verify(Request request) {
+    Call call = request.call();
+    VerifiedBatches batches = new VerifiedBatches(request.data().transactionalId(), call.version());
+    for (TopicProduceData topic : request.data().topicData()) {
       for (PartitionProduceData partition : topic.partitionData()) {
         if (ProducedBatch.isTransactional(partition.records())) {
           try {
-            Replica replica = replica(topic, partition.index(), call, waits.replicas());
+            Replica replica = replica(topic, partition.index(), call, request.replicas());
             ByteBuffer records = ((MemoryRecords) partition.records()).buffer();
             ProducedBatch.check(records, call.version(), FIRST_WITH_ZSTD);
-            leadershipWait.await(replica, waits.newsNanos());
+            leadershipWait.await(replica, request.leadershipDeadlineNanos());
             batches.add(partition, records, replica);
           } catch (ApiException e) {
             batches.refuse(partition, e);
@@ -208,18 +209,19 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   /**
-   * What a request waits for.
+   * A Produce request with the deadlines that all its partitions share.
    *
-   * @param newsNanos the request waits until then for the news that a follower leads
+   * @param replicas finds the replicas, and waits briefly for those of new partitions
+   * @param leadershipDeadlineNanos the time until which the request waits for a follower on this
+   *     node to become the leader
    */
-  private record Waits(ReplicaLookup replicas, long newsNanos) {}
-
-  /** The arguments of an append beside the records. */
-  private record Conditions(Acks acks, Waits waits, Guards guards) {}
+  private record Request(
+      ProduceRequestData data, Call call, ReplicaLookup replicas, long leadershipDeadlineNanos) {}
 
   /** Only for the handler's own thread. */
-  private void appendInBurst(ProduceRequestData request, Call call, Waits waits, Guards guards) {
-    if (append(request, call, call::afterBurst, waits, guards).waitsForFollowers()) {
+  private void appendInBurst(Request request, Guards guards) {
+    Call call = request.call();
+    if (append(request, call::afterBurst, guards).waitsForFollowers()) {
       call.awaitsFollowers();
     }
   }
@@ -229,26 +231,27 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    *
    * @param starter decides when their fsync and replication begin
    */
-  private PendingProduce append(
-      ProduceRequestData request, Call call, Executor starter, Waits waits, Guards guards) {
-    Acks acks = acks(request.acks());
-    PendingProduce pending = new PendingProduce(call, leaders, acks, request.topicData().size());
+  private PendingProduce append(Request request, Executor starter, Guards guards) {
+    Acks acks = acks(request.data().acks());
+    PendingProduce pending =
+        new PendingProduce(request.call(), leaders, acks, request.data().topicData().size());
     try {
-      for (TopicProduceData topic : request.topicData()) {
+      for (TopicProduceData topic : request.data().topicData()) {
         TopicProduceResponse topicResponse = pending.topic(topic);
         for (PartitionProduceData partition : topic.partitionData()) {
-          PartitionProduceResponse response = pending.partition(topicResponse, partition.index());
-          if (acks == null) {
-            response.setErrorCode(Errors.INVALID_REQUIRED_ACKS.code());
-          } else {
-            append(topic, partition, new Conditions(acks, waits, guards), response, pending);
-          }
+          append(
+              request,
+              guards,
+              topic,
+              partition,
+              pending.partition(topicResponse, partition.index()),
+              pending);
         }
       }
     } finally {
       starter.execute(pending::makeSafe);
     }
-    pending.start(world.clock(), request.timeoutMs());
+    pending.start(world.clock(), request.data().timeoutMs());
     return pending;
   }
 
@@ -262,24 +265,30 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   private void append(
+      Request request,
+      Guards guards,
       TopicProduceData topic,
       PartitionProduceData data,
-      Conditions conditions,
       PartitionProduceResponse response,
       PendingProduce pending) {
+    Acks acks = acks(request.data().acks());
+    if (acks == null) {
+      response.setErrorCode(Errors.INVALID_REQUIRED_ACKS.code());
+      return;
+    }
     Replica replica = null;
     try {
-      Optional<VerificationGuard> guard = conditions.guards().of(data);
-      replica = replica(topic, data.index(), pending.call(), conditions.waits().replicas());
+      Optional<VerificationGuard> guard = guards.of(data);
+      replica = replica(topic, data.index(), pending.call(), request.replicas());
       ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
       ProducedBatch.check(batches, pending.call().version(), FIRST_WITH_ZSTD);
-      leadershipWait.await(replica, conditions.waits().newsNanos());
+      leadershipWait.await(replica, request.leadershipDeadlineNanos());
       refused.check(topic, data, knownProducers(replica));
       int sizeBytes = batches.remaining();
       Optional<ProduceChecks.Batch> check =
           checks.begin(replica.id().topicPartition(), pending.call());
       AppendTicket ticket =
-          replica.appendWithoutFlush(batches, conditions.acks(), guard, check.map(each -> each));
+          replica.appendWithoutFlush(batches, acks, guard, check.map(each -> each));
       if (check.isPresent() && !ticket.appended().duplicate()) {
         check.get().appended();
       }
