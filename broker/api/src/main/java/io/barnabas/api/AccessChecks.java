@@ -8,14 +8,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Checks of a client's permissions that several handlers need. */
+/** Authorization checks that several request handlers share. */
 public final class AccessChecks {
   private AccessChecks() {}
 
   /**
-   * Checks a topic that a request names.
-   *
-   * @throws TopicAuthorizationException if the client may not do the operation on it
+   * Checks that the client's ACLs allow an operation on a topic that its request names.
+   * @throws TopicAuthorizationException if they do not
    */
   public static void require(Access access, AclOperation operation, String topic) {
     if (!access.allows(operation, ResourceType.TOPIC, topic)) {
@@ -28,12 +27,18 @@ public final class AccessChecks {
     return call.access().allows(operation, ResourceType.GROUP, group);
   }
 
-  /** Whether the client may see texts of errors, which can name files and internal addresses. */
+  /**
+   * Returns whether the client has DESCRIBE on the cluster. Only such a client may see error texts,
+   * which can name files and internal addresses.
+   */
   public static boolean showsCluster(Access access) {
     return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
-  /** Whether the client may know of a topic that its request does not name. */
+  /**
+   * Returns whether the client has DESCRIBE on a topic, so that lists and reports may show the
+   * topic's name.
+   */
   public static boolean showsTopic(Access access, String topic) {
     return access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }

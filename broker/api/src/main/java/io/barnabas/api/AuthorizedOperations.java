@@ -6,9 +6,12 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The operations that a client may do on a resource, as bits. */
+/**
+ * Computes the authorized-operations field of Kafka's responses: a bit mask with one bit for each
+ * ACL operation that the client may perform on a resource.
+ */
 public final class AuthorizedOperations {
-  /** The client did not ask. */
+  /** The field's value if the request did not ask for the authorized operations. */
   public static final int NOT_ASKED = Integer.MIN_VALUE;
 
   private static final List<AclOperation> ON_TOPIC =
@@ -50,7 +53,10 @@ public final class AuthorizedOperations {
     return bits(access, ON_GROUP, ResourceType.GROUP, group);
   }
 
-  /** None if the client may not describe the cluster. */
+  /**
+   * Returns the bit mask of the operations allowed on the cluster, or 0 if the client lacks
+   * DESCRIBE on the cluster.
+   */
   public static int onCluster(Access access) {
     return access.allowsOnCluster(AclOperation.DESCRIBE)
         ? bits(access, ON_CLUSTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)

@@ -7,21 +7,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an action once: when all events that a request waits for have happened, or when its time is
- * up. The thread of the last event or of the clock runs the action, without any lock. The action
- * must not block.
+ * Runs an action once, either when all events that a request waits for have happened or when the
+ * request times out. The action runs without a lock, on the thread of the last event or on the
+ * timer thread, so it must not block.
  */
 public final class Countdown {
   /**
-   * The time limit for a request with a limit of 0. Kafka writes to memory and can respond at once.
-   * This node must wait for the disk.
+   * The timeout for requests that specify 0 or less. Kafka writes to the page cache and can respond
+   * at once, but this node must wait for an fsync.
    */
   private static final int WITHOUT_TIME_MS = 1_000;
 
   private final Runnable end;
   private final AtomicBoolean ended = new AtomicBoolean();
 
-  /** The awaited events, plus one until {@link #start}. */
+  /**
+   * The number of events still awaited, plus one until {@link #start} is called, so that the action
+   * cannot run while events are being added.
+   */
   private final AtomicInteger pending = new AtomicInteger(1);
 
   private volatile Clock.@Nullable Timer timer;
@@ -30,12 +33,12 @@ public final class Countdown {
     this.end = end;
   }
 
-  /** Adds an event to wait for; only before {@link #start}. */
+  /** Adds one event to wait for. Must be called before {@link #start}. */
   public void add() {
     pending.incrementAndGet();
   }
 
-  /** One of the awaited events has happened. */
+  /** Records that one awaited event has happened, and runs the action if it was the last. */
   public void done() {
     if (pending.decrementAndGet() == 0) {
       end();
@@ -48,9 +51,9 @@ public final class Countdown {
   }
 
   /**
-   * Ends the adding. Starts the timer if an event is still awaited.
-   *
-   * @param timeoutMs zero or less counts as {@link #WITHOUT_TIME_MS}
+   * Declares that all events have been added. Runs the action at once if none is outstanding, and
+   * otherwise starts the timeout.
+   * @param timeoutMs zero or less is replaced by {@link #WITHOUT_TIME_MS}
    */
   public void start(Clock clock, int timeoutMs) {
     if (pending.decrementAndGet() == 0) {

@@ -15,11 +15,11 @@ import org.apache.kafka.common.Uuid;
  */
 public final class CurrentLeaders {
   /**
-   * The leader of a partition, as the cluster knows it.
-   *
+   * A partition's leader according to the cluster metadata.
    * @param id -1 if the partition has no leader
-   * @param epoch -1 if the partition is unknown, or its leader stands aside
-   * @param endpoint the leader's address at the client's listener
+   * @param epoch -1 if the partition is unknown, or if its leader refuses requests because of a
+   * hung disk
+   * @param endpoint the leader's address on the listener that the client uses
    */
   public record Leader(
       int id, int epoch, Optional<MetadataRecord.Endpoint> endpoint, Optional<String> rack) {}
@@ -30,17 +30,19 @@ public final class CurrentLeaders {
   private final IntPredicate absent;
 
   /**
-   * Reads the leaders from the newest image.
-   *
-   * @param images returns that image, without waiting
-   * @param absent the brokers that do not count as leaders, even if the image names them
+   * Creates a lookup that reads leaders from the newest metadata image.
+   * @param images returns the newest image without blocking
+   * @param absent tells which brokers must not be reported as leaders, even if the image names them
    */
   public CurrentLeaders(Supplier<ClusterImage> images, IntPredicate absent) {
     this.images = images;
     this.absent = absent;
   }
 
-  /** Finds the topic by its id, or by its name if the id is zero. */
+  /**
+   * Returns a partition's leader with its address on the given listener. The topic is looked up by
+   * ID, or by name if the ID is zero.
+   */
   public Leader leader(Uuid topicId, String topic, int partition, String listener) {
     ClusterImage image = images.get();
     Optional<TopicImage> found =

@@ -14,8 +14,8 @@ public interface Feature {
   }
 
   /**
-   * The requests that this feature serves beyond Kafka's protocol. Called when the node gets its
-   * first one, so that their classes cost nothing at its start.
+   * Returns the requests that this feature serves in addition to Kafka's protocol. Called when the
+   * node receives the first such request, so that their classes are not loaded at startup.
    */
   default List<Operation> operations() {
     return List.of();
@@ -27,15 +27,15 @@ public interface Feature {
   }
 
   /**
-   * Starts the parts that follow the metadata image. The node has caught up with the metadata log,
-   * but has not registered yet, so the image still describes its previous run. These parts stop
-   * after the last client's request.
+   * Starts the parts of the feature that react to the metadata image. The node has caught up with
+   * the metadata log but has not registered yet, so the image still describes its previous run. At
+   * shutdown, these parts stop after the last client request.
    */
   default void start(Lifecycle lifecycle) {}
 
   /**
-   * Starts background work. The node has registered, and serves clients next. These parts stop
-   * while it still serves.
+   * Starts the feature's background work, after the node has registered and just before it serves
+   * clients. At shutdown, this work stops while the node still serves requests.
    */
   default void startTasks(Lifecycle lifecycle) {}
 }

@@ -25,9 +25,9 @@ public final class Futures {
   private Futures() {}
 
   /**
-   * The same outcome, or a {@link TimeoutException} if it takes longer. The work itself goes on.
-   *
-   * @param timeoutMs zero or less means at once
+   * Returns a future with the outcome of the given one, or with a {@link TimeoutException} if the
+   * timeout passes first. The underlying work is not cancelled.
+   * @param timeoutMs zero or less times out at once
    */
   public static <A> CompletableFuture<A> within(
       World world, int timeoutMs, CompletableFuture<A> slow) {
@@ -41,7 +41,10 @@ public final class Futures {
         () -> new TimeoutException("It took longer than %s ms".formatted(timeoutMs)));
   }
 
-  /** The same outcome, or the failure from {@code late} if it takes longer. */
+  /**
+   * Returns a future with the outcome of the given one, or with the exception that {@code late}
+   * supplies if the timeout passes first.
+   */
   public static <A> CompletableFuture<A> within(
       Clock clock, long timeoutNanos, CompletableFuture<A> slow, Supplier<Exception> late) {
     CompletableFuture<A> limited = new CompletableFuture<>();
@@ -68,7 +71,10 @@ public final class Futures {
     respondOrFail(call, future, response, failure -> refusal.apply(FutureFailures.error(failure)));
   }
 
-  /** The same for the controller's decisions, where a refusal by policy has its own sentence. */
+  /**
+   * Responds to a call with the future's result, or with an error code and a message. A policy
+   * violation keeps its own message; other errors get Kafka's standard text.
+   */
   public static <A> void respondWithReason(
       Call call,
       CompletableFuture<A> future,
@@ -105,7 +111,10 @@ public final class Futures {
         });
   }
 
-  /** Responds to a call with a message that is made elsewhere; a failure is a defect. */
+  /**
+   * Sends the future's message as the response to a call. The future is not expected to fail; if it
+   * does, the failure is logged and the connection is closed.
+   */
   public static void respond(Call call, CompletableFuture<? extends ApiMessage> message) {
     var _ =
         message

@@ -13,7 +13,10 @@ public abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
   private final short oldestVersion;
   private final short newestVersion;
 
-  /** Serves these versions, which the protocol must have. */
+  /**
+   * Creates a handler for a range of versions of an API. Kafka's protocol must define all of these
+   * versions.
+   */
   protected Handler(ApiKeys api, int oldestVersion, int newestVersion) {
     if (oldestVersion < api.oldestVersion()
         || newestVersion > api.latestVersion()
@@ -26,12 +29,15 @@ public abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
     this.newestVersion = (short) newestVersion;
   }
 
-  /** For a handler that wraps another one, and serves the same versions. */
+  /** Creates a handler that wraps another one, and serves the same API and versions. */
   protected Handler(ApiHandler<Q> next) {
     this(next.api(), next.oldestVersion(), next.newestVersion());
   }
 
-  /** A handler whose response is made elsewhere, such as in the controller. */
+  /**
+   * Creates a handler from a function that returns the response as a future, for example one that
+   * the controller completes.
+   */
   public static <Q extends ApiMessage> Handler<Q> of(
       ApiKeys api,
       int oldestVersion,

@@ -10,11 +10,10 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Wraps a call. Its response goes to {@code completing}, which may change the response and must
- * send it.
- *
- * @param completingHere the same for {@link #respondHere}
- * @param waiting hears of the handler's waits
+ * Wraps a call so that an interceptor can inspect or change the response.
+ * @param completing receives the response from {@link #respond}, and must send it
+ * @param completingHere receives the response from {@link #respondHere}, and must send it
+ * @param waiting is told the nanoseconds for which the handler has waited
  */
 public record InterceptedCall(
     Call call,
@@ -26,7 +25,7 @@ public record InterceptedCall(
     this(call, completing, completing, call::waited);
   }
 
-  /** Leaves the response alone. */
+  /** Wraps a call only to observe how long its handler waits. The response passes unchanged. */
   public static InterceptedCall hearingWaits(Call call, LongConsumer waiting) {
     return new InterceptedCall(call, call::respond, call::respondHere, waiting);
   }

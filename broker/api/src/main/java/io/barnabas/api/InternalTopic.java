@@ -6,11 +6,10 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * How a feature's topic is created.
- *
- * @param replicationFactor may depend on the brokers that the cluster has then
- * @param isInTheWay whether an earlier release has created the topic like a client's, so that it
- *     must be deleted first
+ * Describes how a feature's internal topic is created.
+ * @param replicationFactor computes the factor from the cluster metadata at the time of creation
+ * @param isInTheWay tells whether an earlier release created the topic with the defaults for client
+ * topics, so that it must be deleted and created again
  */
 public record InternalTopic(
     String name,

@@ -4,13 +4,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Translates errors for clients of older API versions. A client that gets an unknown code gives up,
- * or tries the same broker for minutes. So it gets a code that makes it look up the leader again.
+ * Translates error codes for clients of older API versions. A client that gets an unknown code
+ * fails, or retries the same broker for minutes, so it gets a code that makes it refresh its
+ * metadata instead.
  */
 public final class LegacyErrors {
   private LegacyErrors() {}
 
-  /** The error as that version's clients know it. */
+  /**
+   * Returns the error itself if clients of this API version know it, and otherwise an older error
+   * that makes them look up the leader again.
+   */
   public static Errors of(ApiKeys api, short version, Errors error) {
     return switch (error) {
       case KAFKA_STORAGE_ERROR ->
@@ -24,8 +28,9 @@ public final class LegacyErrors {
   }
 
   /**
-   * Kafka 1.0 brought the code, with Produce 4 and Fetch 6. ListOffsets and DeleteRecords got their
-   * next versions with 2.0. Kafka itself translates it for Fetch only.
+   * Returns the first version of an API whose clients know KAFKA_STORAGE_ERROR. Kafka 1.0
+   * introduced the code with Produce 4 and Fetch 6; ListOffsets and DeleteRecords got their next
+   * versions in 2.0. Kafka itself translates the code only for Fetch.
    */
   private static int firstWithStorageError(ApiKeys api) {
     return switch (api) {

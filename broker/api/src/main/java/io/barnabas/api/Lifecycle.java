@@ -15,7 +15,10 @@ public final class Lifecycle {
 
   private final Deque<Started> started = new ArrayDeque<>();
 
-  /** Adds a part that runs now. */
+  /**
+   * Registers a part that has been started, so that {@link #stopAll} closes it, and returns the
+   * part.
+   */
   public <P extends AutoCloseable> P add(String what, P part) {
     started.push(new Started(what, part));
     return part;

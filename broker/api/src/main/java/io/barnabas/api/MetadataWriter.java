@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.Errors;
  * Submits commands to this node's controller, and limits the wait for their outcome. Thread-safe.
  */
 public final class MetadataWriter {
-  /** For requests without a timeout of their own: the usual one of clients. */
+  /**
+   * The timeout for requests that carry none. It equals the default request timeout of Kafka's
+   * clients.
+   */
   public static final int DEFAULT_TIMEOUT_MS = 30_000;
 
   private final World world;
@@ -21,9 +24,9 @@ public final class MetadataWriter {
   private final Supplier<CompletableFuture<Void>> reconciled;
 
   /**
-   * Writes through a controller.
-   *
-   * @param reconciled completes when this node's replicas match the newest image
+   * Creates a writer that submits commands to the given controller.
+   * @param reconciled supplies a future that completes when this node's replicas match the newest
+   * metadata image
    */
   public MetadataWriter(
       World world, Controller controller, Supplier<CompletableFuture<Void>> reconciled) {
@@ -33,20 +36,20 @@ public final class MetadataWriter {
   }
 
   /**
-   * Submits a command that does not concern this node's replicas.
-   *
-   * @return fails after {@link #DEFAULT_TIMEOUT_MS}, but the change goes on
+   * Submits a metadata command without waiting for this node's replicas to reflect it.
+   * @return a future that fails after {@link #DEFAULT_TIMEOUT_MS}; the change may still be made
+   * later
    */
   public <A> CompletableFuture<A> submit(Command<A> command) {
     return Futures.within(world, DEFAULT_TIMEOUT_MS, controller.submit(command));
   }
 
   /**
-   * Submits a command, then waits until this node's replicas match the new image. Skips that wait
-   * if nothing has changed, because the node may still be recovering all partitions.
-   *
-   * @param error the outcome of one item
-   * @param timeoutMs the future fails after this time, but the change goes on
+   * Submits a command, then waits until this node's replicas match the new metadata image. That
+   * wait is skipped if nothing has changed, because the node may still be recovering its
+   * partitions.
+   * @param error extracts the error code from the result for one item
+   * @param timeoutMs the future fails after this time; the change may still be made later
    */
   public <R> CompletableFuture<List<R>> submitAndReconcile(
       Command<List<R>> command, boolean validateOnly, Function<R, Errors> error, int timeoutMs) {

@@ -13,6 +13,6 @@ public interface OffsetsSnapshot {
     String metadata();
   }
 
-  /** By group, topic and number of the partition. */
+  /** Returns the committed offsets, keyed by group ID, then topic name, then partition number. */
   Map<String, ? extends Map<String, ? extends Map<Integer, ? extends Offset>>> byGroup();
 }

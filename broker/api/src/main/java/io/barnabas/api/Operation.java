@@ -12,12 +12,12 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 
 /**
- * A request that Kafka's protocol lacks, and what the request pipeline does with it. It travels in
- * tagged fields of one of Kafka's requests, its carrier.
- *
- * @param request gives the name, the version and the response; only a query changes nothing
- * @param isForwarded whether the active controller serves it, or else the node that receives it
- * @param auditor gets the carrier's messages; empty if the operation is not audited
+ * Declares a request that Kafka's protocol lacks, and how the request pipeline treats it. The
+ * request travels in tagged fields of a Kafka request, which is called its carrier.
+ * @param request the request's class, which defines its name, version and response type
+ * @param isForwarded true if the active controller serves it; false if the receiving node does
+ * @param auditor lists the changes from the carrier's request and response; empty if the operation
+ * is not audited
  */
 public record Operation(
     Class<?> request,
@@ -25,18 +25,24 @@ public record Operation(
     boolean isForwarded,
     Optional<Auditor> auditor,
     Carrier carrier) {
-  /** How an operation travels, and its handler. */
+  /**
+   * The Kafka request in whose tagged fields an operation travels, together with the operation's
+   * handler.
+   */
   public sealed interface Carrier {}
 
   /**
-   * JSON in DescribeCluster, which all new operations use. The handler runs on one of a few shared
-   * threads, so it must not block. It refuses with one of Kafka's {@code ApiException}s, and never
-   * responds to the call itself.
+   * Carries an operation as JSON in a DescribeCluster request; all new operations use this. The
+   * handler runs on one of a few shared threads, so it must not block. It refuses a request by
+   * throwing an {@code ApiException}, and never responds to the call itself.
    */
   public record InDescribeCluster(BiFunction<Object, Call, CompletableFuture<?>> handler)
       implements Carrier {}
 
-  /** A field of AlterPartitionReassignments, as released for mirrors and the balancer. */
+  /**
+   * Carries an operation in a tagged field of AlterPartitionReassignments. The released operations
+   * of mirrors and of the balancer use this.
+   */
   public record InReassignments(
       TaggedField field, ApiHandler<AlterPartitionReassignmentsRequestData> handler)
       implements Carrier {}
@@ -46,7 +52,10 @@ public record Operation(
     return async(request, acl, handler.andThen(CompletableFuture::completedFuture));
   }
 
-  /** For a response that another thread makes. */
+  /**
+   * Declares an operation whose handler returns a future, because another thread produces the
+   * response.
+   */
   public static <Q extends OperationRequest<R>, R> Operation async(
       Class<Q> request, OperationAcl acl, BiFunction<Q, Call, CompletableFuture<R>> handler) {
     Carrier carrier =
@@ -54,7 +63,10 @@ public record Operation(
     return new Operation(request, acl, false, Optional.empty(), carrier);
   }
 
-  /** The connection has checked this carrier's ACL before it reads the field. */
+  /**
+   * Declares an operation that travels in AlterPartitionReassignments. It requires ALTER on the
+   * cluster, because the connection checks that ACL before the tagged field is read.
+   */
   public static Operation inReassignments(
       Class<?> request,
       TaggedField field,

@@ -7,10 +7,10 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a principal needs on the cluster to send an {@link Operation} at all. As for Kafka's APIs,
- * the handler checks the topics and groups that a request names, and hides others from lists.
- *
- * @param refusal the error's message
+ * The ACL on the cluster that a principal needs to send an {@link Operation}. As for Kafka's APIs,
+ * the handler additionally checks the topics and groups that a request names, and omits forbidden
+ * ones from lists.
+ * @param refusal the error message for a principal without the ACL
  */
 public record OperationAcl(Optional<AclOperation> needed, String refusal) {
   public static final OperationAcl BY_RESOURCE = new OperationAcl(Optional.empty(), "");
@@ -18,14 +18,20 @@ public record OperationAcl(Optional<AclOperation> needed, String refusal) {
   public static final OperationAcl DESCRIBE_CLUSTER =
       new OperationAcl(Optional.of(AclOperation.DESCRIBE), "This needs DESCRIBE on the cluster.");
 
-  /** Nodes need such an operation for their work, so it waits for none of the clients'. */
+  /**
+   * The ACL of operations that nodes send each other. These run on separate threads, so that they
+   * never wait behind clients' operations.
+   */
   public static final OperationAcl NODES = onCluster(AclOperation.CLUSTER_ACTION);
 
   public static OperationAcl onCluster(AclOperation needed) {
     return new OperationAcl(Optional.of(needed), Errors.CLUSTER_AUTHORIZATION_FAILED.message());
   }
 
-  /** Throws a {@link ClusterAuthorizationException} if the principal lacks it. */
+  /**
+   * Throws a {@link ClusterAuthorizationException} unless the principal has the required ACL on the
+   * cluster.
+   */
   public void check(Access access) {
     if (!(equals(NODES)
         ? access.allowsAsNode()

@@ -11,10 +11,13 @@ public interface ProduceChecks {
 
   /** The check of one batch. */
   interface Batch extends RecordCheck {
-    /** Called once the log has taken the batch, unless that was a repeated one. */
+    /** Called after the log has appended the batch, unless the batch was a duplicate. */
     void appended();
   }
 
-  /** Empty if the topic's records need no check. Called for each batch, so it must be cheap. */
+  /**
+   * Returns the check for a batch produced to this partition, or empty if its topic needs none.
+   * Called for every batch, so it must be cheap.
+   */
   Optional<Batch> begin(TopicPartition partition, Call call);
 }

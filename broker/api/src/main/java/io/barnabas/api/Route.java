@@ -7,10 +7,10 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * An API's handler, and what the request pipeline does before it.
- *
+ * An API's handler, with the steps that the request pipeline runs before it.
  * @param auditor empty if the pipeline does not audit the requests
- * @param arrival wraps the forwarding step, on the node that has the client's connection
+ * @param arrival wraps the handler on the node that holds the client's connection, before any
+ * forwarding
  */
 public record Route<Q extends ApiMessage>(
     ApiHandler<Q> handler,
@@ -18,22 +18,25 @@ public record Route<Q extends ApiMessage>(
     Optional<Auditor> auditor,
     UnaryOperator<ApiHandler<Q>> arrival) {
 
-  /** The senders of the requests, and the node that carries them out. */
+  /** Says which senders may use a route, and which node executes their requests. */
   public enum Scope {
-    /** Clients; the node that receives the request. */
+    /** Clients send the request, and the receiving node executes it. */
     LOCAL,
-    /** Clients; the active controller. */
+    /** Clients send the request, and it is forwarded to the active controller. */
     FORWARDED,
     /**
-     * Nodes, on their listeners and without quotas; the node that receives the request. The handler
-     * trusts its callers, so ACLs or the network must protect it.
+     * Other nodes send the request on an inter-node listener, and the receiving node executes it
+     * without quotas. The handler trusts its callers, so ACLs or the network must protect it.
      */
     BETWEEN_NODES,
-    /** Clients of the controller listener; replaces the API's usual handler there. */
+    /**
+     * Clients send the request to the controller listener, where this route replaces the API's
+     * usual handler.
+     */
     CONTROLLER_LISTENER
   }
 
-  /** A route of {@link Scope#LOCAL}. */
+  /** Creates a route for client requests that the receiving node executes itself. */
   public static <Q extends ApiMessage> Route<Q> local(ApiHandler<Q> handler) {
     return of(handler, Scope.LOCAL);
   }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.resource.ResourceType;
 public final class TaskReports {
   private static final String HIDDEN = "(hidden)";
 
-  /** The name of a partition, which failures also quote as a part of a file's path. */
+  /** Matches a partition name such as orders-0, also inside a file path in a failure's text. */
   private static final Pattern PARTITION = Pattern.compile("(?<![\\w.-])([\\w.-]+)(-\\d+)\\b");
 
   private TaskReports() {}

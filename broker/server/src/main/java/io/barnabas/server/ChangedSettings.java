@@ -11,8 +11,9 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 
 /**
- * Applies settings that are changed at runtime to the parts of the node that do not read them
- * themselves. Gets images in order, from one thread at a time.
+ * Pushes dynamically changed settings to the parts of the node that do not read them themselves:
+ * the data directories and the connection limits. Must get metadata images in order, from one
+ * thread at a time.
  */
 final class ChangedSettings {
   private final LiveSettings settings;
@@ -22,7 +23,10 @@ final class ChangedSettings {
   private NodeSettings known;
   private SecurityImage knownSecurity = SecurityImage.EMPTY;
 
-  /** Adds the part of it that runs to those that the node stops. */
+  /**
+   * Applies the initial connection limits, and registers the resolver of host names with the
+   * lifecycle.
+   */
   ChangedSettings(
       World world,
       Lifecycle lifecycle,
@@ -37,7 +41,7 @@ final class ChangedSettings {
     hosts.limit(ConnectionSettings.arrivals(known));
   }
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
   void accept(ClusterImage image) {
     NodeSettings now = settings.asOf(image);
     if (now != known || image.security().quotas() != knownSecurity.quotas()) {

@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Restores a cluster that has lost most of its controllers, from the metadata of one stopped node.
- * Locks the data directory until it is closed. For one thread.
+ * Re-bootstraps a cluster that has permanently lost the majority of its controllers, from the
+ * metadata of one stopped node. Holds the lock on the metadata directory until it is closed. Not
+ * thread-safe.
  */
 public final class ClusterRecovery implements AutoCloseable {
   private final NodeSettings settings;
@@ -38,10 +39,9 @@ public final class ClusterRecovery implements AutoCloseable {
   }
 
   /**
-   * Another controller of the cluster.
-   *
-   * @param hasMetadata whether it runs and may have cluster metadata
-   * @param waits whether it runs with an empty directory
+   * The state of another controller of the cluster.
+   * @param hasMetadata whether it is running and may have cluster metadata
+   * @param waits whether it is running with an empty metadata directory
    */
   public record Other(int nodeId, String address, boolean hasMetadata, boolean waits) {
     @Override
@@ -51,14 +51,13 @@ public final class ClusterRecovery implements AutoCloseable {
   }
 
   /**
-   * The state of this node's metadata and of the other controllers.
-   *
-   * @param lastEpoch the epoch of this node's last change. Of two nodes, the one with the higher
-   *     epoch has more
-   * @param lastEntry the number of that change. Of two nodes with the same epoch, the one with the
-   *     higher number has more
-   * @param elsewhere partitions without an in-sync replica on this node. They have no leader until
-   *     a broker with one returns, or until all of these are known to be lost
+   * Describes this node's metadata and the other controllers, so that an operator can choose the
+   * node to recover from.
+   * @param lastEpoch the epoch of this node's last metadata entry. The node with the highest epoch
+   * has the newest metadata
+   * @param lastEntry the index of that entry, which decides between nodes with the same epoch
+   * @param elsewhere the partitions without an in-sync replica on this node. They have no leader
+   * until a broker with one returns, or until all those brokers are known to be lost
    */
   public record Report(
       String clusterId,
@@ -82,10 +81,10 @@ public final class ClusterRecovery implements AutoCloseable {
   }
 
   /**
-   * Reads the directory that the settings name, and asks the other controllers. Changes nothing.
-   *
-   * @throws StartupException if the cluster cannot be restored from there; the message is a
-   *     sentence for the operator
+   * Locks and reads the node's metadata directory, and probes the other controllers. Changes
+   * nothing.
+   * @throws StartupException if the cluster cannot be recovered from this node; the message is for
+   * the operator
    */
   public static ClusterRecovery open(World world, NodeSettings settings) throws StartupException {
     Path directory = settings.metadataLogDir();
@@ -181,7 +180,7 @@ public final class ClusterRecovery implements AutoCloseable {
             }
           });
     }
-    // The operator's own topics come before the fifty partitions of an internal one.
+    // List the users' topics first, so that internal topics with 50 partitions do not bury them.
     elsewhere.sort(
         Comparator.comparing((String name) -> name.startsWith("__")).thenComparing(name -> name));
     return elsewhere;
@@ -195,17 +194,19 @@ public final class ClusterRecovery implements AutoCloseable {
         voter.state() == LostMajority.State.EMPTY);
   }
 
-  /** The state before the recovery. */
+  /**
+   * Returns the state of the metadata and of the other controllers, as read when the recovery was
+   * opened.
+   */
   public Report report() {
     return report;
   }
 
   /**
-   * Re-bootstraps the cluster with this node's metadata. The other controllers join when they
-   * start, whatever their disks contain. A crash before the end changes nothing.
-   *
-   * @return the number of this bootstrap
-   * @throws StartupException if another controller still has the metadata, or if the disk fails
+   * Re-bootstraps the quorum with this node's metadata. The other controllers join it when they
+   * start, whatever their disks contain. A crash during this call changes nothing.
+   * @return the sequence number of the new bootstrap
+   * @throws StartupException if another controller with metadata is running, or if the disk fails
    */
   public int rebootstrap() throws StartupException {
     if (!report.running().isEmpty()) {

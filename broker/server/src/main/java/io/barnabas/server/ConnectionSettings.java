@@ -97,7 +97,10 @@ final class ConnectionSettings {
     }
   }
 
-  /** The memory of all requests together. The default grows with the largest request. */
+  /**
+   * Returns the effective queued.max.request.bytes. Its default is raised to
+   * socket.request.max.bytes if that is larger.
+   */
   private static long queuedBytes(Values values) {
     long bytes = values.get(QUEUED_BYTES);
     return bytes == -1 || bytes == DEFAULT_QUEUED_BYTES
@@ -121,7 +124,7 @@ final class ConnectionSettings {
     }
   }
 
-  /** The hosts in {@link #HOST_OVERRIDES} with their limits. */
+  /** Parses a value of max.connections.per.ip.overrides into a connection limit for each host. */
   private static Map<String, Integer> hosts(String text) {
     Map<String, Integer> hosts = new LinkedHashMap<>();
     for (String each : text.isBlank() ? new String[0] : text.split(",", -1)) {
@@ -136,8 +139,8 @@ final class ConnectionSettings {
   }
 
   /**
-   * The limits for new connections, without the quotas of single addresses. Host names are not
-   * resolved here, because that may take long.
+   * Returns the limits on new connections from the settings, without the quotas for IP addresses.
+   * Host names are left unresolved, because a lookup may be slow.
    */
   static ConnectionRateLimits arrivals(NodeSettings settings) {
     Map<String, ConnectionRateLimits.OfListener> ofListeners = new HashMap<>();

@@ -46,7 +46,8 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
   }
 
   /**
-   * The records that this node proposes first when it becomes the active controller of a cluster.
+   * Returns the metadata records that this node writes first when it becomes the active controller:
+   * initial security entries, and cluster-wide topic defaults.
    */
   private List<MetadataRecord> firstDecisions(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>(security.initialRecords(image));
@@ -57,8 +58,9 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
   }
 
   /**
-   * A standalone node cannot tell that all its files are an older snapshot, so each restart skips
-   * the producer IDs that it may have given out since. The repairs of older metadata do that too.
+   * Returns the record with which a restarted standalone node skips ahead in its producer IDs. The
+   * node cannot detect that all its files are an older snapshot, so it avoids the IDs that it may
+   * have issued since. Empty for a cluster or a new node.
    */
   private List<MetadataRecord> skippedProducerIds(ClusterImage image) {
     return settings.cluster().hasQuorum() || image.version() == 0
@@ -68,7 +70,10 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
                 image.nextProducerId(), world.clock().wallTimeMillis()));
   }
 
-  /** A standalone node repairs older metadata in its first entry, and waits for that. */
+  /**
+   * Starts the controller on the opened quorum. If a standalone node's metadata is older than its
+   * logs, the first entry repairs that, and this method waits until it is committed.
+   */
   Controller start(
       QuorumFactory.Opened opened, LogDirectories directories, Consumer<String> onFailure)
       throws IOException, StartupException {
@@ -102,7 +107,10 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
     return controller;
   }
 
-  /** With the image from before it, the replicas would set newer partitions aside. */
+  /**
+   * Waits until the entry that repairs outdated metadata is committed. With the image from before
+   * that entry, the replicas would set newer partitions aside as strays.
+   */
   private static void awaitFirstEntry(Controller controller) throws IOException, StartupException {
     try {
       controller.submit((_, _) -> new Decision<>(List.of(), true)).join();
@@ -114,8 +122,9 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
   }
 
   /**
-   * The quorum's own errors are sentences for the operator. Disk errors are not; the caller
-   * explains them.
+   * Converts a failure of the Raft quorum, whose message is meant for operators, into a startup
+   * failure. Disk errors, and all errors of a standalone node, are rethrown for the caller to
+   * explain.
    */
   private StartupException ofQuorum(IOException failure) throws IOException {
     if (!settings.cluster().hasQuorum() || failure instanceof FileSystemException) {

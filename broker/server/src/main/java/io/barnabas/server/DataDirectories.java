@@ -30,10 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directories of a starting node. Locks them against other processes and checks that they
- * belong to this node. The directory with the cluster metadata need not hold partitions. If that
- * one is new and others have partitions, the others stay untouched until the node has reached their
- * cluster. For one thread.
+ * Opens the data directories of a starting node: locks them against other processes, and checks
+ * that they belong to this node. If the metadata directory is new while others hold partitions,
+ * those stay untouched until the node has reached their cluster. Not thread-safe.
  */
 final class DataDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
@@ -50,14 +49,14 @@ final class DataDirectories {
   private final Consumer<String> onFatalFailure;
 
   /**
-   * Locks and checks the directories. Leaves out an unusable one if others are usable.
-   *
+   * Locks and checks the directories. An unusable data directory is left out if others are usable.
    * @param lifecycle closes the directories when the node stops
-   * @param hasMetadataOnDisk as in {@link OwnDirectories#check}
-   * @param onFatalFailure gets a sentence for the operator after a failure without which the node
-   *     cannot go on
+   * @param hasMetadataOnDisk whether the quorum stores its state in the metadata directory; false
+   * only in tests
+   * @param onFatalFailure gets a sentence for the operator when the metadata directory or all data
+   * directories have failed
    * @throws StartupException if no directory is usable, or if one is in use or cannot belong to
-   *     this node
+   * this node
    * @throws SettingsException if a directory belongs to another node or cluster
    */
   DataDirectories(
@@ -109,7 +108,10 @@ final class DataDirectories {
     }
   }
 
-  /** Returns whether the directory can be used. */
+  /**
+   * Opens and locks a data directory. Returns false, after logging why, if the directory is
+   * unusable and the node can run without it.
+   */
   private boolean open(Path path) throws StartupException {
     try {
       IOException unreadable = found.unreadable().get(path);
@@ -180,8 +182,8 @@ final class DataDirectories {
   }
 
   /**
-   * Opens the directories that have waited for their cluster, and notes it in all that lack it.
-   *
+   * Opens the directories that were left untouched until the cluster was known, and writes the
+   * cluster ID into each directory that lacks it.
    * @throws SettingsException if a directory belongs to another cluster
    */
   void belongTo(String cluster) throws IOException, SettingsException, StartupException {
@@ -198,7 +200,8 @@ final class DataDirectories {
   }
 
   /**
-   * The directories that hold partitions, in the order of the setting. Follows {@link #belongTo}.
+   * Returns the usable directories of log.dirs, in their configured order. Must be called after
+   * {@link #belongTo}.
    */
   LogDirectories logs() {
     Map<Uuid, LogDirectory> byId = new LinkedHashMap<>();
@@ -212,12 +215,11 @@ final class DataDirectories {
   }
 
   /**
-   * Refuses a cluster that only has the id of these directories' cluster. Controllers without
-   * partitions bootstrap a new cluster if they all start on empty directories, and with {@code
-   * cluster.id} it has the old one's id. A broker of the old cluster would set all its partitions
-   * aside there.
-   *
-   * @param image has all that the cluster has committed before this start
+   * Refuses to start in a cluster that has the right ID but knows neither this broker nor its
+   * topics. That happens if all dedicated controllers restart on empty directories with {@code
+   * cluster.id} set, and the broker would then set all its partitions aside. On a standalone node,
+   * checks for corrupt directory IDs instead.
+   * @param image contains everything that the cluster committed before this startup
    */
   void checkAgainst(ClusterImage image) throws IOException, StartupException {
     if (!settings.cluster().hasQuorum()) {
@@ -244,7 +246,10 @@ final class DataDirectories {
     }
   }
 
-  /** With another id, a directory would pass for a new one, and its partitions for lost. */
+  /**
+   * Refuses to start if a directory's ID differs from a registered one in a single character. The
+   * directory would otherwise count as new, and its partitions as lost.
+   */
   private void refuseMisspeltIds(ClusterImage image) throws StartupException {
     List<Uuid> known =
         image.broker(settings.nodeId()).map(BrokerImage::directories).orElse(List.of());
@@ -262,13 +267,16 @@ final class DataDirectories {
     }
   }
 
-  /** Ids are random, so those of two directories differ in more. */
+  /**
+   * Returns whether two IDs differ in exactly one character. IDs are random, so that indicates
+   * corruption rather than another directory.
+   */
   private static boolean differInOneLetter(String one, String other) {
     return IntStream.range(0, one.length()).filter(i -> one.charAt(i) != other.charAt(i)).count()
         == 1;
   }
 
-  /** Logs whether each directory is new, and whether its last node stopped cleanly. */
+  /** Logs for each data directory whether it is new, was shut down cleanly, or needs recovery. */
   void logHowTheyWereLeft() {
     opened.forEach((path, directory) ->
         LOG.info(

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns the operator if this node by default acknowledges records before they are on its disk: at
- * the start, and when the setting changes. Gets images in order, from one thread at a time.
+ * Logs a warning, at startup and on changes, if log.flush.interval.messages lets this node
+ * acknowledge records before they are fsynced. Must get metadata images in order, from one thread
+ * at a time.
  */
 final class DeferredFsyncWarning {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredFsyncWarning.class);
@@ -20,15 +21,17 @@ final class DeferredFsyncWarning {
   private String known = EACH;
 
   /**
-   * Has logged nothing yet.
-   *
-   * @param defaults the values on this node for topics without values of their own
+   * Creates a warning that has not been logged yet.
+   * @param defaults returns this node's defaults for topic settings, as of an image
    */
   DeferredFsyncWarning(Function<ClusterImage, Map<String, String>> defaults) {
     this.defaults = defaults;
   }
 
-  /** Logs the setting if it has changed since the last image. Returns whether it did. */
+  /**
+   * Logs the warning if the default of flush.messages has changed to a value other than 1. Returns
+   * whether it has logged.
+   */
   boolean accept(ClusterImage image) {
     Object configs = image.configs();
     if (configs.equals(looked)) {

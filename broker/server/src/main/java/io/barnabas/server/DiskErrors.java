@@ -11,7 +11,7 @@ import java.nio.file.NotDirectoryException;
 final class DiskErrors {
   private DiskErrors() {}
 
-  /** The reason of a failure, as the end of a sentence without its full stop. */
+  /** Describes a disk error as a clause for an operator's message, without a final full stop. */
   static String reason(IOException failure) {
     String message = failure.getMessage();
     if (message == null || message.isBlank()) {

@@ -104,7 +104,7 @@ final class LogSettings {
         LogDirectoryOptions.SCRUB_PAUSE_MS,
         new CleanerOptions(
             settings.get(COMPACTS),
-            // Each directory has a cleaner.
+            // Each data directory has its own cleaner, so they divide the buffer.
             Math.min(settings.get(DEDUPE_BYTES), LogDeclarations.COMPACTION_MAPS.bytes())
                 / directories,
             settings.get(LOAD_FACTOR),

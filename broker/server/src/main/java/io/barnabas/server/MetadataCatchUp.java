@@ -20,10 +20,10 @@ final class MetadataCatchUp {
   private MetadataCatchUp() {}
 
   /**
-   * Returns when the node has caught up and its release fits the cluster.
-   *
-   * @param ended completes when the node cannot go on
-   * @throws StartupException if that happens first, or if the release does not fit
+   * Waits until the node has applied all committed metadata, and checks that its release supports
+   * the cluster's feature levels.
+   * @param ended completes when the node has failed or is closed
+   * @throws StartupException if that happens first, or if a feature level is unsupported
    */
   static void await(
       World world, Quorum quorum, Controller controller, CompletableFuture<Optional<String>> ended)
@@ -37,8 +37,8 @@ final class MetadataCatchUp {
     });
     CompletableFuture.anyOf(reached, ended).join();
     refuseIfEnded(ended);
-    // The active controller refuses brokers whose release does not fit, but a standalone node or
-    // only a controller has to check that itself.
+    // The active controller checks the feature levels of registering brokers, but a standalone node
+    // or a dedicated controller must check its own.
     try {
       Features.checkSupport(controller.image());
     } catch (UnsupportedVersionException e) {
@@ -53,7 +53,7 @@ final class MetadataCatchUp {
       try {
         return quorum.readIndex().join();
       } catch (CompletionException e) {
-        // There is no leader yet, or this node does not know it, so it asks again.
+        // No quorum leader is known yet, so retry.
         refuseIfEnded(ended);
         world.threads().sleep(RETRY_NANOS);
       }

@@ -24,7 +24,10 @@ final class MissingVoters implements AutoCloseable {
 
   private final World world;
 
-  /** The other controllers of the settings, by the text that names them there. */
+  /**
+   * The addresses of the other configured controllers, keyed by how the settings write them, such
+   * as 2@host:9093.
+   */
   private final Map<String, InetSocketAddress> others = new LinkedHashMap<>();
 
   private final Consumer<String> warn;
@@ -57,7 +60,7 @@ final class MissingVoters implements AutoCloseable {
     others.put(prefix + host + ":" + port, InetSocketAddress.createUnresolved(host, port));
   }
 
-  /** Takes the present leadership of the quorum. */
+  /** Records whether the quorum currently has a leader. Called at each change of leadership. */
   void heard(Leadership leadership) {
     leaderless = leadership.leaderId().isEmpty();
   }

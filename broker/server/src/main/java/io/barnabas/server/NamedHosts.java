@@ -21,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the addresses of the hosts that limits for connections name. One thread looks them up, one
- * after the other, because a name server may take long. Until the address of a host is found, the
- * host has the limit of all others. Names without an address are looked up again each minute.
- * Thread-safe.
+ * Resolves the host names in max.connections.per.ip.overrides on a background thread, because DNS
+ * can be slow. Until its name is resolved, a host has the default limit. Names that fail to resolve
+ * are retried every minute. Thread-safe.
  */
 final class NamedHosts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NamedHosts.class);
@@ -34,10 +33,10 @@ final class NamedHosts implements AutoCloseable {
   private final Consumer<ConnectionRateLimits> target;
   private final Monitor monitor;
 
-  // Under the monitor.
+  // All mutable fields below are guarded by monitor.
   private final Map<String, List<String>> found = new HashMap<>();
 
-  /** The names that have no address. */
+  /** The host names whose last lookup has failed. */
   private final Set<String> missing = new HashSet<>();
 
   private ConnectionRateLimits limits = ConnectionRateLimits.NONE;
@@ -46,9 +45,8 @@ final class NamedHosts implements AutoCloseable {
   private Clock.@Nullable Timer again;
 
   /**
-   * Has no limits yet.
-   *
-   * @param target gets the limits with addresses in place of names; must not wait
+   * Creates a resolver without any limits.
+   * @param target receives the limits, with resolved addresses added for the names; must not block
    */
   NamedHosts(World world, Consumer<ConnectionRateLimits> target) {
     this.world = world;
@@ -56,7 +54,10 @@ final class NamedHosts implements AutoCloseable {
     monitor = world.threads().newMonitor();
   }
 
-  /** Passes limits on, at once and again with each address that is found. Never waits. */
+  /**
+   * Sets new connection limits. They are passed to the target at once, and again whenever one of
+   * their host names is resolved. Never blocks.
+   */
   void limit(ConnectionRateLimits next) {
     monitor.lock();
     try {
@@ -78,7 +79,7 @@ final class NamedHosts implements AutoCloseable {
     Map<String, Integer> mostOf = new HashMap<>(given.mostOf());
     found.forEach((name, addresses) -> {
       int most = given.mostOf().getOrDefault(name, given.most());
-      // A limit that is given for an address in digits counts more.
+      // A limit configured for the literal address takes precedence over that of a name.
       addresses.forEach(address -> mostOf.putIfAbsent(address, most));
     });
     target.accept(
@@ -96,7 +97,7 @@ final class NamedHosts implements AutoCloseable {
     }
   }
 
-  /** A name that was not looked up yet. */
+  /** Returns a host name from the limits that has not been looked up yet, if there is one. */
   private Optional<String> unknown() {
     return limits.ofHosts().mostOf().keySet().stream()
         .filter(host -> !isAddress(host) && !found.containsKey(host) && !missing.contains(host))
@@ -112,7 +113,7 @@ final class NamedHosts implements AutoCloseable {
     }
   }
 
-  // --- the thread that looks names up
+  // The methods below run on the resolver thread, except for the timer's retry.
 
   private void lookUpAll() {
     for (Optional<String> name = next(); name.isPresent(); name = next()) {
@@ -175,7 +176,7 @@ final class NamedHosts implements AutoCloseable {
     }
   }
 
-  /** Ends the search. The thread ends by itself, as a name server may hold it up. */
+  /** Stops further lookups. Does not wait for the resolver thread, which may be blocked on DNS. */
   @Override
   public void close() {
     monitor.lock();

@@ -403,7 +403,10 @@ public final class Node implements AutoCloseable {
     return running().base().security().listeners().addresses();
   }
 
-  /** Waits until each partition is served or known to be offline. False if the node closes. */
+  /**
+   * Waits until each partition is served or known to be offline. Returns false if the node is
+   * closed first.
+   */
   public boolean awaitReady() {
     try {
       running().ready().join();

@@ -48,7 +48,7 @@ public final class NodeCatalog {
   /** Parses and describes the settings of a node. */
   public static final SettingCatalog SETTINGS =
       SettingCatalog.of(
-          // Before those of groups, which take in its bounds.
+          // Must precede the group settings, whose checks use the bounds of share groups.
           ShareSettings.ALL,
           ConnectionSettings.ALL,
           LogSettings.ALL,

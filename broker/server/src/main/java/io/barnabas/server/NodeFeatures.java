@@ -63,9 +63,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The list of a node's features, and the parts from which they are built.
- *
- * @param members empty on a standalone node
+ * Builds and starts the features of a node from the parts that they need.
+ * @param members handles brokers' registrations and heartbeats; empty on a standalone node
  */
 record NodeFeatures(
     World world,

@@ -21,13 +21,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The parts of a running node that its console reads.
- *
- * @param groups the coordinator of groups
- * @param clients the connections of clients
- * @param quotas what clients have taken of theirs
- * @param overduePartitions how many partitions are overdue for a commit, by group
- * @param queuePositions those of the share partitions that this node coordinates
+ * The parts of a running node that the console and the metrics read.
+ * @param groups the group coordinator
+ * @param overduePartitions for each group, the number of partitions whose offset commit is overdue
+ * @param queuePositions the positions of the share partitions that this node coordinates
+ * @param clients the server that holds the clients' connections
  * @param tiering empty while tiered storage is off
  * @param schemas empty while the schema registry is off
  */

@@ -6,23 +6,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Shows the state of a node from the first moment of its start to its end. Thread-safe, and never
- * waits.
+ * Publishes a node's state from the beginning of its startup to its shutdown, for health checks and
+ * the console. Thread-safe, and never blocks.
  */
 public final class NodeWatch {
   public enum Stage {
     /** The node does not serve clients yet. */
     STARTS,
-    /** The node serves clients. Some partitions may still be opened. */
+    /** The node serves clients, although some partitions may still be recovering. */
     SERVES,
-    /** The node hands over and ends. */
+    /** The node is handing over its leaderships and shutting down. */
     STOPS
   }
 
   /**
-   * The state at one moment.
-   *
-   * @param sentence for people
+   * A node's state at one moment.
+   * @param sentence a description for operators
    * @param isComplete whether each partition is served or known to be offline
    */
   public record State(Stage stage, String sentence, boolean isComplete) {}
@@ -41,29 +40,33 @@ public final class NodeWatch {
     return parts;
   }
 
-  /** Has the node ask its clients for metrics. Must be called before the node starts. */
+  /**
+   * Makes the node request metrics from its clients (KIP-714) and pass them to the receiver. Must
+   * be called before the node starts.
+   */
   public void receiveClientMetrics(ClientMetricsReceiver receiver) {
     clientMetrics = Optional.of(receiver);
   }
 
-  /** Takes the metrics of clients; empty if nothing does. */
+  /** Returns the receiver of client metrics, or empty if the node should not request any. */
   Optional<ClientMetricsReceiver> clientMetrics() {
     return clientMetrics;
   }
 
-  /** The start has come this far. */
+  /** Publishes that the node is still starting, with a sentence about its current step. */
   void starts(String sentence) {
     state.set(new State(Stage.STARTS, sentence, false));
   }
 
-  /** The node has its parts. They may still wait for the cluster. */
+  /**
+   * Publishes the node's parts once they are built. The node may not have joined its cluster yet.
+   */
   void has(NodeParts running) {
     parts = Optional.of(running);
   }
 
   /**
-   * The node serves clients.
-   *
+   * Publishes that the node serves clients.
    * @param complete completes when each partition is served or known to be offline
    */
   void serves(CompletableFuture<Void> complete) {

@@ -7,19 +7,25 @@ import java.lang.management.ManagementFactory;
 final class OpenFileLimit {
   private OpenFileLimit() {}
 
-  /** The limit that the system reports; unlimited if it reports none. */
+  /**
+   * Returns the process's limit of open file descriptors, or {@code Long.MAX_VALUE} if the system
+   * reports none.
+   */
   static long ofProcess() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
         ? unix.getMaxFileDescriptorCount()
         : Long.MAX_VALUE;
   }
 
-  /** The most connections that this process accepts, if the settings allow this many. */
+  /** Caps the configured number of connections at half of the process's limit of open files. */
   static int connections(int wanted) {
     return connections(wanted, ofProcess());
   }
 
-  /** Leaves half of the limit for the logs: without files the node could serve no client. */
+  /**
+   * Caps the configured number of connections at half of the given file limit, which leaves the
+   * other half for log segments.
+   */
   static int connections(int wanted, long limit) {
     return Math.clamp(limit / 2, 1, wanted);
   }

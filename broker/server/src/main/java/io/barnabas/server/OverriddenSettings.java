@@ -16,7 +16,10 @@ final class OverriddenSettings {
 
   private OverriddenSettings() {}
 
-  /** Logs the overridden settings at a start. */
+  /**
+   * Logs a warning for each setting in the node's file that a dynamic setting overrides. Called at
+   * startup.
+   */
   static void log(LiveSettings settings, ClusterImage image) {
     warnings(settings, image).forEach(LOG::warn);
   }
@@ -39,8 +42,8 @@ final class OverriddenSettings {
   }
 
   /**
-   * Of several listeners, the node cannot know which one accepts the operator's credentials. The
-   * command then takes its address from the operator's environment or client configuration.
+   * Returns the --bootstrap option for the suggested command. With several listeners it is left
+   * out, because the node cannot know which one accepts the operator's credentials.
    */
   private static String bootstrapOption(List<ListenerAddress> listeners) {
     return listeners.size() == 1

@@ -24,15 +24,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Checks that the data directories belong to this node. Only reads: a refused directory keeps all
- * its files and gets no new one, not even a lock.
- *
- * <p>The rule: a directory without folders is new, and may be used if its disk is mounted. Any
- * other directory must name this node and its cluster in {@code meta.properties}, and its last user
- * must not be an Apache Kafka broker. The cluster metadata must be in the node's metadata
- * directory, in {@code quorum/} or {@code raft/}. Only a node of a cluster may lack it, and only if
- * its metadata directory is empty: it then learns from the other nodes, and does not touch its
- * partitions before that.
+ * Checks that the data directories belong to this node. It only reads, so a refused directory is
+ * left unchanged, without even a lock file.
+ * <p>A directory without folders is new, and may be used if its disk is mounted. Any other
+ * directory must name this node and its cluster in {@code meta.properties}, and must not have been
+ * used last by an Apache Kafka broker.
+ * <p>The cluster metadata must be in the metadata directory, in {@code quorum/} or {@code raft/}.
+ * Only a member of a cluster may lack it, and only if that directory is empty. The node then gets
+ * the metadata from other nodes before it touches its partitions.
  */
 final class OwnDirectories {
   private final Disk disk;
@@ -43,12 +42,11 @@ final class OwnDirectories {
   private final Map<Path, IOException> unreadable = new LinkedHashMap<>();
 
   /**
-   * The result of the check.
-   *
+   * The result of checking the data directories.
    * @param usedBefore the directories that a node has used before
    * @param unreadable the directories whose disks cannot be read or are not mounted, so that their
-   *     owner is unknown
-   * @param mountPoints where the directories were mounted at the last start
+   * owner is unknown
+   * @param mountPoints where the directories were mounted at the last startup
    * @param orphans partitions whose metadata the node must get from other nodes
    */
   record Found(
@@ -64,10 +62,9 @@ final class OwnDirectories {
   }
 
   /**
-   * Returns only if all readable directories belong to this node.
-   *
-   * @param hasMetadataOnDisk whether the node's part of the quorum is in its metadata directory
-   * @throws StartupException if a directory may belong to another program, or lacks a part
+   * Checks that all readable directories belong to this node, and returns what was found in them.
+   * @param hasMetadataOnDisk whether the quorum stores its state in the metadata directory
+   * @throws StartupException if a directory may belong to another program, or is incomplete
    * @throws SettingsException if a directory belongs to another node or cluster
    */
   static Found check(Disk disk, NodeSettings settings, boolean hasMetadataOnDisk)
@@ -156,7 +153,10 @@ final class OwnDirectories {
     }
   }
 
-  /** Kafka's brokers lock the same file. */
+  /**
+   * Returns whether another process holds the directory's lock file. Apache Kafka's brokers lock
+   * the same file.
+   */
   private boolean isInUse(Path path) throws IOException {
     Path lock = path.resolve(".lock");
     if (!disk.exists(lock)) {
@@ -197,7 +197,11 @@ final class OwnDirectories {
     return Optional.ofNullable(identities.get(path)).flatMap(DirectoryIdentity::clusterId);
   }
 
-  /** The metadata directory names its cluster as soon as the node has reached that. */
+  /**
+   * Finds a directory with partitions of a cluster whose ID the metadata directory lacks, which
+   * means that the node has lost its metadata. Refuses to start if no other controller could supply
+   * it.
+   */
   private Optional<OrphanedPartitions> orphans() throws StartupException {
     if (!settings.cluster().hasQuorum() || clusterOf(metadata).isPresent()) {
       return Optional.empty();
@@ -223,7 +227,8 @@ final class OwnDirectories {
   }
 
   /**
-   * Without this check, the node would begin with empty metadata and treat its own partitions as
+   * Refuses to start if the node has partitions but its metadata is missing or in another
+   * directory. The node would otherwise start with empty metadata and treat its partitions as
    * strays.
    */
   private void checkMetadataIsThere() throws StartupException {

@@ -13,9 +13,8 @@ import java.util.Optional;
 @FunctionalInterface
 public interface QuorumFactory {
   /**
-   * Opens this node's part of the quorum without starting it. May wait until enough other nodes run
-   * to know the cluster. Must run on a platform thread.
-   *
+   * Opens this node's member of the quorum without starting it. May block until enough other nodes
+   * run to determine the cluster ID. Must run on a platform thread.
    * @param identity the identity of the metadata directory
    * @throws IOException with a message for the operator
    * @throws StartupException if the data directory does not fit the settings
@@ -23,7 +22,10 @@ public interface QuorumFactory {
   Opened open(World world, NodeSettings settings, DirectoryIdentity identity)
       throws IOException, StartupException;
 
-  /** As {@link #open}, but only joins the cluster of these partitions, and bootstraps none. */
+  /**
+   * Opens this node's member of the quorum, but only to join the existing cluster to which the
+   * given partitions belong. Never bootstraps a new cluster.
+   */
   default Opened join(
       World world, NodeSettings settings, DirectoryIdentity identity, OrphanedPartitions orphans)
       throws IOException, StartupException {
@@ -31,15 +33,18 @@ public interface QuorumFactory {
   }
 
   /**
-   * The connections over which the quorum will run, if the node is to bind the controller listener
-   * and serve it. Called before {@link #open}; the caller closes the result after the quorum.
+   * Returns the quorum's connections if the node must bind the controller listener for them, and
+   * otherwise empty. Called before {@link #open}; the caller closes the result after the quorum.
    */
   default Optional<ControllerPort> port(World world, NodeSettings settings)
       throws StartupException {
     return Optional.empty();
   }
 
-  /** Whether the node's part of the quorum is entirely in the metadata directory. */
+  /**
+   * Returns whether the quorum keeps all of this node's state in the metadata directory. Simulated
+   * quorums do not.
+   */
   default boolean isOnDisk() {
     return false;
   }

@@ -35,14 +35,20 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/** The quorums that ship: Apache Ratis if the settings name voters, else a standalone node's. */
+/**
+ * Opens the production quorums: Apache Ratis if the settings name controllers, and otherwise the
+ * file-based quorum of a standalone node.
+ */
 public final class Quorums implements QuorumFactory {
-  /** Cannot be a partition's folder, because the names of those end with a number. */
+  /**
+   * The folder of a standalone node's metadata. It cannot clash with a partition's folder, whose
+   * name ends with a number.
+   */
   private static final String STANDALONE_FOLDER = "quorum";
 
   private static final String FOLDER = "raft";
 
-  /** Empty until a node with a quorum has asked for it. */
+  /** The quorum's connections, created on first use. Always empty on a standalone node. */
   private volatile Optional<ControllerPort> port = Optional.empty();
 
   Quorums() {}
@@ -136,7 +142,10 @@ public final class Quorums implements QuorumFactory {
             .formatted(path));
   }
 
-  /** Only a standalone start skips the epochs and ids that were given out after the backup. */
+  /**
+   * Refuses to turn a restored backup of a standalone node into a cluster. Only a standalone
+   * startup skips the leader epochs and producer IDs that were issued after the backup.
+   */
   private static void refuseIfRestored(World world, Path path)
       throws IOException, StartupException {
     if (RestoreMark.METADATA.isIn(world.disk(), path)) {
@@ -148,7 +157,10 @@ public final class Quorums implements QuorumFactory {
     }
   }
 
-  /** Topics that the metadata lacks can only be brought back while the node is standalone. */
+  /**
+   * Refuses to turn a standalone node into a cluster while stray folders hold records, because
+   * their topics can be recovered only while the node is standalone.
+   */
   private static void refuseIfStrays(World world, NodeSettings settings)
       throws IOException, StartupException {
     for (Path directory : settings.logDirs()) {
@@ -169,9 +181,8 @@ public final class Quorums implements QuorumFactory {
   }
 
   /**
-   * The earlier metadata of this node, with which it may bootstrap or re-bootstrap a cluster.
-   *
-   * @param givenUp the nodes that a re-bootstrap leaves out
+   * Collects this node's earlier metadata, from which it may bootstrap or re-bootstrap a quorum.
+   * @param givenUp the IDs of the lost nodes that a re-bootstrap leaves out
    */
   private static ExistingData existingData(
       World world,
@@ -198,10 +209,9 @@ public final class Quorums implements QuorumFactory {
   }
 
   /**
-   * Moves the operator's mark for restored metadata into the quorum's own file. A bootstrap
-   * replaces that file in one step, and its result no longer counts as a copy.
-   *
-   * @return whether the quorum's files are a copy
+   * Moves the marker file of a restore into the quorum's own state file. A bootstrap replaces that
+   * file atomically, which clears the mark.
+   * @return whether the quorum's files were restored from a copy
    */
   private static boolean takeMark(World world, Path path) throws IOException {
     Path raft = path.resolve(FOLDER);
@@ -213,9 +223,9 @@ public final class Quorums implements QuorumFactory {
   }
 
   /**
-   * The error for a directory that names its cluster but lacks the quorum's files. The cluster id
-   * is noted only after those files exist, so they were lost. A node without its votes must not
-   * vote again as the same member: it could contradict them.
+   * Builds the error for a directory that has a cluster ID but lacks the quorum's files. The ID is
+   * written only after those files, so they were lost. A node that has lost its votes must not vote
+   * again as the same member, because it could contradict them.
    */
   static StartupException forgotten(Path path, String clusterId) {
     return new StartupException(
@@ -226,10 +236,9 @@ public final class Quorums implements QuorumFactory {
   }
 
   /**
-   * Waits until the node belongs to a cluster.
-   *
-   * @param former the folder of the metadata from before the quorum; set aside once the quorum has
-   *     taken that over
+   * Opens the Raft quorum, and blocks until the node has bootstrapped or joined a cluster.
+   * @param former the folder with the metadata from before the quorum, which is set aside once the
+   * quorum contains that metadata
    */
   private Opened several(
       World world,
@@ -246,7 +255,7 @@ public final class Quorums implements QuorumFactory {
       UUID id = quorum.bootstrapped().join();
       RatisQuorum.setAside(former, options.directory());
       bootstrapped = true;
-      // The last character of an id has four bits too many, and Kafka keeps any spelling.
+      // Prefer the stored spelling: an ID's last character has four unused bits, which Kafka keeps.
       String plain = new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString();
       return new Opened(quorum, identity.clusterId().or(settings::clusterId).orElse(plain));
     } catch (CompletionException e) {
@@ -262,9 +271,8 @@ public final class Quorums implements QuorumFactory {
   }
 
   /**
-   * The options with which a stopped node re-bootstraps its cluster.
-   *
-   * @param others the controllers that it gives up
+   * Returns the quorum options with which a stopped node re-bootstraps its cluster.
+   * @param others the IDs of the controllers that are declared lost
    */
   static RatisOptions forRecovery(
       World world, NodeSettings settings, DirectoryIdentity identity, Set<Integer> others)

@@ -6,7 +6,10 @@ import io.barnabas.world.concurrent.Mutex;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each newer image to the replicas once. Thread-safe. */
+/**
+ * Passes each new metadata image to the replicas, once and in order, so that they adjust to it.
+ * Thread-safe.
+ */
 final class Reconciler {
   private final Replicas replicas;
   private final Mutex lock = new Mutex();
@@ -16,17 +19,19 @@ final class Reconciler {
   private boolean isHeld;
 
   /**
-   * Has no image yet.
-   *
-   * @param isHeld whether images wait for {@link #release}. Tiered replicas cannot open before
-   *     their feature has started
+   * Creates a reconciler that has no image yet.
+   * @param isHeld whether images are held back until {@link #release}, because tiered replicas
+   * cannot open before tiered storage has started
    */
   Reconciler(Replicas replicas, boolean isHeld) {
     this.isHeld = isHeld;
     this.replicas = replicas;
   }
 
-  /** Takes an image. Ignores one that is not newer. */
+  /**
+   * Passes a metadata image to the replicas, unless it is not newer than the last one or images are
+   * still held back.
+   */
   void accept(ClusterImage image) {
     lock.lock();
     try {
@@ -53,7 +58,7 @@ final class Reconciler {
     }
   }
 
-  /** Completes when the replicas match the newest image so far. */
+  /** Returns a future that completes when the replicas match the newest image received so far. */
   CompletableFuture<Void> carriedOut() {
     return lock.locked(() -> newestCarriedOut);
   }

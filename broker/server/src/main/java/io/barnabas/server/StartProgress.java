@@ -19,25 +19,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The progress of a node's start, for clients that ask before the node can serve. A start may wait
- * for other nodes for any time. Thread-safe.
+ * Tracks how far a node's startup has come, and reports that to clients that connect before the
+ * node can serve them. A startup can wait indefinitely for other nodes. Thread-safe.
  */
 final class StartProgress {
-  /** The steps at which a start may wait for long. */
+  /** The stages of a node's startup, at each of which it may wait for a long time. */
   enum Stage {
     /** The node has not read its directories yet. */
     BEGINS(-1, "Node %s is starting."),
-    /** The metadata directory is new or was emptied. */
+    /**
+     * The metadata directory is new or was emptied, so the node waits to bootstrap or join a
+     * cluster.
+     */
     HAS_NO_CLUSTER(
         -1, "Node %s belongs to no cluster yet: a new one begins once all of its controllers run."),
-    /** The metadata directory is new, and another one has partitions. */
+    /**
+     * The metadata directory is new but a data directory has partitions, so the node waits for a
+     * controller that has their metadata.
+     */
     HAS_NO_METADATA(
         0,
         "Node %s has partitions but not their metadata, and waits for a controller that has it. If"
             + " none has, mount or restore their metadata directories."),
-    /** The directory names its cluster. */
+    /** The node knows its cluster ID, and waits for an active controller. */
     WAITS_FOR_CONTROLLER(0, "Node %s is starting, and waits for an active controller."),
-    /** The node has the cluster metadata. */
+    /** The node has caught up with the cluster metadata, and is registering. */
     TAKES_PART(
         0,
         "Node %s is starting, and registers with the active controller. If this lasts, its log says"
@@ -59,7 +65,7 @@ final class StartProgress {
   private final NodeWatch watch;
   private volatile Stage stage = Stage.BEGINS;
 
-  /** Also tells the watch of each stage. */
+  /** Begins at the first stage. Every stage is also published to the watch. */
   StartProgress(World world, NodeSettings settings, NodeWatch watch) {
     this.world = world;
     this.settings = settings;
@@ -72,7 +78,10 @@ final class StartProgress {
     watch.starts(sentence(next));
   }
 
-  /** Notes that the data directories are checked, and whether they belong to a cluster. */
+  /**
+   * Advances to the stage that follows from the opened directories: whether they name a cluster,
+   * and whether partitions lack their metadata.
+   */
   void hasDirectories(DataDirectories data) {
     if (data.orphans().isPresent()) {
       reached(Stage.HAS_NO_METADATA);
@@ -84,8 +93,8 @@ final class StartProgress {
   }
 
   /**
-   * Logs the end of the start, unless the node has no partitions.
-   *
+   * Logs the number of partitions and the time taken once all are served or offline. Logs nothing
+   * if the node has no partitions.
    * @param ready completes when each partition is served or known to be offline
    */
   void logEnd(CompletableFuture<Void> ready, Replicas replicas) {
@@ -116,7 +125,10 @@ final class StartProgress {
         Errors.BROKER_NOT_AVAILABLE, sentence(now), now.epoch, settings.cluster().voters());
   }
 
-  /** Takes connections from now on, and serves the few requests that it can. */
+  /**
+   * Starts accepting connections, and serves the few requests that a starting node can:
+   * ApiVersions, authentication and DescribeQuorum.
+   */
   ClientServer serve(BoundListeners listeners, Admission admission) {
     ConnectionLimits limits = ConnectionSettings.limits(settings);
     return ClientServer.early(

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The APIs of a starting node for clients that have yet to authenticate. Many clients ask for a
- * node's APIs only once, before authentication. So they get the whole list, although the handlers
- * do not exist yet.
+ * The handlers that a starting node offers to clients before they authenticate. Many clients send
+ * ApiVersions only once per connection, so the response already lists all APIs that the node will
+ * serve.
  */
 public final class StartupApis {
   /**
@@ -100,7 +100,10 @@ public final class StartupApis {
 
   private StartupApis() {}
 
-  /** The handlers; the connection itself serves authentication requests. */
+  /**
+   * Returns the handlers for ApiVersions and the two SASL APIs. The connection itself performs the
+   * authentication.
+   */
   public static List<ApiHandler<?>> handlers(int nodeId) {
     return List.of(
         new ApiVersionsHandler(SERVED_LATER, Optional::empty, nodeId),

@@ -24,17 +24,16 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Decides the outcome for each partition folder of a stopped node. For one use.
- *
- * <p>If a partition has several folders, the only one with records counts.
+ * Decides for each partition folder of a stopped node whether and how it can be recovered. If a
+ * partition has several folders, it is recovered only if at most one of them has records. Each
+ * instance makes one plan.
  */
 final class StrayPlan {
   /**
-   * A partition's folder.
-   *
-   * @param in the data directory
+   * One folder of a partition.
+   * @param in the data directory that contains the folder
    * @param isSetAside whether the folder was renamed as a stray
-   * @param lastLeaderEpoch as {@link StrayFolders#lastLeaderEpoch}
+   * @param lastLeaderEpoch the newest leader epoch in the folder's log
    */
   record Folder(
       StrayFolders in,
@@ -66,7 +65,7 @@ final class StrayPlan {
                 Collectors.groupingBy(folder -> folder.partition().id(), HashMap::new, toList()));
   }
 
-  /** Plans for a node that goes on with this metadata. */
+  /** Plans the recovery for a standalone node that will continue with the given metadata. */
   static StrayPlan forNode(ClusterImage image, List<Folder> all) throws IOException {
     StrayPlan plan = new StrayPlan(image, all);
     Set<String> ambiguous = plan.namesOfSeveral();
@@ -75,7 +74,10 @@ final class StrayPlan {
     return plan;
   }
 
-  /** Plans for an Apache Kafka broker in whose directories a node with this metadata has run. */
+  /**
+   * Plans returning the folders to an Apache Kafka broker, in whose directories a Barnabas node
+   * with the given metadata has run.
+   */
   static StrayPlan forKafka(ClusterImage image, List<Folder> all) {
     StrayPlan plan = new StrayPlan(image, all);
     plan.folders.forEach((id, its) -> {
@@ -86,7 +88,7 @@ final class StrayPlan {
     return plan;
   }
 
-  /** Plans for a node of a cluster, which had this metadata last. */
+  /** Plans the recovery for a member of a cluster, given the last metadata that it had. */
   static StrayPlan forMember(ClusterImage image, int nodeId, List<Folder> all) throws IOException {
     StrayPlan plan = new StrayPlan(image, all);
     plan.leaveOldFormats(all.stream().filter(Folder::isSetAside).toList());
@@ -95,8 +97,9 @@ final class StrayPlan {
   }
 
   /**
-   * Takes the partitions that no node can serve out of the plan. Of a topic that the metadata lacks
-   * it takes all, because a topic cannot come back without some of its partitions.
+   * Removes partitions with records in format v0 or v1 from the plan, because no node can serve
+   * them. If the metadata lacks their topic, all its partitions are removed, because a topic cannot
+   * be recovered in part.
    */
   private void leaveOldFormats(List<Folder> candidates) throws IOException {
     Set<TopicIdPartition> old = new HashSet<>();
@@ -139,7 +142,7 @@ final class StrayPlan {
     }
   }
 
-  /** The names that belong to more than one topic. */
+  /** Returns the topic names that occur with more than one topic ID among the folders. */
   private Set<String> namesOfSeveral() {
     Map<String, Uuid> ids = new HashMap<>();
     Set<String> several = new HashSet<>();
@@ -192,7 +195,7 @@ final class StrayPlan {
     parts.merge(new StrayRecovery.Part(id.topic(), outcome), 1, Integer::sum);
   }
 
-  /** The folders that get their original names again. */
+  /** Returns the stray folders that are to be renamed back to their original names. */
   List<Folder> toPutBack() {
     return toPutBack;
   }

@@ -27,19 +27,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores partitions that a stopped node does not know although it has their folders. The first
- * release renamed such folders in three cases: {@code quorum/} was missing at a start; its files
- * were not found, because their names had the digits of another language; or the directories were
- * an Apache Kafka broker's. A node of a cluster gets back only the replicas that its metadata
- * assigns to it, because only the running cluster may change that metadata. Locks the data
- * directories until it is closed. For one thread.
+ * Recovers partitions whose folders a stopped node has, but which its metadata does not know. The
+ * first release renamed such folders as strays in three cases: {@code quorum/} was missing at
+ * startup; its files were not found because their names had the digits of another locale; or the
+ * directories belonged to an Apache Kafka broker.
+ * <p>A member of a cluster gets back only the replicas that its metadata assigns to it, because
+ * only the running cluster may change that metadata. Holds the locks on the data directories until
+ * it is closed. Not thread-safe.
  */
 public final class StrayRecovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StrayRecovery.class);
   private static final String METADATA = "quorum";
   private static final String METADATA_OF_SEVERAL = "raft";
 
-  /** The files that the node wrote in Kafka's directories, in part over Kafka's own. */
+  /**
+   * The files that a node writes into a data directory, some of them over Kafka's own. They are
+   * deleted when the directory is returned to Kafka.
+   */
   private static final List<String> FILES =
       List.of(
           ".kafka_cleanshutdown",
@@ -64,7 +68,10 @@ public final class StrayRecovery implements AutoCloseable {
     IS_THERE_TWICE,
     /** The folder stays as it is, because the cluster has no such replica on this node. */
     IS_NO_REPLICA,
-    /** The folder stays as it is, because the partition has gone on with other replicas. */
+    /**
+     * The folder stays as it is, because other replicas have continued the partition and this node
+     * would truncate the folder's records.
+     */
     HAS_GONE_ON,
     /** The folder stays as it is, because its topic has records in Kafka's format v0 or v1. */
     HAS_OLD_FORMAT
@@ -73,7 +80,7 @@ public final class StrayRecovery implements AutoCloseable {
   /** The partitions of a topic with the same outcome. */
   public record Part(String topic, Outcome outcome) {}
 
-  /** A readable copy of the metadata. */
+  /** One readable version of a standalone node's metadata, with the image that it yields. */
   private record Copy(Optional<StoredCopy> stored, ClusterImage image) {
     long known(List<StrayPlan.Folder> folders) {
       return folders.stream()
@@ -137,7 +144,10 @@ public final class StrayRecovery implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** The metadata that the node had last, if it is a member of a cluster of several. */
+  /**
+   * Returns the last metadata image of a node that is a member of a cluster, or empty for a
+   * standalone node.
+   */
   private Optional<ClusterImage> imageOfCluster() throws IOException, StartupException {
     for (Path directory : directories) {
       Path raft = directory.resolve(METADATA_OF_SEVERAL);
@@ -192,7 +202,7 @@ public final class StrayRecovery implements AutoCloseable {
     if (!DirectoryIdentity.isIn(disk, directory)) {
       throw new StartupException("There is no data of a node in %s.".formatted(directory));
     }
-    // Every node that runs creates the lock file, so without it there is no such node.
+    // Every node creates the lock file at startup, so no node can be running if it is absent.
     Path lock = directory.resolve(".lock");
     if (disk.exists(lock)) {
       held.add(disk.tryLock(lock).orElseThrow(() -> DataDirectories.inUse(directory)));
@@ -211,7 +221,10 @@ public final class StrayRecovery implements AutoCloseable {
     return first;
   }
 
-  /** The copy that knows the most folders. Of several, the one with which a node would start. */
+  /**
+   * Chooses the copy of the metadata that knows the topics of the most folders. In a tie, chooses
+   * the one that the node would use at startup.
+   */
   private Copy best(List<StrayPlan.Folder> folders) throws IOException {
     String clusterId = node.clusterId().orElse("");
     Copy found = new Copy(Optional.empty(), ClusterImage.empty(clusterId));
@@ -247,7 +260,10 @@ public final class StrayRecovery implements AutoCloseable {
     return StrayPlan.forKafka(best.image(), folders);
   }
 
-  /** Whether the directories go back to an Apache Kafka broker instead of a node. */
+  /**
+   * Returns whether the directories belong to an Apache Kafka broker, to which the recovery returns
+   * them.
+   */
   public boolean isKafkas() {
     return isKafkas;
   }
@@ -267,7 +283,8 @@ public final class StrayRecovery implements AutoCloseable {
   /** Restores the partitions. May be repeated after a crash. */
   public void bringBack() throws StartupException {
     try {
-      // The metadata comes last: until then the directories still count as unrepaired.
+      // The metadata is changed last, so that after a crash the recovery is still seen as
+      // unfinished.
       for (StrayPlan.Folder each : plan.toPutBack()) {
         each.in().restoreStray(each.partition(), NewIds.draw(world.randomness()));
       }
@@ -288,7 +305,8 @@ public final class StrayRecovery implements AutoCloseable {
   }
 
   /**
-   * Deletes the node's own files. Kafka then checks all its logs and writes its checkpoints anew.
+   * Deletes the files that Barnabas wrote into Kafka's directories. At its next startup, Kafka
+   * checks all its logs and rewrites its checkpoints.
    */
   private void leaveToKafka() throws IOException {
     for (Path directory : directories) {

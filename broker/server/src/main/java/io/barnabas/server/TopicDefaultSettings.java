@@ -22,14 +22,20 @@ import org.apache.kafka.common.config.ConfigDef.ValidList;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 
-/** The settings that give topics' settings their defaults. */
+/**
+ * Declares the node settings that are the defaults of topic settings, such as log.retention.ms for
+ * retention.ms.
+ */
 final class TopicDefaultSettings {
   private static final int MIB = 1 << 20;
   private static final long HOUR_MS = 3_600_000;
   private static final long DAY_MS = 24 * HOUR_MS;
   private static final Validator NOT_NEGATIVE = number("[0,...]", time -> time >= 0, "at least 0");
 
-  /** Any negative number is no limit, as in Kafka; 0 would delete everything. */
+  /**
+   * Validates a retention time. Any negative number means no limit, as in Kafka. Zero is refused,
+   * because it would delete all records.
+   */
   private static final Validator RETENTION =
       number("-1 or [1,...]", time -> time != 0, "-1 or at least 1");
 
@@ -208,7 +214,8 @@ final class TopicDefaultSettings {
   }
 
   /**
-   * The records with which a new active controller makes its file's values those of the cluster.
+   * Returns the metadata records with which a new active controller makes its own
+   * min.insync.replicas and unclean.leader.election.enable the cluster-wide defaults.
    */
   static List<MetadataRecord> ofCluster(NodeSettings settings, ClusterImage image) {
     Values values = settings.values();

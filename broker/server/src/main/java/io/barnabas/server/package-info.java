@@ -1,6 +1,6 @@
 /**
- * The node: builds its parts from the other modules, starts and stops them in order, and decides
- * whether it can go on when a part fails for good. Start at {@link io.barnabas.server.Node}.
+ * Assembles a node from the other modules, starts and stops its parts in order, and decides whether
+ * it can continue after a part has failed permanently. Start at {@link io.barnabas.server.Node}.
  */
 @NullMarked
 package io.barnabas.server;

@@ -9,18 +9,19 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef.ValidList;
 
 /**
- * How a node is part of a cluster. Immutable.
- *
- * @param voters the controllers at the cluster's beginning, by id; none if this node is the whole
- *     cluster, or has bootstrap servers instead
- * @param bootstrapServers the addresses of controllers whose ids the settings do not name
- * @param autoJoins whether a controller becomes a voter by itself
- * @param quorumListener the controller listener; empty on a broker without one, or if standalone
- * @param quorumAddress the address of that listener for other nodes
- * @param interBrokerListener the listener at which nodes reach each other with requests; {@code
- *     ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners
- * @param electionTimeoutMs how long voters hear nothing of a leader before they choose another
- * @param snapshotBytes a new snapshot is due after this many bytes of the metadata log
+ * The settings that determine a node's roles and how it reaches its cluster. Immutable.
+ * @param voters the initial controllers, ordered by ID; empty on a standalone node, or if bootstrap
+ * servers are given instead
+ * @param bootstrapServers the addresses of controllers whose IDs the settings do not give
+ * @param autoJoins whether a controller adds itself to the voters
+ * @param quorumListener the controller listener; empty on a standalone node, and on a broker
+ * without one
+ * @param quorumAddress the advertised address of the controller listener
+ * @param interBrokerListener the listener for requests between nodes; {@code
+ * ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners
+ * @param electionTimeoutMs how long voters wait without contact from the leader before they start
+ * an election
+ * @param snapshotBytes the bytes of metadata records after which a new snapshot is taken
  */
 public record ClusterSettings(
     boolean isBroker,
@@ -128,7 +129,11 @@ public record ClusterSettings(
     bootstrapServers = List.copyOf(bootstrapServers);
   }
 
-  /** A file for Kafka may set a heartbeat interval that suits only Kafka's default timeout. */
+  /**
+   * Returns the default of broker.session.timeout.ms. It is Kafka's longer default if the
+   * configured heartbeat interval is too long for Barnabas's, as it can be in a file written for
+   * Kafka.
+   */
   private static int defaultSessionTimeoutMs(Values values) {
     return 2L * values.get(HEARTBEAT_MS) > SESSION_TIMEOUT_MS
         ? KAFKAS_SESSION_TIMEOUT_MS
@@ -154,17 +159,17 @@ public record ClusterSettings(
         controlledShutdown);
   }
 
-  /** Whether there may be other nodes. */
+  /**
+   * Returns whether the settings name controllers, so that the node uses Raft. False on a
+   * standalone node.
+   */
   public boolean hasQuorum() {
     return !voters.isEmpty() || !bootstrapServers.isEmpty();
   }
 
   /**
-   * A controller.
-   *
-   * @param nodeId 0 or more
-   * @param host where other nodes reach it
-   * @param port 1 to 65535
+   * One entry of controller.quorum.voters: a controller's node ID, and the address at which other
+   * nodes reach it.
    */
   public record Voter(int nodeId, String host, int port) {}
 }

@@ -23,7 +23,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads how a node is part of a cluster, and refuses what Kafka refuses. */
+/**
+ * Parses and validates the settings for a node's roles, controllers and inter-broker listener. It
+ * refuses the combinations that Kafka refuses.
+ */
 final class ClusterSettingsReader {
   private static final int MAX_PORT = 65_535;
   private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
@@ -147,8 +150,9 @@ final class ClusterSettingsReader {
   }
 
   /**
-   * None if the setting names only this node, as Kafka's own server.properties does. Such a node
-   * runs without Raft, as in earlier releases, which could not open its data otherwise.
+   * Parses controller.quorum.bootstrap.servers. Returns an empty list if it names only this node,
+   * as Kafka's sample server.properties does. Such a node runs standalone, as in earlier releases,
+   * so that they can still open its data.
    */
   private List<ListenerAddress> bootstrapServers(boolean hasBothRoles) throws SettingsException {
 

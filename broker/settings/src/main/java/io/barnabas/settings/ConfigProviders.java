@@ -14,8 +14,9 @@ import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 
 /**
- * Takes values, such as passwords, from other files or the environment, as Kafka does (KIP-297):
- * {@code ${file:/run/secrets.properties:admin}} stands for the value {@code admin} in that file.
+ * Resolves placeholders in settings from files or environment variables, as Kafka's config
+ * providers do (KIP-297). For example, {@code ${file:/run/secrets.properties:admin}} stands for the
+ * value of {@code admin} in that file.
  */
 public final class ConfigProviders {
   private static final String NAMES = NodeSettings.PROVIDERS.name();
@@ -52,7 +53,10 @@ public final class ConfigProviders {
     }
   }
 
-  /** As {@link NodeSettings#provided}. */
+  /**
+   * Resolves one placeholder that a client has chosen. The provider must be restricted by
+   * allowed.paths or allowlist.pattern, so that clients cannot read arbitrary files or variables.
+   */
   static String lookUp(Map<String, String> given, String name, String placeholder)
       throws SettingsException {
     String prefix = NAMES + "." + name;
@@ -100,7 +104,10 @@ public final class ConfigProviders {
     return provider;
   }
 
-  /** The library leaves a placeholder as it is if there is no such value. */
+  /**
+   * Throws if a value still contains a placeholder of a configured provider. Kafka's library leaves
+   * a placeholder unchanged if it finds no value.
+   */
   private static void checkResolved(
       Map<String, ConfigProvider> providers, String setting, String value)
       throws SettingsException {

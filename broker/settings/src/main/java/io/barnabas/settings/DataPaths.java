@@ -12,10 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where a node keeps its data.
- *
- * @param logDirs at least one, each once
- * @param metadataLogDir usually one of them
+ * The directories in which a node keeps its partitions and its metadata.
+ * @param logDirs the data directories; at least one, without duplicates
+ * @param metadataLogDir the directory of the cluster metadata, usually one of the data directories
  */
 record DataPaths(List<Path> logDirs, Path metadataLogDir) {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
@@ -61,7 +60,8 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
   }
 
   /**
-   * The directory of the cluster metadata. If log.dirs has the same directory, its spelling wins.
+   * Returns the metadata directory: the configured one, or else the first data directory. If
+   * log.dirs contains the same directory, the path is spelled as there.
    */
   private static Path metadataLogDir(Optional<String> said, List<Path> logDirs)
       throws SettingsException {
@@ -75,7 +75,10 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
         .orElse(path);
   }
 
-  /** Whether a list names a directory. A star names all directories. */
+  /**
+   * Returns whether a comma-separated list of paths contains a directory. The entry * matches every
+   * directory.
+   */
   static boolean isNamed(String list, Path directory) {
     return Arrays.stream(list.split(",", -1))
         .map(String::trim)

@@ -33,10 +33,16 @@ public final class Declarations {
   private final List<Setting<?>> settings;
   private final List<Check> checks;
 
-  /** Checks several settings together, and may keep what it has read as a part of the settings. */
+  /**
+   * Validates several settings together. It may also store a parsed result, which {@link
+   * NodeSettings#part} later returns.
+   */
   @FunctionalInterface
   public interface Check {
-    /** Throws an exception with a sentence that names the invalid setting first. */
+    /**
+     * Runs the check. If it fails, the exception's message must name the invalid setting before any
+     * other, because the error is attributed to the first one named.
+     */
     void run(SettingsReader reader) throws SettingsException;
   }
 
@@ -45,7 +51,7 @@ public final class Declarations {
     this.checks = List.copyOf(checks);
   }
 
-  /** Several as one. Their checks run in this order. */
+  /** Combines the declarations of several features. Their checks run in the given order. */
   public static Declarations of(Declarations... several) {
     List<Setting<?>> settings = new ArrayList<>();
     List<Check> checks = new ArrayList<>();
@@ -57,13 +63,17 @@ public final class Declarations {
   }
 
   /**
-   * A validator of text, which throws {@link ConfigException}. The reference page shows the form.
+   * Creates a validator for a string setting from a check that throws {@link ConfigException}. The
+   * reference page shows {@code form} as the valid values.
    */
   public static Validator like(String form, BiConsumer<String, String> check) {
     return LambdaValidator.with((name, value) -> check.accept(name, (String) value), () -> form);
   }
 
-  /** A validator of numbers that also accepts no value, unlike Kafka's ranges. */
+  /**
+   * Creates a validator for a numeric setting. Unlike Kafka's ranges, it also accepts an unset
+   * value.
+   */
   public static Validator number(String form, LongPredicate isValid, String demand) {
     return LambdaValidator.with(
         (name, value) -> {
@@ -82,13 +92,18 @@ public final class Declarations {
     return checks;
   }
 
-  /** Collects the declarations while their class is initialized. */
+  /**
+   * Collects a feature's settings during the static initialization of the class that declares them.
+   */
   public static final class Builder {
     private final List<Setting<?>> settings = new ArrayList<>();
     private final Scope[] scopes;
     private boolean isBuilt;
 
-    /** All of its settings may also be given in these scopes. */
+    /**
+     * Creates a builder whose settings may all be overridden in the given scopes, such as for one
+     * listener.
+     */
     public Builder(Scope... scopes) {
       this.scopes = scopes.clone();
     }
@@ -122,24 +137,24 @@ public final class Declarations {
           name, ConfigDef.Type.BOOLEAN, byDefault, null, value -> (Boolean) value.orElseThrow());
     }
 
-    /** Any text, without the blanks around it. */
+    /** Declares a string setting that accepts any text. Surrounding blanks are trimmed. */
     public Setting.Builder<String> ofString(String name, String byDefault) {
       return ofString(name, byDefault, null);
     }
 
-    /** Text of a certain form, without the blanks around it. */
+    /** Declares a string setting with a validator. Surrounding blanks are trimmed. */
     public Setting.Builder<String> ofString(
         String name, String byDefault, @Nullable Validator validator) {
       return of(
           name, ConfigDef.Type.STRING, byDefault, validator, value -> (String) value.orElseThrow());
     }
 
-    /** Any elements, with commas between them. */
+    /** Declares a setting whose value is a comma-separated list of any strings. */
     public Setting.Builder<List<String>> ofList(String name, String byDefault) {
       return ofList(name, byDefault, null);
     }
 
-    /** Certain elements, with commas between them. */
+    /** Declares a setting whose value is a comma-separated list that the validator checks. */
     public Setting.Builder<List<String>> ofList(
         String name, String byDefault, @Nullable Validator validator) {
       return of(
@@ -152,23 +167,23 @@ public final class Declarations {
                   .stream().map(each -> each.toString().trim()).toList());
     }
 
-    /** A secret, which is never shown. */
+    /** Declares a password setting, which has no default and whose value is never shown. */
     public Setting.Builder<Optional<Password>> ofPassword(String name) {
       return of(
           name, ConfigDef.Type.PASSWORD, null, null, value -> value.map(Password.class::cast));
     }
 
-    /** A 32-bit number that has no value unless it is given. */
+    /** Declares an int setting without a default. */
     public Setting.Builder<Optional<Integer>> optionalInt(String name, Validator validator) {
       return of(name, ConfigDef.Type.INT, null, validator, value -> value.map(Integer.class::cast));
     }
 
-    /** A 64-bit number that has no value unless it is given. */
+    /** Declares a long setting without a default. */
     public Setting.Builder<Optional<Long>> optionalLong(String name, Validator validator) {
       return of(name, ConfigDef.Type.LONG, null, validator, value -> value.map(Long.class::cast));
     }
 
-    /** A switch that has no value unless it is given. */
+    /** Declares a boolean setting without a default. */
     public Setting.Builder<Optional<Boolean>> optionalBoolean(String name) {
       return of(name, ConfigDef.Type.BOOLEAN, null, null, value -> value.map(Boolean.class::cast));
     }
@@ -190,7 +205,10 @@ public final class Declarations {
       return setting;
     }
 
-    /** Ends the declarations. The checks run in this order. */
+    /**
+     * Returns the collected settings with the checks that involve several of them, which run in the
+     * given order. No setting may be declared afterwards.
+     */
     public Declarations build(Check... checks) {
       isBuilt = true;
       return new Declarations(settings, List.of(checks));

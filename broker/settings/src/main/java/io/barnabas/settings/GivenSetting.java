@@ -1,19 +1,18 @@
 package io.barnabas.settings;
 
 /**
- * The verdict on one setting that an operator gave.
- *
- * @param name as it was written
+ * How the node treats one setting that an operator has given.
+ * @param name the name as the operator wrote it
  * @param sentence a remark for the operator; empty for most settings that are in use
  */
 public record GivenSetting(String name, Use use, String sentence) {
-  /** The groups into which settings fall. */
+  /** Classifies a given setting by its effect on the node. */
   public enum Use {
     /** The setting takes effect. */
     IN_USE,
-    /** The setting is another name for one that takes effect. */
+    /** The setting is an alias of another setting, and takes effect as that one. */
     OTHER_NAME,
-    /** The setting tunes Apache Kafka, and changes nothing here. */
+    /** The setting only tunes Apache Kafka, and has no effect in Barnabas. */
     WITHOUT_EFFECT,
     /** The setting belongs to an old release or an extension, or asks for the default behaviour. */
     LEFT_OVER,

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts the given settings: those that take effect, those that change nothing, and those that
- * prevent the start. Checks each setting by itself; {@link SettingsReader} checks them together.
+ * Classifies the settings that an operator has given: those that take effect, those without effect,
+ * and those that prevent startup. Each is validated alone; {@link SettingsReader} runs the checks
+ * that involve several.
  */
 final class GivenSettings {
   private static final String HTTPS = "HTTPS";
@@ -32,7 +33,10 @@ final class GivenSettings {
   private final Map<String, String> kafkaOnly = new TreeMap<>();
   private final Map<String, String> ofProviders = new TreeMap<>();
 
-  /** The name under which each of the node's settings was given. */
+  /**
+   * Maps the declared name of each given setting to the name that the operator used, which may be
+   * an alias.
+   */
   private final Map<String, String> written = new TreeMap<>();
 
   GivenSettings(SettingCatalog catalog, Map<String, String> given) {
@@ -41,7 +45,10 @@ final class GivenSettings {
     this.given.forEach((name, value) -> sorted.put(name, sort(name, value)));
   }
 
-  /** The valid settings that take effect, under the node's own names. */
+  /**
+   * Returns the valid settings that take effect, keyed by their declared names rather than by
+   * aliases.
+   */
   Map<String, String> own() {
     return own;
   }
@@ -56,7 +63,7 @@ final class GivenSettings {
     return ofProviders;
   }
 
-  /** All given settings, by name. */
+  /** Returns the classification of every given setting, sorted by name. */
   List<GivenSetting> all() {
     return List.copyOf(sorted.values());
   }
@@ -70,8 +77,8 @@ final class GivenSettings {
   }
 
   /**
-   * Notes a fault that involves several settings. It counts for the setting that the sentence names
-   * first.
+   * Records an error that involves several settings. It is attributed to the setting that the
+   * sentence names first.
    */
   void refuse(String sentence) {
     Optional<String> named =
@@ -91,8 +98,9 @@ final class GivenSettings {
   }
 
   /**
-   * Accepts any value in TLS settings that no listener reads, and marks the settings of listeners
-   * that this node does not have. Files often have both, because all nodes share them.
+   * Reclassifies the settings that no listener of this node reads: invalid TLS settings become
+   * harmless, and settings of absent listeners become unused. Files that all nodes share often
+   * contain both.
    */
   void passOver(ListenerSettings listeners) {
     sorted.replaceAll((name, setting) -> passOver(setting, listeners));
@@ -125,7 +133,10 @@ final class GivenSettings {
         : setting;
   }
 
-  /** With TLS, the HTTP listeners have settings of their own, under the name of their scheme. */
+  /**
+   * Returns whether one of the HTTP listeners uses https, in which case TLS settings for the
+   * listener name HTTPS are in use.
+   */
   private boolean hasHttps() {
     return Stream.of("http.listener", "console.http.listener", "schema.registry.listener")
         .flatMap(name -> ListenerAddress.parse(own.getOrDefault(name, "")).stream())
@@ -135,7 +146,7 @@ final class GivenSettings {
   private GivenSetting sort(String name, String value) {
     Optional<ListenerSetting> ofListener = ListenerSetting.parse(catalog, name);
     if (ofListener.isPresent()) {
-      // Apache Kafka ignores listener.name.INTERNAL.ssl.client.auth, but the file asks for it.
+      // Kafka ignores a listener name in capitals here, but the operator clearly meant it to apply.
       return ofThisNode(name, name.toLowerCase(Locale.ROOT), value, ofListener.get().setting());
     }
     if (name.endsWith(JAAS)) {
@@ -186,7 +197,8 @@ final class GivenSettings {
     }
     @Nullable String other = given.get(here);
     if (other != null) {
-      // Two different ids could mean two nodes. For other settings, Kafka prefers the same name.
+      // Conflicting node IDs are an error. Otherwise the declared name wins over its alias, as in
+      // Kafka.
       return setting.equals(NodeSettings.NODE_ID) && !other.trim().equals(value.trim())
           ? wrong(name, "The settings %s and %s must be the same number.".formatted(name, here))
           : new GivenSetting(name, Use.LEFT_OVER, "The setting %s goes before it.".formatted(here));

@@ -9,7 +9,7 @@ import java.util.Optional;
  * host: settings are read again at each dynamic change, which must not wait for DNS.
  */
 final class HostName {
-  /** Empty if the machine's name has no address. */
+  /** The canonical host name of this machine, or empty if it does not resolve. */
   static final Optional<String> CANONICAL = lookUp();
 
   private HostName() {}

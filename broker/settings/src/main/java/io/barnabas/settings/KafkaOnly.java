@@ -16,16 +16,19 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that Apache Kafka's brokers have and a node lacks. Programs look for them, and
- * operators have them in their files. Most only tune Kafka, so any value is accepted. Some switch
- * on a feature that Barnabas lacks, so only the value that leaves it off is accepted.
+ * The broker settings of Apache Kafka that Barnabas does not implement. They are known because
+ * tools look for them and operators' files contain them. Most only tune Kafka, so any valid value
+ * is accepted. Some enable a feature that Barnabas lacks, so only their default is accepted.
  */
 public final class KafkaOnly {
   private static final String NONE = "-";
   private static final String EMPTY = "\"\"";
   private static final String UNBOUNDED = "*";
 
-  /** The class to which Kafka's default leaves signed tokens. A node checks them in its way. */
+  /**
+   * The class that Kafka's default validator delegates to for signed tokens. It is accepted as a
+   * value, because a node validates such tokens itself.
+   */
   private static final String OWN_VALIDATOR =
       "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator";
 
@@ -34,15 +37,18 @@ public final class KafkaOnly {
   private final Declarations declarations;
 
   /**
-   * Settings about one thing.
-   *
-   * @param isReliedOn whether they switch on a feature that Barnabas lacks
+   * A group of Kafka-only settings that are treated alike.
+   * @param isReliedOn whether they enable a feature that Barnabas lacks, so that only their
+   * defaults are accepted
    * @param sentence the remark for the operator
-   * @param rows one for each setting
+   * @param rows a table with one line for each setting
    */
   public record Section(boolean isReliedOn, String sentence, String rows) {}
 
-  /** Leaves out the names that a feature has declared. */
+  /**
+   * Parses the table of Kafka-only settings, and skips the names that a Barnabas feature has
+   * declared.
+   */
   KafkaOnly(Set<String> declared) {
     Declarations.Builder declare = new Declarations.Builder();
     for (Section section : KafkaSettingsTable.SECTIONS) {
@@ -116,7 +122,7 @@ public final class KafkaOnly {
         () -> "[" + neutral + "]");
   }
 
-  /** In the order of the sections. */
+  /** Returns the declarations of all Kafka-only settings, in the order of their sections. */
   Declarations declarations() {
     return declarations;
   }
@@ -125,7 +131,7 @@ public final class KafkaOnly {
     return Optional.ofNullable(settings.get(name));
   }
 
-  /** The section of a setting; empty if it is not one of these settings. */
+  /** Returns the section of a Kafka-only setting, or empty if the name is not one. */
   Optional<Section> section(String name) {
     return Optional.ofNullable(sections.get(name));
   }

@@ -7,11 +7,10 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * An address that a node listens at, or advertises.
- *
- * @param name of the listener, in capitals
- * @param host a name or address, empty for all addresses of the machine
- * @param port 0 for any free one
+ * An address that a node listens on or advertises.
+ * @param name the listener's name, in capitals
+ * @param host a host name or IP address; empty for all interfaces
+ * @param port 0 for any free port
  */
 public record ListenerAddress(String name, String host, int port) {
   private static final Pattern FORM =
@@ -19,7 +18,10 @@ public record ListenerAddress(String name, String host, int port) {
 
   private static final int MAX_PORT = 65_535;
 
-  /** Reads {@code NAME://host:port}, also between blanks; empty if it is not of that form. */
+  /**
+   * Parses {@code NAME://host:port}, ignoring surrounding blanks. Returns empty if the text has
+   * another form.
+   */
   public static Optional<ListenerAddress> parse(String text) {
     Matcher matcher = FORM.matcher(text.trim());
     if (!matcher.matches()) {

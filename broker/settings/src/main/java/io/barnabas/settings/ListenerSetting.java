@@ -5,18 +5,20 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The name of a setting that holds for one listener, as in Kafka: {@code
- * listener.name.<listener>.<setting>}. Some settings may hold for one SASL mechanism of the
- * listener: {@code listener.name.<listener>.<mechanism>.<setting>}.
- *
- * @param listener as it was written
+ * The parsed name of a setting that applies to one listener, as in Kafka: {@code
+ * listener.name.<listener>.<setting>}, or {@code listener.name.<listener>.<mechanism>.<setting>}
+ * for one SASL mechanism.
+ * @param listener the listener's name as the operator wrote it
  */
 record ListenerSetting(String listener, Setting<?> setting) {
   static final String TLS_PREFIX = "ssl.";
 
   private static final String PREFIX = "listener.name.";
 
-  /** Takes a name apart; empty if it is no such name. */
+  /**
+   * Splits a per-listener setting name into its listener and its setting. Returns empty for any
+   * other name.
+   */
   static Optional<ListenerSetting> parse(SettingCatalog catalog, String name) {
     if (!name.startsWith(PREFIX)) {
       return Optional.empty();
@@ -44,7 +46,9 @@ record ListenerSetting(String listener, Setting<?> setting) {
     return setting.name().startsWith(TLS_PREFIX);
   }
 
-  /** The beginning of all names of a listener's own settings. */
+  /**
+   * Returns the prefix of the settings for one listener, such as {@code listener.name.internal.}.
+   */
   static String prefix(String listener) {
     return PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
   }

@@ -14,14 +14,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A node's listeners and their advertised addresses, checked.
- *
- * @param listeners for requests, each name once; at least one on a broker
- * @param advertised the addresses for clients, with the same names
- * @param quorumName the listener that takes the quorum's traffic, which is not for requests
- * @param quorum its address, if it is among the listeners
- * @param quorumAdvertised its address for other nodes, if it has one
- * @param quorumProtocol the security protocol of that traffic
+ * A node's validated listeners and their advertised addresses.
+ * @param listeners all listeners except the controller listener; at least one on a broker
+ * @param advertised the advertised address of each of those listeners
+ * @param quorumName the name of the controller listener
+ * @param quorum the controller listener's address, if the setting listeners has it
+ * @param quorumAdvertised the controller listener's address for other nodes, if it has one
+ * @param quorumProtocol the controller listener's security protocol
  * @param protocols the security protocols by listener name, including unused names
  */
 public record ListenerSettings(
@@ -103,7 +102,8 @@ public record ListenerSettings(
   }
 
   /**
-   * The quorum uses the first, as in Kafka. The others are not opened: they are not for clients.
+   * Returns controller.listener.names in capitals. The quorum uses the first, as in Kafka, and the
+   * others are not opened.
    */
   private static List<String> quorumNames(Values values) throws SettingsException {
     List<String> names = values.get(CONTROLLER_NAMES);
@@ -153,7 +153,7 @@ public record ListenerSettings(
     }
   }
 
-  /** The names of this node's listeners, the quorum's too. */
+  /** Returns the names of all of this node's listeners, including the controller listener. */
   Stream<String> names() {
     return Stream.concat(Stream.of(quorumName), listeners.stream().map(ListenerAddress::name));
   }
@@ -163,13 +163,16 @@ public record ListenerSettings(
     return SSL.equals(protocol) || SASL_SSL.equals(protocol);
   }
 
-  /** Whether clients of one of the listeners authenticate with SASL. */
+  /** Returns whether the named listener authenticates its clients with SASL. */
   public boolean hasSasl(String listener) {
     String protocol = protocols.get(listener);
     return SASL_PLAINTEXT.equals(protocol) || SASL_SSL.equals(protocol);
   }
 
-  /** An address for each listener. One that is not advertised stands for itself. */
+  /**
+   * Returns the advertised address of each listener. A listener that advertised.listeners omits
+   * advertises its own address.
+   */
   private static List<ListenerAddress> advertised(
       List<ListenerAddress> listeners, List<ListenerAddress> told) throws SettingsException {
     List<ListenerAddress> advertised = new ArrayList<>();
@@ -183,7 +186,8 @@ public record ListenerSettings(
     }
     for (ListenerAddress own : listeners) {
       if (only(own.name(), told).isEmpty()) {
-        // Kafka refuses 0.0.0.0 only where it would advertise it.
+        // Kafka refuses 0.0.0.0 only if advertised.listeners is unset, so use the host name
+        // otherwise.
         boolean isLeftOut = !told.isEmpty() && own.isAnyAddress();
         advertised.add(
             reachable(isLeftOut ? new ListenerAddress(own.name(), "", own.port()) : own));

@@ -13,15 +13,18 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A node's settings, with the changes made while it runs. The changes are in the cluster's image,
- * and take effect at once. Thread-safe.
+ * Combines the settings with which a node was started with the dynamic settings in the metadata
+ * image, which take effect without a restart. Thread-safe.
  */
 public final class LiveSettings {
   private final NodeSettings atStart;
   private final ConfigResource thisNode;
   private final ConfigResource allNodes = new ConfigResource(ConfigResource.Type.BROKER, "");
 
-  /** Most images have the same changes as the one before. */
+  /**
+   * Caches the last result, because most metadata images have the same dynamic settings as their
+   * predecessor.
+   */
   private volatile Changed last;
 
   private record Changed(Map<String, String> changes, NodeSettings settings) {}
@@ -42,7 +45,7 @@ public final class LiveSettings {
     Map<String, String> changes = new HashMap<>(image.configsOf(allNodes));
     changes.putAll(image.configsOf(thisNode));
     changes.keySet().retainAll(atStart.catalog().live());
-    // The list may name directories of other nodes, which this node's check would refuse.
+    // This list may name other nodes' directories, which this node's validation would refuse.
     changes.remove(DataPaths.CORDONED.name());
     // Released versions accepted NaN as a number.
     changes.values().removeIf(value -> value.trim().endsWith("NaN"));
@@ -81,14 +84,17 @@ public final class LiveSettings {
     return changed;
   }
 
-  /** All values that a setting has, the one in effect first; none if it has not even a default. */
+  /**
+   * Returns a setting's values from all sources, in order of precedence, so that the first is in
+   * effect. Empty if it has neither a value nor a default.
+   */
   public List<Value> values(Description setting, ClusterImage image) {
     List<Value> values = new ArrayList<>();
     String name = setting.name();
     add(values, name, Optional.ofNullable(changed(image, thisNode).get(name)), Source.THIS_NODE);
     add(values, name, Optional.ofNullable(changed(image, allNodes).get(name)), Source.ALL_NODES);
     if (setting.isGiven()) {
-      // A password's description has no value.
+      // The description of a password omits its value, so an empty string stands in for it.
       boolean isSecret = setting.type() == ConfigDef.Type.PASSWORD;
       add(values, name, isSecret ? Optional.of("") : setting.value(), Source.START);
     }
@@ -125,7 +131,8 @@ public final class LiveSettings {
   }
 
   /**
-   * All values of the node's settings that give a topic's setting its default, the strongest first.
+   * Returns the values of all node settings that supply the default of a topic setting, in order of
+   * precedence.
    */
   public List<Value> valuesForTopic(String topicSetting, ClusterImage image) {
     List<Value> values = new ArrayList<>();
@@ -140,11 +147,11 @@ public final class LiveSettings {
     return atStart;
   }
 
-  /** Where a value comes from, the strongest first. */
+  /** The sources of a setting's value, in order of precedence. */
   public enum Source {
-    /** Changed for this node while it ran. */
+    /** A dynamic setting for this node. */
     THIS_NODE,
-    /** Changed for all nodes while they ran. */
+    /** A dynamic setting for all nodes of the cluster. */
     ALL_NODES,
     /** Given when the node was started. */
     START,
@@ -153,9 +160,9 @@ public final class LiveSettings {
   }
 
   /**
-   * A given setting that a later change overrides.
-   *
-   * @param isOfAllNodes whether that change is for all nodes, and not only for this one
+   * A setting that was given at startup, and that a dynamic setting overrides.
+   * @param isOfAllNodes whether the dynamic setting applies to all nodes, rather than only to this
+   * one
    */
   public record Overridden(String name, String value, String atStart, boolean isOfAllNodes) {}
 

@@ -5,7 +5,9 @@ public final class MissingFeatures {
   static final String ACCESS =
       "No other classes are loaded: authorizer.class.name switches ACLs on.";
 
-  /** The mechanisms and classes of SASL. */
+  /**
+   * The message for settings that ask for a SASL mechanism or a plug-in class that Barnabas lacks.
+   */
   public static final String SASL =
       "Clients authenticate with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM:"
           + " there are no Kerberos and no classes of your own.";

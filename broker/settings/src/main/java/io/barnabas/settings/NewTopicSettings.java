@@ -7,7 +7,10 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.cluster.ClusterDefaults;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The partitions and replicas of topics that are created without a count, by any feature. */
+/**
+ * The default partition count and replication factor of new topics. They are declared here because
+ * several features create topics.
+ */
 public final class NewTopicSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
@@ -31,7 +34,10 @@ public final class NewTopicSettings {
     return settings.values().ifGiven(factor).orElseGet(() -> defaultReplicas(factor, image));
   }
 
-  /** A cluster that was taken over from Kafka has Kafka's default among its settings. */
+  /**
+   * Returns the replication factor for when the setting is not given: the cluster-wide value that a
+   * takeover from Kafka has stored, or else one that suits the number of brokers.
+   */
   static int defaultReplicas(Setting<Integer> factor, ClusterImage image) {
     String kept =
         image.configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")).get(factor.name());

@@ -74,12 +74,15 @@ public final class NodeSettings {
     return values.get(setting);
   }
 
-  /** All values, for more than {@link #get} offers. */
+  /** Returns all values, with lookups for single listeners and for whether a setting was given. */
   public Values values() {
     return values;
   }
 
-  /** What a check has kept with {@link SettingsReader#keep}. */
+  /**
+   * Returns the parsed group of settings of this type, which a check has stored with {@link
+   * SettingsReader#keep}.
+   */
   public <T> T part(Class<T> type) {
     return type.cast(Objects.requireNonNull(parts.get(type), type::getName));
   }
@@ -88,7 +91,7 @@ public final class NodeSettings {
     return catalog;
   }
 
-  /** The verdict on each given setting, by name. */
+  /** Returns how the node treats each setting that the operator has given, sorted by name. */
   public List<GivenSetting> given() {
     return verdicts;
   }
@@ -107,7 +110,7 @@ public final class NodeSettings {
     return values.text(RACK);
   }
 
-  /** Where to listen for requests, each name once. The controller listener is not among them. */
+  /** Returns the addresses on which the node listens, except that of the controller listener. */
   public List<ListenerAddress> listeners() {
     return part(ListenerSettings.class).listeners();
   }
@@ -142,8 +145,8 @@ public final class NodeSettings {
   }
 
   /**
-   * The values of topics' settings where neither a topic nor the cluster has its own, and whether
-   * topics may be tiered.
+   * Returns this node's defaults for topic settings, keyed by the topic setting's name, and an
+   * entry that says whether tiered storage is enabled.
    */
   public Map<String, String> topicDefaults() {
     return topicDefaults;
@@ -185,20 +188,25 @@ public final class NodeSettings {
   }
 
   /**
-   * The present value for a placeholder that a client has chosen. May read a file.
-   *
-   * @throws SettingsException if there is none, or the provider could read any file or variable
+   * Resolves a config provider's placeholder that a client has supplied, to its current value. May
+   * read a file.
+   * @throws SettingsException if there is no such value, or if the provider is not restricted to
+   * certain files or variables
    */
   public String provided(String provider, String placeholder) throws SettingsException {
     return ConfigProviders.lookUp(ofProviders, provider, placeholder);
   }
 
-  /** The settings as clients see them. */
+  /** Returns the view of these settings that DescribeConfigs shows to clients. */
   public SettingDescriptions descriptions() {
     return new SettingDescriptions(this, kafkaOnly);
   }
 
-  /** Whether a listener's own setting for TLS has this value, given for it or for all listeners. */
+  /**
+   * Returns whether a per-listener TLS setting, such as {@code
+   * listener.name.x.ssl.keystore.location}, already has this value, either directly or from the
+   * setting for all listeners.
+   */
   public boolean hasTlsValue(String name, String value) {
     return ListenerSetting.parse(catalog, name)
         .filter(ListenerSetting::isOfTls)

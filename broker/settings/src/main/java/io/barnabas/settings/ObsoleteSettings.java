@@ -55,7 +55,10 @@ final class ObsoleteSettings {
 
   private ObsoleteSettings() {}
 
-  /** The verdict on a setting; empty if the name is not known at all. */
+  /**
+   * Classifies a setting of an old Kafka release or of an extension. Returns empty if the name is
+   * not one of those.
+   */
   static Optional<GivenSetting> find(String written, String name, String value) {
     return ALL.stream()
         .filter(old -> old.isMeant(name))
@@ -72,10 +75,10 @@ final class ObsoleteSettings {
   }
 
   /**
-   * One or more names.
-   *
-   * @param pattern a name, in which a star at the end stands for anything
-   * @param isReliedOn whether a value asks for something that Barnabas lacks
+   * A pattern for obsolete setting names.
+   * @param pattern a name, in which a final * matches any suffix
+   * @param isReliedOn whether a non-blank value asks for something that Barnabas lacks, and so
+   * prevents startup
    */
   private record OldName(String pattern, boolean isReliedOn, String sentence) {
     boolean isMeant(String name) {

@@ -34,9 +34,8 @@ public final class Setting<T> {
   }
 
   /**
-   * The topic setting that takes its default from a node's setting.
-   *
-   * @param unit of the node's setting, if the topic's is a time in milliseconds
+   * The topic setting whose default a node setting supplies.
+   * @param unit the time unit of the node setting, if its value must be converted to milliseconds
    */
   record TopicDefault(String name, Optional<TimeUnit> unit) {}
 
@@ -112,7 +111,10 @@ public final class Setting<T> {
     return computedDefault;
   }
 
-  /** The value that replaces the given one; empty if that is accepted or refused as it is. */
+  /**
+   * Returns the valid number that replaces a given number which only Kafka accepts. Empty if the
+   * value needs no replacement.
+   */
   Optional<String> nearest(String value) {
     if (nearest.isEmpty() || !value.trim().matches("-?[0-9]{1,18}")) {
       return Optional.empty();
@@ -139,12 +141,15 @@ public final class Setting<T> {
     }
   }
 
-  /** A remark on a likely typo in a value. Passwords get none. */
+  /**
+   * Returns a sentence about a likely typo in a value, or empty if there is none. Passwords are
+   * never examined.
+   */
   Optional<String> typo(String value) {
     return key.type == ConfigDef.Type.PASSWORD ? Optional.empty() : ValueTypos.in(key.name, value);
   }
 
-  /** A declaration under way. {@link #doc} completes it. */
+  /** An unfinished declaration of a setting. Calling {@link #doc} completes it. */
   public static final class Builder<T> {
     private final Declarations.Builder owner;
     private final String name;
@@ -176,34 +181,37 @@ public final class Setting<T> {
       this.convert = convert;
     }
 
-    /** Can be changed while the node runs. The feature reads it from {@link LiveSettings#asOf}. */
+    /**
+     * Marks the setting as dynamic, so that it can be changed while the node runs. Its feature must
+     * read it from {@link LiveSettings#asOf}.
+     */
     public Builder<T> live() {
       isLive = true;
       return this;
     }
 
-    /** May also be given for one listener or mechanism. */
+    /** Allows the setting to be overridden for one listener or one SASL mechanism. */
     public Builder<T> per(Scope... where) {
       Collections.addAll(scopes, where);
       return this;
     }
 
-    /** Has a second name in Apache Kafka. */
+    /** Accepts a second name that Apache Kafka has for the setting. */
     public Builder<T> alias(String otherName) {
       alias = Optional.of(otherName);
       return this;
     }
 
-    /** Is the default of a topic setting, and therefore live. */
+    /** Makes the setting the default of a topic setting, which also makes it dynamic. */
     public Builder<T> defaultOfTopics(String topicSetting) {
       topicDefault = Optional.of(new TopicDefault(topicSetting, Optional.empty()));
       return live();
     }
 
     /**
-     * Is the default of a topic setting in milliseconds; a negative time means no limit. Of several
-     * such settings, the first declared that has a value counts. As in Kafka, only the one in
-     * milliseconds is live.
+     * Makes the setting the default of a topic setting that is in milliseconds; a negative time
+     * means no limit. If several settings do that, the first declared one with a value wins. As in
+     * Kafka, only the one in milliseconds is dynamic.
      */
     public Builder<T> defaultOfTopics(String topicSetting, TimeUnit unit) {
       topicDefault = Optional.of(new TopicDefault(topicSetting, Optional.of(unit)));
@@ -211,27 +219,30 @@ public final class Setting<T> {
     }
 
     /**
-     * Replaces a number that Apache Kafka accepts and that is out of bounds here. Files have such
-     * numbers for "as much as possible", so the nearest valid one does what they mean.
+     * Maps numbers that Apache Kafka accepts but Barnabas does not to the nearest valid number.
+     * Files use such numbers to mean "as much as possible".
      */
     public Builder<T> nearest(LongUnaryOperator valid) {
       nearest = Optional.of(valid);
       return this;
     }
 
-    /** Takes its value from other settings if it is not given. */
+    /** Computes the setting's default from other settings. */
     public Builder<T> unlessGiven(Function<Values, T> computed) {
       computedDefault = Optional.of(computed);
       return this;
     }
 
-    /** Is described to clients with the type CLASS. The class is never loaded. */
+    /** Reports the setting's type to clients as CLASS. The named class is never loaded. */
     public Builder<T> namesClass() {
       namesClass = true;
       return this;
     }
 
-    /** Is described to clients only while it is set, as Kafka does with this setting. */
+    /**
+     * Marks the setting as one of Kafka's internal settings, which DescribeConfigs lists only while
+     * they are set.
+     */
     public Builder<T> internal() {
       isInternal = true;
       return this;

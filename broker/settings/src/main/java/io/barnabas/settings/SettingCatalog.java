@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /** All settings that a node knows: its own, and those that its features declare. Thread-safe. */
 public final class SettingCatalog {
-  /** Stands for a name that is not printed. */
+  /** The text that is printed in place of a setting name that may be part of a secret. */
   private static final String HIDDEN = "(not shown)";
 
-  /** Names of settings have dots, and Base64 has none. */
+  /**
+   * Matches text that looks like a setting name. Setting names contain dots, whereas lines of a
+   * Base64 key do not.
+   */
   private static final Pattern DOTTED = Pattern.compile("[\\w-]+\\.[\\w.-]+");
 
   private final Declarations declarations;
@@ -31,7 +34,7 @@ public final class SettingCatalog {
   private final Map<String, List<Setting<?>>> byTopicSetting = new HashMap<>();
   private final Set<String> live = new TreeSet<>();
 
-  // Most starts need neither. Threads that race make equal ones.
+  // Built on first use, which most startups avoid. Racing threads build equal objects.
   private volatile @Nullable KafkaOnly kafkaOnly;
   private volatile @Nullable BrokerSettings ofBrokers;
 
@@ -70,22 +73,25 @@ public final class SettingCatalog {
   }
 
   /**
-   * Reads settings; those not given have their defaults.
-   *
-   * @throws SettingsException listing all settings that prevent the start
+   * Parses and validates the given settings. All others get their defaults.
+   * @throws SettingsException listing all settings that prevent startup
    */
   public NodeSettings parse(Map<String, String> given) throws SettingsException {
     return SettingsReader.read(this, given).result();
   }
 
-  /** The verdict on each given setting, whether or not a node can start with them. */
+  /**
+   * Classifies each given setting as in use, without effect or invalid, without throwing for
+   * invalid ones.
+   */
   public List<GivenSetting> verdicts(Map<String, String> given) {
     return SettingsReader.read(this, given).verdicts();
   }
 
   /**
-   * A given name for logs and terminals. A private key or a JAAS text that was pasted without
-   * backslashes makes a "name" of each of its lines, so text that looks like no setting is hidden.
+   * Returns a given setting's name for logs and terminals, or a placeholder if it does not look
+   * like a name. Each line of a private key or JAAS text that was pasted without backslashes is
+   * parsed as a name, and must not be printed.
    */
   public String shownName(String name) {
     return name.isEmpty() || isPrintable(name) ? name : HIDDEN;
@@ -103,8 +109,8 @@ public final class SettingCatalog {
   }
 
   /**
-   * What the controller checks changes of brokers' settings against. It includes the settings that
-   * only Apache Kafka uses, because programs set them.
+   * Returns the definitions against which the controller validates dynamic broker settings. They
+   * include the Kafka-only settings, because tools set them.
    */
   public BrokerSettings ofBrokers() {
     BrokerSettings known = ofBrokers;
@@ -146,7 +152,7 @@ public final class SettingCatalog {
     return declarations;
   }
 
-  /** Callers must not add to them. */
+  /** Returns the declared settings as a Kafka ConfigDef. Callers must not modify it. */
   public ConfigDef definitions() {
     return definitions;
   }
@@ -159,18 +165,23 @@ public final class SettingCatalog {
     return Collections.unmodifiableMap(byAlias);
   }
 
-  /** The declared name for an alias; any other name stays. */
+  /**
+   * Returns the declared name of a setting if the given name is an alias, and otherwise the given
+   * name.
+   */
   String ownName(String name) {
     Setting<?> aliased = byAlias.get(name);
     return aliased == null ? name : aliased.name();
   }
 
-  /** The settings that give each topic setting its default, the strongest first. */
+  /**
+   * Maps each topic setting to the node settings that supply its default, in order of precedence.
+   */
   Map<String, List<Setting<?>>> byTopicSetting() {
     return Collections.unmodifiableMap(byTopicSetting);
   }
 
-  /** The names of the declared settings that are live, sorted. */
+  /** Returns the sorted names of the declared settings that can be changed while the node runs. */
   Set<String> live() {
     return Collections.unmodifiableSet(live);
   }

@@ -18,11 +18,10 @@ public final class SettingDescriptions {
   private final Map<String, String> kafkaOnly;
 
   /**
-   * One setting as it is.
-   *
-   * @param value empty if it has neither a value nor a default, or if it is a password
-   * @param defaultValue empty if it has no default
-   * @param isGiven whether the value was given rather than the default
+   * Describes one setting of a node for DescribeConfigs.
+   * @param value empty if the setting has neither a value nor a default, or if it is a password
+   * @param defaultValue empty if the setting has no default
+   * @param isGiven whether the operator has given the value
    */
   public record Description(
       String name,
@@ -39,7 +38,10 @@ public final class SettingDescriptions {
     values = node.values();
   }
 
-  /** All settings by name. Programs also look for those that only Apache Kafka has. */
+  /**
+   * Describes all settings, sorted by name. Kafka-only settings are included, because tools look
+   * for them.
+   */
   public List<Description> all() {
     Set<String> names = new TreeSet<>(catalog.byAlias().keySet());
     names.addAll(values.given().keySet());
@@ -67,7 +69,7 @@ public final class SettingDescriptions {
 
   private Description ofAlias(String alias, Setting<?> setting) {
     Description same = of(setting);
-    // Kafka's setting names the protocol, not the listener.
+    // The alias, security.inter.broker.protocol, has the protocol as its value, not the listener.
     Optional<String> value =
         setting.equals(ClusterSettings.INTER_BROKER_LISTENER)
             ? Optional.ofNullable(
@@ -79,7 +81,7 @@ public final class SettingDescriptions {
         alias, value, value, same.isGiven(), same.type(), "Another name of " + setting + ".");
   }
 
-  /** Such a setting exists only if it was given. */
+  /** Describes a per-listener setting. Returns empty unless the operator has given it. */
   private Optional<Description> ofListener(String name) {
     return ListenerSetting.parse(catalog, name)
         .filter(_ -> values.givenText(name).isPresent())

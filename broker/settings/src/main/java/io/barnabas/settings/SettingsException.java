@@ -25,7 +25,9 @@ public class SettingsException extends Exception {
     return sentence.endsWith(".") ? sentence : sentence + ".";
   }
 
-  /** The refused settings; empty if only a sentence is known. */
+  /**
+   * Returns the settings that were refused. Empty if the exception was created with only a message.
+   */
   public List<GivenSetting> refused() {
     return refused;
   }

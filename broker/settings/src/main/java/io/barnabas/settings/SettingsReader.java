@@ -6,8 +6,8 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Runs the {@link Declarations.Check}s of a catalog. Goes on after a failed one, so that the
- * operator learns of all faults at once.
+ * Parses a node's settings, and runs the {@link Declarations.Check}s of a catalog. It continues
+ * after a failed check, so that the operator sees all errors at once.
  */
 public final class SettingsReader {
   private final SettingCatalog catalog;
@@ -15,7 +15,7 @@ public final class SettingsReader {
   private final Values values;
   private final Map<Class<?>, Object> parts = new HashMap<>();
 
-  /** Ends a check that depends on a setting whose fault is reported already. */
+  /** Thrown to abort a check that depends on a setting whose error has already been reported. */
   private static final class Skipped extends SettingsException {
     Skipped() {
       super("Another setting is invalid.");
@@ -34,7 +34,7 @@ public final class SettingsReader {
       try {
         check.run(reader);
       } catch (Skipped e) {
-        // The verdicts have the cause.
+        // The invalid setting that caused this is already recorded.
       } catch (SettingsException | ConfigException e) {
         reader.given.refuse(SettingsException.sentence(e));
       }
@@ -52,7 +52,7 @@ public final class SettingsReader {
     }
   }
 
-  /** The values. An invalid one is replaced by its default. */
+  /** Returns the values of all settings. An invalid value is replaced by the setting's default. */
   public Values values() {
     return values;
   }
@@ -64,7 +64,10 @@ public final class SettingsReader {
     }
   }
 
-  /** The part that an earlier check has kept. Skips the running check if that one failed. */
+  /**
+   * Returns the parsed group of settings that an earlier check has stored. Skips the running check
+   * if that earlier check failed.
+   */
   public <T> T require(Class<T> part) throws SettingsException {
     Object kept = parts.get(part);
     if (kept == null) {
@@ -73,12 +76,18 @@ public final class SettingsReader {
     return part.cast(kept);
   }
 
-  /** Keeps a checked part, in place of one of the same class, for {@link NodeSettings#part}. */
+  /**
+   * Stores a parsed group of settings for {@link NodeSettings#part}, replacing an earlier one of
+   * the same class.
+   */
   public void keep(Record part) {
     parts.put(part.getClass(), part);
   }
 
-  /** Corrects the verdicts on settings that are for listeners which this node lacks. */
+  /**
+   * Reclassifies the settings that no listener of this node reads, so that they do not prevent
+   * startup.
+   */
   void passOver(ListenerSettings listeners) {
     given.passOver(listeners);
   }

@@ -14,7 +14,7 @@ public final class ValueTypos {
    */
   private static final Pattern INVISIBLE = Pattern.compile("[\\u00A0\\u200B-\\u200F\\uFEFF]");
 
-  /** Only a shell expands it. */
+  /** Matches a path that begins with ~, which only a shell would expand to the home directory. */
   private static final Pattern HOME = Pattern.compile("(^|,)\\s*~(/|,|$)");
 
   private ValueTypos() {}

@@ -19,7 +19,10 @@ public final class Values {
     parsed = catalog.definitions().parse(given);
   }
 
-  /** A value as a person writes it. Passwords stay hidden. */
+  /**
+   * Formats a value as it is written in a properties file, with lists separated by commas.
+   * Passwords stay hidden.
+   */
   static String string(Object value) {
     return value instanceof List<?> list
         ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
@@ -31,7 +34,7 @@ public final class Values {
     return setting.convert(parsed(setting));
   }
 
-  /** Empty if the operator did not give the setting. */
+  /** Returns a setting's value if the operator has given it, and otherwise empty. */
   public <T> Optional<T> ifGiven(Setting<T> setting) {
     return isGiven(setting) ? Optional.of(get(setting)) : Optional.empty();
   }
@@ -46,12 +49,18 @@ public final class Values {
     return Optional.ofNullable(given.get(name));
   }
 
-  /** The values for one listener. Its own override the general ones. */
+  /**
+   * Returns the values for one listener, in which its listener.name.* settings override the general
+   * ones.
+   */
   public Values forListener(String listener) {
     return overriddenBy(ListenerSetting.prefix(listener));
   }
 
-  /** The values for one SASL mechanism of a listener. Its own override the listener's. */
+  /**
+   * Returns the values for one SASL mechanism of a listener, in which the mechanism's settings
+   * override the listener's and the general ones.
+   */
   public Values forMechanism(String listener, String mechanism) {
     return forListener(listener).overriddenBy(mechanism.toLowerCase(Locale.ROOT) + ".");
   }
@@ -66,7 +75,10 @@ public final class Values {
     return own.equals(given) ? this : new Values(catalog, own);
   }
 
-  /** These settings by name, as Kafka's library takes them. Blank ones are left out. */
+  /**
+   * Returns the values of the declared settings as a map for Kafka's client library. Unset and
+   * blank settings are left out.
+   */
   public Map<String, Object> asConfigs(Declarations declarations) {
     Map<String, Object> configs = new HashMap<>();
     for (Setting<?> setting : declarations.settings()) {
@@ -86,7 +98,10 @@ public final class Values {
     return given;
   }
 
-  /** Empty if there is neither a value nor a default. */
+  /**
+   * Returns a setting's value as Kafka's ConfigDef has parsed it, or empty if it has neither a
+   * value nor a default.
+   */
   Optional<Object> parsed(Setting<?> setting) {
     if (!parsed.containsKey(setting.name())) {
       throw new IllegalArgumentException("The node's catalog lacks the setting " + setting);

@@ -10,14 +10,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits the lines or records in a minute. Once they are used up, each principal still gets a tenth
- * of the limit, so that one principal cannot hide the changes of another. Thread-safe.
+ * Limits the number of audit lines or records per minute. After the limit is reached, each
+ * principal can still use a tenth of it, so that one principal cannot hide the changes of another.
+ * Thread-safe.
  */
 public final class AuditBudget {
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int RESERVE_DIVISOR = 10;
 
-  /** The limit with all reserves, as a multiple of the usual one. */
+  /**
+   * The hard limit per minute, including the reserves of all principals, as a multiple of the
+   * normal limit.
+   */
   private static final int RESERVE_FACTOR = 3;
 
   private static final int MAX_PRINCIPAL_LENGTH = 100;
@@ -26,7 +30,7 @@ public final class AuditBudget {
   private final int maxPerMinute;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The counters below are guarded by lock.
   private final Map<String, Integer> takenByPrincipal = new HashMap<>();
   private long beganNanos;
   private int taken;
@@ -39,9 +43,9 @@ public final class AuditBudget {
   }
 
   /**
-   * Takes one line or record for a client.
-   *
-   * @return how many were omitted since the last one; empty if this one must be omitted, too
+   * Counts one audit line or record of a client against the limit.
+   * @return the number of entries omitted since the last accepted one, or empty if this entry must
+   * be omitted too
    */
   public OptionalLong take(Client client) {
     String principal = Printable.shortened(client.principal().toString(), MAX_PRINCIPAL_LENGTH);

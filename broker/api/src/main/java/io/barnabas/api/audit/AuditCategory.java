@@ -3,25 +3,33 @@ package io.barnabas.api.audit;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Kinds of requests with limits of their own in the audit. No kind can crowd out another. */
+/**
+ * The categories of audited requests. Each has its own rate limit, so that a flood in one category
+ * cannot suppress the entries of another.
+ */
 public enum AuditCategory {
-  /** Requests about delegation tokens. Each user may send them without any permission. */
+  /** Requests about delegation tokens, which any user may send without an ACL. */
   TOKENS,
-  /** Deletions of records in the repartition topics of Kafka Streams, which never end. */
+  /**
+   * DeleteRecords requests for the repartition topics of Kafka Streams, which applications send
+   * continuously.
+   */
   STREAMS,
-  /** All other requests. */
+  /** All requests that are neither about delegation tokens nor about repartition topics. */
   OTHERS;
 
-  /** A partition of a repartition topic. Joins by a foreign key have names of their own for it. */
+  /**
+   * Matches a partition of a Kafka Streams repartition topic, including the subscription topics of
+   * foreign-key joins.
+   */
   private static final Pattern REPARTITIONED =
       Pattern.compile(
           "-(repartition|subscription-(registration|response)(-[0-9]{10})?-topic)-[0-9]+$",
           Pattern.CASE_INSENSITIVE);
 
   /**
-   * The share of a change or a refusal.
-   *
-   * @param resource its kind and name, such as "partition orders-0"
+   * Returns the category whose rate limit applies to an audit entry.
+   * @param resource the resource's kind and name, such as "partition orders-0"
    */
   public static AuditCategory of(ApiKeys api, String resource) {
     return switch (api) {

@@ -33,7 +33,7 @@ final class AuditJson extends CharacterEscapes {
     }
   }
 
-  /** The fields of a JSON object, without the braces around them. */
+  /** Returns the fields as the members of a JSON object, without the enclosing braces. */
   static String fields(Map<String, String> fields) {
     StringWriter text = new StringWriter();
     try (JsonGenerator out = FACTORY.createGenerator(text)) {

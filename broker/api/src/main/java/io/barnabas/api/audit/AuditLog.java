@@ -23,12 +23,17 @@ public final class AuditLog {
   static final int MAX_LINES_OF_TOKENS = 100;
   static final int MAX_LINES_OF_STREAMS = 10;
 
-  /** Operators filter their logs by this name, so it does not follow the class. */
+  /**
+   * Operators filter their logs by this logger name, so it must stay although the class is in
+   * another package.
+   */
   private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.api.AuditLog");
 
   private static final int MAX_LENGTH = 1_000;
 
-  /** Further changes of a request are only counted. */
+  /**
+   * The most changes that one log line names. Further changes of the same request are only counted.
+   */
   private static final int MAX_NAMED = 50;
 
   private final AuditTrail trail;
@@ -38,9 +43,8 @@ public final class AuditLog {
   private final AuditBudget ofUnknown;
 
   /**
-   * Has logged nothing yet.
-   *
-   * @param trail gets the same changes, and those that were refused
+   * Creates an audit log with a full budget.
+   * @param trail also receives every change, including refused ones, for the audit topic
    */
   public AuditLog(Clock clock, AuditTrail trail) {
     this.trail = trail;
@@ -58,7 +62,9 @@ public final class AuditLog {
     }
   }
 
-  /** Records a request for delegation tokens that was refused before any token was looked at. */
+  /**
+   * Records a delegation token request that was refused as a whole, before any token was examined.
+   */
   public void refusedTokenRequest(Client client, ApiKeys api, Errors error) {
     String operation = api.name().replace("_DELEGATION_TOKEN", "");
     trail.refused(new AuditRecord(client, api, operation, "delegation token", error.name(), ""));
@@ -71,21 +77,24 @@ public final class AuditLog {
             client,
             api,
             change.deed().name(),
-            change.what().replaceFirst("^ACL ", "rule "), // Programs expect the released name.
+            change.what().replaceFirst("^ACL ", "rule "), // The released records say "rule".
             done ? AuditRecord.DONE : change.error().name(),
-            // The detail begins with what joins it to the line.
+            // Remove the colon and blanks that join the detail to the text of a log line.
             change.detail().replaceFirst("^:? *", "").strip());
     if (done) {
       trail.changed(record);
     } else if (change.isUnknown()) {
       trail.mayHaveChanged(record);
     } else if (!(change.error().exception() instanceof AuthorizationException)) {
-      // The ACLs have recorded their own refusals.
+      // Authorization failures were already recorded by the authorizer.
       trail.refused(record);
     }
   }
 
-  /** The line for a request; empty if it changed nothing, or if this minute has enough lines. */
+  /**
+   * Builds the log line for a request. Returns empty if all its changes were refused, or if this
+   * minute's limit is reached.
+   */
   Optional<String> line(Client client, ApiKeys api, List<Change> changes) {
     if (changes.stream().allMatch(Change::isRefused)) {
       return Optional.empty();
@@ -103,20 +112,23 @@ public final class AuditLog {
                 .formatted(safe, before.getAsLong()));
   }
 
-  /** A request cannot hide a change among those of a smaller share. */
+  /**
+   * Chooses the rate limit for a request's log line. A request that mixes categories counts as
+   * OTHERS, so that it cannot hide a change behind the lower limit of another category.
+   */
   private AuditBudget budget(ApiKeys api, List<Change> changes) {
     List<AuditCategory> shares =
         changes.stream().map(change -> AuditCategory.of(api, change.what())).distinct().toList();
     return switch (shares.size() == 1 ? shares.getFirst() : AuditCategory.OTHERS) {
       case TOKENS -> ofTokens;
       case STREAMS -> ofStreams;
-      // A client without any permission can cause an unknown outcome, but no change.
+      // Unknown outcomes have their own limit, because a client without any ACL can cause them.
       case OTHERS ->
           changes.stream().anyMatch(each -> each.error() == Errors.NONE) ? ofOthers : ofUnknown;
     };
   }
 
-  /** Lists the changes, the refused ones last. */
+  /** Describes the changes as a comma-separated list, with the refused ones last. */
   private static String words(List<Change> changes) {
     String named =
         changes.stream()

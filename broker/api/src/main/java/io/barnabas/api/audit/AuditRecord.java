@@ -7,12 +7,11 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * One thing that a client did, or could not do.
- *
+ * One entry of the audit topic: an action that a client performed or was refused.
  * @param operation such as CREATE or READ
- * @param resource its kind and name, such as "topic orders"
+ * @param resource the resource's kind and name, such as "topic orders"
  * @param outcome {@link #DONE}, {@link #DENIED} or the name of a Kafka error
- * @param detail more words for a person; may be empty
+ * @param detail additional text for human readers; may be empty
  */
 public record AuditRecord(
     Client client, ApiKeys api, String operation, String resource, String outcome, String detail) {
@@ -22,12 +21,18 @@ public record AuditRecord(
   /** The outcome of a request that an ACL or a failed authentication has stopped. */
   public static final String DENIED = "DENIED";
 
-  /** Names and reasons may be as long as a request. */
+  /**
+   * The length to which each field is truncated, because clients can send names as long as a
+   * request.
+   */
   private static final int MAX_LENGTH = 500;
 
   private static final String SCHEMA_REGISTRY = "SchemaRegistry";
 
-  /** The same client for a request to the schema registry, which is none of Kafka's APIs. */
+  /**
+   * Returns a copy of the client that marks its audit records as requests to the schema registry,
+   * which is not a Kafka API.
+   */
   public static Client atSchemaRegistry(Client client) {
     return new Client(
         client.connectionId(),
@@ -39,12 +44,15 @@ public record AuditRecord(
         client.browser());
   }
 
-  /** The principal and its address, because all failed authentications have the same principal. */
+  /**
+   * Returns the key by which refusals are rate-limited: the principal and its host. The host is
+   * needed because all failed authentications have the same principal.
+   */
   String source() {
     return Printable.shortened(client.principal().toString(), MAX_LENGTH) + " " + client.host();
   }
 
-  /** The fields as JSON, without the braces around them. */
+  /** Returns this record as the members of a JSON object, without the enclosing braces. */
   String fields() {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("principal", client.principal().toString());

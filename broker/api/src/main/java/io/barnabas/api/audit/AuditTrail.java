@@ -12,24 +12,33 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records on their way to the audit's topic. Never makes a client wait. The records per minute and
- * the memory of waiting records are limited. A record of its own counts the omitted ones.
- * Thread-safe.
+ * The queue of audit records that wait to be written to the audit topic. Adding never blocks a
+ * client: records beyond the limits per minute or on memory are dropped, and a separate record
+ * reports how many. Thread-safe.
  */
 public final class AuditTrail {
   static final int MAX_PER_MINUTE = 5_000;
   static final int MAX_OF_TOKENS_PER_MINUTE = 500;
   private static final int MAX_OF_STREAMS_PER_MINUTE = 500;
 
-  /** Further kinds of refusals within a minute share one record. */
+  /**
+   * The most distinct refusals that get their own record within a minute. Further ones share one
+   * record.
+   */
   private static final int MAX_KINDS = 300;
 
   private static final int MAX_WAITING_CHARACTERS = 4 << 20;
 
-  /** Records of tokens, Streams and unknown outcomes are omitted while so much waits. */
+  /**
+   * Records about tokens, Kafka Streams and unknown outcomes are dropped once the queue holds this
+   * many characters.
+   */
   private static final int SMALL_SHARE_CHARACTERS = MAX_WAITING_CHARACTERS / 8;
 
-  /** Refusals are omitted while so much waits. The rest is for changes that were made. */
+  /**
+   * Refusals are dropped once the queue holds this many characters, which leaves the rest for
+   * successful changes.
+   */
   private static final int MAX_REFUSAL_CHARACTERS = MAX_WAITING_CHARACTERS / 2;
 
   private static final int MAX_BATCH_CHARACTERS = 256 << 10;
@@ -44,7 +53,7 @@ public final class AuditTrail {
   private final Budget ofUnknown;
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The queue and the counters below are guarded by monitor.
   private final Deque<Line> waiting = new ArrayDeque<>();
   private int waitingCharacters;
   private long omitted;
@@ -63,9 +72,8 @@ public final class AuditTrail {
   }
 
   /**
-   * Has no records yet.
-   *
-   * @param isOn whether there is a topic; without one, records are dropped at once
+   * Creates an empty queue.
+   * @param isOn whether an audit topic is configured; if not, all records are dropped
    */
   public AuditTrail(World world, int nodeId, boolean isOn) {
     this.world = world;
@@ -102,7 +110,7 @@ public final class AuditTrail {
     }
   }
 
-  /** Records a refusal. The same refusal gets one record in a minute. */
+  /** Queues a record about a refused request. Identical refusals get one record per minute. */
   public void refused(AuditRecord record) {
     if (isOn) {
       String fields = record.fields();
@@ -148,11 +156,11 @@ public final class AuditTrail {
     monitor.signalAll();
   }
 
-  /** Counts records that the topic does not get. */
+  /** Adds to the count of records that were dropped instead of being written to the audit topic. */
   public void omit(int records) {
     monitor.lock();
     try {
-      // Clients are still served after the close. Counting then would keep the writer going.
+      // Clients are still served after close. Counting their records would keep the writer running.
       omitted += closed ? 0 : records;
       monitor.signalAll();
     } finally {
@@ -161,9 +169,9 @@ public final class AuditTrail {
   }
 
   /**
-   * Takes the oldest records, as many as fit into a batch. Waits until there are some.
-   *
-   * @return nothing once the trail is closed and empty
+   * Removes and returns the oldest queued records, as many as fit into a batch. Blocks until there
+   * are some.
+   * @return an empty list once the trail is closed and drained
    */
   public List<Line> next() {
     monitor.lock();
@@ -202,12 +210,12 @@ public final class AuditTrail {
     return batch;
   }
 
-  /** Takes no more records. */
+  /** Stops accepting records. Those already queued can still be read. */
   public void close() {
     monitor.update(() -> closed = true);
   }
 
-  /** Whether the node stops. */
+  /** Returns whether the trail was closed, which happens when the node shuts down. */
   public boolean isClosed() {
     return monitor.locked(() -> closed);
   }

@@ -9,28 +9,36 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Lists the changes that the requests of an API make, for the audit. Thread-safe; never waits. */
 public interface Auditor {
-  /** Further changes of one request are not audited. */
+  /** The most changes of one request that are audited. */
   int MAX_CHANGES = 100_000;
 
-  /** Refused changes have a limit of their own, so that they cannot crowd out a completed one. */
+  /**
+   * The most refused changes of one request that are audited. The separate limit keeps them from
+   * displacing successful changes.
+   */
   int MAX_REFUSED = 5_000;
 
-  /** For a handler that also serves another port, and so tells the {@link AuditLog} itself. */
+  /**
+   * An auditor that lists nothing, for a handler that writes to the {@link AuditLog} itself because
+   * it also serves another port.
+   */
   Auditor BY_HANDLER = (_, _, _) -> Stream.empty();
 
-  /** Whether a request is audited. One that only validates, or is routine work, is not. */
+  /** Returns whether this request is audited. Validate-only requests and routine work are not. */
   default boolean covers(ApiMessage request, Call call) {
     return true;
   }
 
   /**
-   * The changes that a request asked for, with the outcomes from its response.
-   *
-   * @param before this node's image when the request arrived
+   * Returns the changes that a request asked for, with their outcomes from the response.
+   * @param before this node's metadata image when the request arrived
    */
   Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before);
 
-  /** The {@link #changes} within the limits. */
+  /**
+   * Returns a request's changes, truncated to {@link #MAX_CHANGES} in all and {@link #MAX_REFUSED}
+   * refused ones.
+   */
   default List<Change> list(ApiMessage request, ApiMessage response, ClusterImage before) {
     AtomicInteger refused = new AtomicInteger();
     return changes(request, response, before)

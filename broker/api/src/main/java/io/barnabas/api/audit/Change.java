@@ -9,19 +9,18 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /**
- * One change that a client asked for, with its outcome.
- *
- * @param what its kind and name, such as "topic orders"
- * @param detail continues the sentence about it, such as " to 6 partitions"; may be empty
- * @param error NONE if it was changed
+ * One change that a client requested, with its outcome, for the audit.
+ * @param what the resource's kind and name, such as "topic orders"
+ * @param detail text that continues the log sentence, such as " to 6 partitions"; may be empty
+ * @param error NONE if the change was made
  */
 public record Change(Deed deed, String what, String detail, Errors error) {
   private static final int MAX_NAME_LENGTH = 249;
 
   public enum Deed {
-    /** Creates a topic, an access rule or a delegation token. */
+    /** Creates a topic, an ACL or a delegation token. */
     CREATE("create the", "created the"),
-    /** Deletes a topic, a group or an access rule. */
+    /** Deletes a topic, a group or an ACL. */
     DELETE("delete the", "deleted the"),
     /** Deletes the oldest records of a partition. */
     DELETE_RECORDS("delete the records of the", "deleted the records of the"),
@@ -32,17 +31,19 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     /** Gives a topic more partitions. */
     EXTEND("extend the", "extended the"),
     CONFIGURE("change settings of the", "changed settings of the"),
-    /** Begins to move a partition. The brokers copy the data later. */
+    /** Starts a partition reassignment. The brokers copy the data later. */
     MOVE("order the move of the", "ordered the move of the"),
-    /** Ends a move before the data is copied. */
+    /** Cancels a partition reassignment before it completes. */
     CANCEL_MOVE("cancel the move of the", "cancelled the move of the"),
     /** Gives a partition another leader. */
     ELECT_LEADER("elect a leader of the", "elected a leader of the"),
-    /** Ends the reports that a partition has lost acknowledged records. */
+    /**
+     * Accepts that a partition has lost acknowledged records, which ends the reports of that loss.
+     */
     ACCEPT_LOSS("accept the loss of records of the", "accepted the loss of records of the"),
     /** Takes the cluster's folder in the bucket over from another cluster. */
     CLAIM("claim the", "claimed the"),
-    /** Begins to list remote segments again whose entries were lost. */
+    /** Starts a search of the bucket for remote segments whose metadata entries were lost. */
     RELIST("order the search for the", "ordered the search for the"),
     /** Sets the level of a feature. */
     SET_FEATURE("set the", "set the"),
@@ -52,12 +53,12 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     SET_PASSWORD("set a password of the", "set a password of the"),
     /** Deletes one password. The user may have another one. */
     DELETE_PASSWORD("delete a password of the", "deleted a password of the"),
-    /** Lets a delegation token count longer. */
+    /** Extends the validity of a delegation token. */
     RENEW("renew the", "renewed the"),
-    /** Ends a delegation token, at once or later. */
+    /** Sets a delegation token's expiry time, to now or later. */
     EXPIRE("set the end of the", "set the end of the"),
     ABORT("abort the transaction of the", "aborted the transaction of the"),
-    /** Commits an open transaction in one partition, past its coordinator. */
+    /** Commits an open transaction in one partition, bypassing its coordinator. */
     COMMIT("commit the transaction of the", "committed the transaction of the"),
     /** Adds a voter. */
     ADD("add the", "added the"),
@@ -82,7 +83,10 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     return error != Errors.NONE && !isUnknown();
   }
 
-  /** Whether the response came before the outcome. The change may still be made. */
+  /**
+   * Returns whether the error leaves the outcome open, as a timeout does. The change may still take
+   * effect.
+   */
   boolean isUnknown() {
     return switch (error) {
       case REQUEST_TIMED_OUT,
@@ -100,7 +104,10 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     return "partition " + shortened(topic) + "-" + number;
   }
 
-  /** Such as "ACL ALLOW User:bob READ PREFIXED TOPIC orders from 10.0.0.7". */
+  /**
+   * Describes an ACL for the audit, such as "ACL ALLOW User:bob READ PREFIXED TOPIC orders from
+   * 10.0.0.7".
+   */
   public static String acl(AclBindingFilter acl) {
     ResourcePatternFilter pattern = acl.patternFilter();
     AccessControlEntryFilter entry = acl.entryFilter();
@@ -117,12 +124,18 @@ public record Change(Deed deed, String what, String detail, Errors error) {
                 : " from " + Objects.requireNonNullElse(entry.host(), "ANY"));
   }
 
-  /** Truncates a client's text that is copied for each partition. No topic has a longer name. */
+  /**
+   * Truncates a client-supplied name to the maximum length of a topic name, because it is copied
+   * for every partition.
+   */
   public static String shortened(String text) {
     return Printable.shortened(text, MAX_NAME_LENGTH);
   }
 
-  /** The change and its outcome, in words that follow the client's name. */
+  /**
+   * Describes the change and its outcome as a phrase that follows the principal in a log line, such
+   * as "created the topic orders".
+   */
   @Override
   public String toString() {
     if (error == Errors.NONE) {

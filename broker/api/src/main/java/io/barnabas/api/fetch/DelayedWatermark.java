@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Responds to waiting followers that have no new records to fetch but could learn a higher high
- * watermark. Does so for all of them at once, after a short delay: mostly new records come first
- * and bring the high watermark, and a response for it alone would double the rounds. Thread-safe.
+ * Delays the responses to follower fetches that would carry only a higher high watermark and no
+ * records, and then sends them together. New records usually arrive within the delay and carry the
+ * high watermark, so responding at once would double the number of fetches. Thread-safe.
  */
 public final class DelayedWatermark {
   /** The longest extra delay of a record for a consumer that reads from a follower. */
@@ -18,14 +18,20 @@ public final class DelayedWatermark {
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The actions since the last round. Many of them have nothing left to do. */
+  /**
+   * The actions queued since the timer last fired. Many belong to fetches that have completed
+   * meanwhile.
+   */
   private List<Runnable> waiting = new ArrayList<>();
 
   public DelayedWatermark(Clock clock) {
     this.clock = clock;
   }
 
-  /** Runs an action soon. It must not block, and may run when it has nothing left to do. */
+  /**
+   * Runs an action within 5 ms. The action must not block, and must tolerate that its fetch has
+   * already completed.
+   */
   void tell(Runnable action) {
     lock.lock();
     try {

@@ -1,8 +1,8 @@
 package io.barnabas.api.fetch;
 
 /**
- * The partitions of one fetch, which may read them several times until it has enough. For one
- * thread at a time.
+ * The partitions of one fetch request, which may be read repeatedly until they yield enough bytes.
+ * Used by one thread at a time.
  */
 public interface FetchSource<R extends FetchSource.Result> {
   /** The outcome of one read. It may hold files until it is closed. */
@@ -10,25 +10,31 @@ public interface FetchSource<R extends FetchSource.Result> {
     /** Whether the fetch should complete without waiting for more. */
     boolean isEnough(int minBytes);
 
-    /** Whether a follower lacks a newer high watermark or log start offset. */
+    /**
+     * Returns whether the result has a high watermark or log start offset that the fetching
+     * follower does not know yet.
+     */
     boolean hasNews();
 
     /** Releases all files. */
     void close();
   }
 
-  /** Reads for the first time, and reports a follower's progress. The caller takes the result. */
+  /**
+   * Reads the partitions for the first time, and records a follower's progress. The caller must
+   * close the result.
+   */
   R readFirst();
 
-  /** Reads again; the caller takes the result. */
+  /** Reads the partitions again. The caller must close the result. */
   R read();
 
   /**
-   * Calls back whenever another read might find more than the last one did; at once if that is so
-   * already.
+   * Registers a callback that runs whenever another read might return more than the last one. It
+   * runs at once if that is already the case.
    */
   void listen(Runnable wake);
 
-  /** Calls back no more. */
+  /** Unregisters the callback that {@link #listen} has registered. */
   void ignore();
 }

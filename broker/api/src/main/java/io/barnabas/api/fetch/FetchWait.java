@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A fetch that waits until there is enough to read, or its time is up. Holds no files meanwhile.
- * Replicas and the clock only wake it. It reads through {@link WokenReads}, one read at a time, and
- * hands over the last result once.
+ * A delayed fetch, which waits until there are enough bytes to read or its timeout passes. It holds
+ * no files while it waits. Replicas and timers only wake it; its reads run through {@link
+ * WokenReads}, one at a time, and the final result is delivered once.
  */
 public final class FetchWait<R extends FetchSource.Result> {
   private static final Logger LOG = LoggerFactory.getLogger(FetchWait.class);
@@ -22,9 +22,9 @@ public final class FetchWait<R extends FetchSource.Result> {
 
   private enum State {
     WAITING,
-    /** Also while a read waits for its turn, and during the pause after it. */
+    /** A read is queued or running, or the fetch pauses briefly after one. */
     READING,
-    /** Reading, and woken again meanwhile. */
+    /** The fetch was woken during a read, so another read must follow. */
     READ_AGAIN,
     ENDED
   }
@@ -42,11 +42,11 @@ public final class FetchWait<R extends FetchSource.Result> {
   private volatile Clock.@Nullable Timer timer;
 
   /**
-   * Does not wait yet.
-   *
-   * @param source has been read once
-   * @param response takes the result over; not called if the client has gone away
-   * @param close ends the client's connection with a reason, if a defect leaves no response
+   * Creates a delayed fetch, which waits only after {@link #start}.
+   * @param source the partitions, which have been read once
+   * @param response receives the final result and must close it; not called if the client has
+   * disconnected
+   * @param close closes the client's connection with a reason, if a bug prevents a response
    */
   public FetchWait(
       World world,
@@ -66,9 +66,9 @@ public final class FetchWait<R extends FetchSource.Result> {
   }
 
   /**
-   * Begins to wait. Wakes at once if a replica has changed since the last read.
-   *
-   * @param hasNews whether that read found news for a follower, which is sent after a short delay
+   * Starts waiting. Reads again at once if a replica has changed since the first read.
+   * @param hasNews whether the first read found a newer high watermark or log start offset for a
+   * follower, which is then sent after a short delay
    */
   public void start(int maxWaitMs, boolean hasNews) {
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
@@ -83,13 +83,15 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
   }
 
-  /** The client has gone away. */
+  /** Ends the wait without a response, for example because the client has disconnected. */
   public void abandon() {
     state.set(State.ENDED);
     release();
   }
 
-  /** The time is up. */
+  /**
+   * Ends the wait: the partitions are read once more, and the result is sent however small it is.
+   */
   public void expire() {
     expired = true;
     wake();
@@ -138,7 +140,7 @@ public final class FetchWait<R extends FetchSource.Result> {
     try {
       result = source.read();
     } finally {
-      // Before the response, which may wait for a client that does not read.
+      // Free the read slot before responding, because a client that does not read can block that.
       endTurn.run();
     }
     if (last || result.isEnough(minBytes)) {
@@ -151,7 +153,7 @@ public final class FetchWait<R extends FetchSource.Result> {
     }
     long leftNanos = deadlineNanos - world.clock().nanoTime();
     if (minBytes > 1 && leftNanos > 0) {
-      // A fetch that waits for many bytes would else read again after every record.
+      // Without this pause, a fetch with a large minBytes would read again after every record.
       var _ = world.clock().schedule(Math.min(leftNanos, PAUSE_NANOS), this::waitOrReadAgain);
     } else {
       waitOrReadAgain();

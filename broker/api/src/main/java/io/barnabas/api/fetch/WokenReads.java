@@ -8,19 +8,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the reads of woken fetches, in their order and a limited number at once. One record may wake
- * thousands, and each that waits for a file would keep a stack and a buffer on the heap. Reads that
- * all stand still lose their turns, so that a hung disk does not stop the fetches of others. A
- * fetch has at most one read in the queue. Thread-safe, and never blocks.
+ * Runs the reads of delayed fetches that were woken, in order and with limited concurrency. One
+ * record can wake thousands of fetches, and each running read holds a stack and a buffer. If all
+ * running reads stall, their slots are given to others, so that a hung disk does not block fetches
+ * from other disks. Thread-safe, and never blocks.
  */
 public final class WokenReads {
   static final int MAX_RUNNING = 128;
   private static final long LOOK_NANOS = 25_000_000;
 
-  /** A stall is counted in looks, because a pause of the garbage collector then counts once. */
+  /**
+   * The number of consecutive checks without a finished read that count as a stall. Counting checks
+   * instead of time makes a garbage collection pause count only once.
+   */
   private static final int STALL_LOOKS = 10;
 
-  /** Runs on a thread of its own, and ends its turn once. */
+  /**
+   * A read that runs on its own virtual thread. It must call {@code endTurn} exactly once to free
+   * its slot.
+   */
   interface Read {
     void run(Runnable endTurn);
   }
@@ -30,7 +36,10 @@ public final class WokenReads {
   private final AtomicLong ended = new AtomicLong();
   private final AtomicBoolean watching = new AtomicBoolean();
 
-  /** Replaced after a stall. The stalled reads go on with the old one. */
+  /**
+   * The number of occupied read slots. After a stall it is replaced by a new counter, and the
+   * stalled reads decrement the old one.
+   */
   private volatile AtomicInteger running = new AtomicInteger();
 
   public WokenReads(World world) {

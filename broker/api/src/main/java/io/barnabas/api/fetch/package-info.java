@@ -1,6 +1,6 @@
 /**
- * Owns the wait of a fetch for records, whatever it reads. Start at {@link
- * io.barnabas.api.fetch.FetchWait}.
+ * Lets a fetch wait until enough records are available, independently of what it reads. Start at
+ * {@link io.barnabas.api.fetch.FetchWait}.
  */
 @NullMarked
 package io.barnabas.api.fetch;

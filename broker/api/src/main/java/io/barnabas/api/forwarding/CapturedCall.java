@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A call whose response goes to the forwarding code instead of the client. It goes on even if the
- * client's connection ends.
+ * A call whose response completes a future instead of being sent to a client. It is not cancelled
+ * when the client disconnects.
  */
 final class CapturedCall implements Call {
   private final short version;
@@ -26,7 +26,10 @@ final class CapturedCall implements Call {
     this.access = access;
   }
 
-  /** The response; fails with an {@link IOException} if there is none. */
+  /**
+   * Returns the handler's response. The future fails with an {@link IOException} if the handler
+   * closes the call without one.
+   */
   CompletableFuture<ApiMessage> response() {
     return result;
   }

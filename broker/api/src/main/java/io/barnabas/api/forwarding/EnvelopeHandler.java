@@ -25,11 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out clients' requests that other nodes forward in an Envelope (version 0), while this
- * node is the active controller. Returns NOT_CONTROLLER if it is not and nothing has changed. The
- * response carries the version of the image that it was made from. One connection carries the
- * requests of many clients, so it is never closed because of one of them. This handler trusts the
- * client's identity in the Envelope, so it must only be served on listeners for nodes.
+ * Executes client requests that other nodes forward in an Envelope (version 0), while this node is
+ * the active controller. Otherwise it changes nothing and returns NOT_CONTROLLER. The response
+ * carries the version of the metadata image from which it was built.
+ * <p>One connection carries the requests of many clients, so a bad request never closes it. The
+ * handler trusts the principal in the Envelope, so it must only be served on inter-node listeners.
  */
 public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(EnvelopeHandler.class);
@@ -39,9 +39,8 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
   private final Function<EnclosedRequest, Optional<ApiHandler<?>>> handlers;
 
   /**
-   * Serves the requests for which there is a handler.
-   *
-   * @param admission the permissions of the clients whose requests are forwarded
+   * Creates a handler for the forwarded requests for which {@code handlers} returns a handler.
+   * @param admission authorizes the original clients
    */
   public EnvelopeHandler(
       Controller controller,
@@ -85,12 +84,12 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     }
   }
 
-  /** The original client, as the forwarding node describes it. */
+  /** Reconstructs the original client from the principal and the address in the Envelope. */
   private static Client client(EnvelopeRequestData envelope, Client node)
       throws UnknownHostException {
     KafkaPrincipal principal = Principals.read(envelope.requestPrincipal());
     if (node.principal().tokenAuthenticated()) {
-      // No node authenticates with a delegation token. An Envelope must not hide such a principal.
+      // Nodes never use delegation tokens, so an Envelope must not hide that its sender did.
       principal.tokenAuthenticated(true);
     }
     return new Client(
@@ -124,10 +123,10 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
   }
 
   /**
-   * The quorum confirms each change, but no refusal by ACLs. So this node confirms that the ACLs
-   * were the newest: it may be deposed, or not have applied the last leader's entries yet.
-   *
-   * @param acls what this node knew before it checked the request
+   * Sends the response in an Envelope. An authorization failure is sent only after the quorum has
+   * confirmed that the ACLs were current, because this node may have been deposed, or may not have
+   * applied the previous leader's entries yet.
+   * @param acls the ACLs with which the request was checked
    */
   private void respond(
       EnclosedRequest request, ApiMessage response, SecurityImage acls, Call call) {
@@ -156,7 +155,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     return error.exception() instanceof AuthorizationException;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
   private void respondIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
     CompletableFuture<Void> _ =
         controller

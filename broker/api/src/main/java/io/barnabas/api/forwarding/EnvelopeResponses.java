@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.ResponseHeader;
 final class EnvelopeResponses {
   private EnvelopeResponses() {}
 
-  /** Puts a response into an Envelope. */
+  /**
+   * Serializes a response with its header into an Envelope response, and adds the version of the
+   * metadata image.
+   */
   static EnvelopeResponseData enclose(
       EnclosedRequest request, ApiMessage response, long imageVersion) {
     short version = request.version();
@@ -38,9 +41,8 @@ final class EnvelopeResponses {
   }
 
   /**
-   * Parses the response in an Envelope.
-   *
-   * @throws RuntimeException if it cannot be parsed
+   * Parses the client's response out of an Envelope response.
+   * @throws RuntimeException if it is malformed
    */
   static ApiMessage disclose(EnvelopeResponseData envelope, ApiKeys api, short version) {
     ByteBuffer bytes = envelope.responseData().duplicate();
@@ -50,20 +52,26 @@ final class EnvelopeResponses {
     return response;
   }
 
-  /** The version of the image that the response was made from; empty if another program sent it. */
+  /**
+   * Returns the version of the metadata image from which the enclosed response was built, or empty
+   * if the sender did not include it.
+   */
   static OptionalLong imageVersion(EnvelopeResponseData envelope) {
     return TaggedField.IMAGE_VERSION.findLong(envelope);
   }
 
-  /** Whether a response contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
+  /**
+   * Returns whether a response contains NOT_CONTROLLER, in which case the responding node has
+   * changed nothing.
+   */
   static boolean saysNotController(ApiMessage response, ApiKeys api, short version) {
     return errors(response, api, version).contains(Errors.NOT_CONTROLLER);
   }
 
   /**
-   * The errors in a response, with NONE for what has succeeded. Each API keeps its errors in other
-   * fields. Only Kafka's response classes know those fields, and their one factory for all APIs
-   * takes bytes.
+   * Returns all error codes in a response, including NONE for items that succeeded. The response is
+   * serialized and parsed again, because only Kafka's response classes know each API's error
+   * fields, and their common factory takes bytes.
    */
   static Set<Errors> errors(ApiMessage response, ApiKeys api, short version) {
     return AbstractResponse.parseResponse(
@@ -72,7 +80,7 @@ final class EnvelopeResponses {
         .keySet();
   }
 
-  /** A response with this error for everything that the request asks for. */
+  /** Builds a response that has the given error for every item of the request. */
   static ApiMessage refusal(EnclosedRequest request, Errors error) {
     short version = request.version();
     return AbstractRequest.parseRequest(

@@ -34,21 +34,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request on its way to the active controller. It makes one try at a time. */
+/**
+ * One request that is being forwarded to the active controller. It has one attempt under way at a
+ * time, and retries until its timeout.
+ */
 final class ForwardedRequest {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardedRequest.class);
 
   private static final short ENVELOPE_VERSION = 0;
 
-  /** The pause between two tries. */
+  /** The pause between two attempts to reach the active controller. */
   private static final long PAUSE_NANOS = 50_000_000;
 
-  /** For requests without a time limit of their own. Kafka's clients wait this long by default. */
+  /** The timeout for requests that carry none. It equals the default of Kafka's clients. */
   private static final int DEFAULT_TIMEOUT_MS = 30_000;
 
   /**
-   * A request without time to wait still gets the controller's response, which has its refusals.
-   * Otherwise the outcome would be unknown even for a client without any permission.
+   * The shortest timeout. Even a request with a timeout of 0 waits this long for the controller, so
+   * that a refusal is reported as such instead of as an unknown outcome.
    */
   private static final int MIN_TIMEOUT_MS = 1_000;
 
@@ -102,7 +105,7 @@ final class ForwardedRequest {
       }
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
-      // A defect. The connection is closed, as after an exception of a handler.
+      // This is a bug. The connection is closed, as after any exception of a handler.
       response.completeExceptionally(e);
     }
   }
@@ -118,8 +121,7 @@ final class ForwardedRequest {
             .clock()
             .schedule(
                 Math.clamp(leftNanos(), 0, PAUSE_NANOS),
-                // On a thread of its own, because a handler may take long and would delay all
-                // timers of the node.
+                // Retry on a new thread, because a slow handler would delay all timers.
                 () ->
                     forwarder
                         .world()
@@ -131,7 +133,8 @@ final class ForwardedRequest {
     try {
       response.complete(EnvelopeResponses.refusal(request, error));
     } catch (IllegalArgumentException | KafkaException e) {
-      // Kafka's library has no refusal for a request with invalid values. The connection is closed.
+      // Kafka's library cannot build an error response for invalid values, so the connection is
+      // closed.
       response.completeExceptionally(e);
     }
   }
@@ -150,8 +153,8 @@ final class ForwardedRequest {
   }
 
   /**
-   * Logs exceptions, which the future would swallow. They are defects of this node or the other
-   * one.
+   * Runs a step that processes the controller's response. An exception, which the future would
+   * swallow, is logged and becomes UNKNOWN_SERVER_ERROR.
    */
   private void settling(Runnable step) {
     try {
@@ -193,7 +196,10 @@ final class ForwardedRequest {
             }));
   }
 
-  /** The same result, or a failure once the request's time is up. */
+  /**
+   * Returns a future with the outcome of the given one, which fails as not sent if the request's
+   * deadline passes first.
+   */
   private <T> CompletableFuture<T> inTime(CompletableFuture<T> other) {
     return Futures.within(
         forwarder.world().clock(),
@@ -208,9 +214,8 @@ final class ForwardedRequest {
   }
 
   /**
-   * Writes the request in the newest version that the active controller also knows, because its
-   * release may differ from this node's.
-   *
+   * Builds the Envelope, with the request in the newest version that the active controller also
+   * supports, because the two nodes may run different releases.
    * @throws UnsupportedVersionException if no common version can express the request
    */
   private EnvelopeRequestData envelope(PeerVersions versions) {
@@ -254,8 +259,8 @@ final class ForwardedRequest {
   }
 
   /**
-   * Responds once this node has the image with the change, so that the client sees its own change
-   * here.
+   * Responds once this node's metadata image has reached the given version, so that the client can
+   * read its own change from this node.
    */
   private void finishWhenSeen(ApiMessage message, long imageVersion) {
     Clock.Timer timer =

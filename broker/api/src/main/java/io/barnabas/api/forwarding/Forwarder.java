@@ -17,13 +17,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Repeats a request until the active controller responds or its time is up. {@link
- * ActiveController} decides where each try goes. A client's request goes to another node in an
- * Envelope (KIP-590). A try that may have changed something is never repeated. Thread-safe; never
- * waits.
+ * Sends a request to the active controller, and retries until that responds or the request times
+ * out. A client's request travels in an Envelope (KIP-590). An attempt that may have changed
+ * something is never repeated. Thread-safe, and never blocks.
  */
 public final class Forwarder {
-  /** The most requests under way; further ones are refused. */
+  /**
+   * The most requests that may be forwarded concurrently. Further ones get
+   * THROTTLING_QUOTA_EXCEEDED.
+   */
   private static final int MAX_UNDER_WAY = 1_000;
 
   /** The form in which a request goes to another node. */
@@ -35,11 +37,11 @@ public final class Forwarder {
   }
 
   /**
-   * The connections to the active controller. Only this class uses them; the caller closes them.
-   *
+   * The connections to the active controller. Only the forwarder uses them, but their creator
+   * closes them.
    * @param usual for requests with quick responses
-   * @param slow for requests that may wait for other nodes. Replies come in the order of the
-   *     requests, so a slow one would delay those behind it
+   * @param slow for requests that may wait for other nodes. Responses arrive in order, so a slow
+   * one would delay those behind it
    */
   public record Connections(Peers usual, Peers slow) {}
 
@@ -52,11 +54,9 @@ public final class Forwarder {
   private final AtomicInteger underWay = new AtomicInteger();
 
   /**
-   * Has no requests under way.
-   *
-   * @param peerListener the name of the listener that nodes use among each other
-   *     (inter.broker.listener.name)
-   * @param admission the clients' access checks
+   * Creates an idle forwarder.
+   * @param peerListener the value of inter.broker.listener.name
+   * @param admission authorizes the clients
    */
   public Forwarder(
       World world,
@@ -74,10 +74,10 @@ public final class Forwarder {
   }
 
   /**
-   * Carries out a client's request.
-   *
-   * @param handler used if this node is the active controller
-   * @return the response; fails only if there is none, and the caller must then disconnect
+   * Has the active controller execute a client's request.
+   * @param handler executes the request if this node is the active controller
+   * @return the response; the future fails only if none can be built, and the caller must then
+   * disconnect the client
    */
   public CompletableFuture<ApiMessage> forward(
       ApiHandler<?> handler, EnclosedRequest request, Client client) {
@@ -86,9 +86,9 @@ public final class Forwarder {
   }
 
   /**
-   * Carries out a request of this node itself.
-   *
-   * @return the response, which contains an error if there is no active controller
+   * Has the active controller execute a request that this node itself makes, without ACL checks on
+   * this node.
+   * @return the response, which contains an error if no controller becomes active in time
    */
   public CompletableFuture<ApiMessage> ask(
       ApiHandler<?> handler, EnclosedRequest request, Client self) {
@@ -96,8 +96,8 @@ public final class Forwarder {
   }
 
   /**
-   * Calls a handler of this node, even if this is not the active controller. Fails only by a
-   * defect.
+   * Runs a handler on this node, whether or not it is the active controller, and returns its
+   * response. The future fails only because of a bug.
    */
   public static CompletableFuture<ApiMessage> here(
       ApiHandler<?> handler, EnclosedRequest request, Client client, Access access) {
@@ -111,7 +111,10 @@ public final class Forwarder {
     return call.response();
   }
 
-  /** Safe: a handler only gets requests of its own API. */
+  /**
+   * Casts a handler to accept any message. This is safe because a handler only gets requests of its
+   * own API.
+   */
   @SuppressWarnings("unchecked")
   static ApiHandler<ApiMessage> ofAny(ApiHandler<?> handler) {
     return (ApiHandler<ApiMessage>) handler;
@@ -142,7 +145,10 @@ public final class Forwarder {
     return controller;
   }
 
-  /** The connections for requests of an API. */
+  /**
+   * Returns the connections for an API: the separate slow ones for changes of voters, and otherwise
+   * the usual ones.
+   */
   Peers peers(ApiKeys api) {
     return switch (api) {
       case ADD_RAFT_VOTER, REMOVE_RAFT_VOTER -> connections.slow();

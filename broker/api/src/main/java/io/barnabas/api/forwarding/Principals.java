@@ -19,9 +19,8 @@ final class Principals {
   }
 
   /**
-   * The identity in an Envelope.
-   *
-   * @throws SerializationException if the bytes are no identity
+   * Deserializes the principal field of an Envelope.
+   * @throws SerializationException if the bytes are not a principal
    */
   static KafkaPrincipal read(byte[] serialized) {
     try {

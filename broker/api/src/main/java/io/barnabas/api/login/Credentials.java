@@ -7,9 +7,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 
-/** What a user signs in with. The secrets print as hidden. */
+/**
+ * The user name and password, or the bearer token, with which an HTTP client signs in. {@code
+ * toString} hides the secrets.
+ */
 public sealed interface Credentials {
-  /** For SCRAM and PLAIN. */
+  /** A user name and a password, for the SASL mechanisms SCRAM and PLAIN. */
   record UserPassword(String user, Password password) implements Credentials {
     public UserPassword {
       if (user.isEmpty() || password.value().isEmpty()) {
@@ -18,7 +21,7 @@ public sealed interface Credentials {
     }
   }
 
-  /** For OAUTHBEARER. */
+  /** A bearer token, for the SASL mechanism OAUTHBEARER. */
   record Token(Password token) implements Credentials {
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/=-]+");
 
@@ -44,7 +47,7 @@ public sealed interface Credentials {
     return new UserPassword(pair[0], new Password(pair[1]));
   }
 
-  /** Empty if the text is not Base64. */
+  /** Decodes Base64 text. Returns an empty string if the text is not Base64. */
   private static String decoded(String text) {
     try {
       return new String(Base64.getDecoder().decode(text), UTF_8);

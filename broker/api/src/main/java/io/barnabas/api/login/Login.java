@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Credentials that one of the node's listeners has accepted.
- *
- * @param user the name of the principal
- * @param stored for SCRAM, what the password was checked against
- * @param endNanos when the listener would ask again; empty if never
+ * Credentials that one of the node's SASL listeners has accepted.
+ * @param user the principal's name
+ * @param stored the SCRAM credential against which the password was checked; empty for other
+ * mechanisms
+ * @param endNanos the time at which the listener would require re-authentication; empty if never
  */
 public record Login(
     String user,

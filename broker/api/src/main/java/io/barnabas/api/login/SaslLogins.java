@@ -34,11 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a SASL exchange with the node's listeners, without a connection. So the same code judges
- * HTTP clients and Kafka's clients. Thread-safe.
- *
- * @param listeners those with SASL by their names, the preferred one first
- * @param service completes "A sign-in to" in the log
+ * Authenticates HTTP clients by running a SASL exchange in memory against the node's listeners, so
+ * that the same code checks HTTP clients and Kafka clients. Thread-safe.
+ * @param listeners the SASL listeners by name, the preferred one first
+ * @param service the name of the HTTP service in log lines about failed sign-ins
  */
 public record SaslLogins(
     Clock clock,
@@ -49,14 +48,17 @@ public record SaslLogins(
     RareLog failures) {
   private static final Logger LOG = LoggerFactory.getLogger(SaslLogins.class);
 
-  /** The lifetime of a session with an expired token. */
+  /** The session lifetime that a SASL exchange reports for a token that has just expired. */
   private static final long ONE_REQUEST_MS = 1;
 
-  /** SCRAM comes first, because it never sends the password. */
+  /**
+   * The mechanisms that are tried for a password, in order. SCRAM comes first, because it never
+   * sends the password.
+   */
   private static final List<String> WITH_PASSWORD =
       List.of(SaslServers.SCRAM_SHA_512, SaslServers.SCRAM_SHA_256, SaslServers.PLAIN);
 
-  /** One or both of "password" and "token". */
+  /** Returns the kinds of credentials that the listeners accept: "password", "token" or both. */
   public List<String> methods() {
     return listeners.values().stream()
         .flatMap(servers -> servers.mechanisms().stream())
@@ -66,7 +68,10 @@ public record SaslLogins(
         .toList();
   }
 
-  /** Empty if the credentials are wrong, which is logged. Computes for some milliseconds. */
+  /**
+   * Tries the credentials on each listener and mechanism. Returns empty, and logs the reasons, if
+   * none accepts them. Takes a few milliseconds of processor time.
+   */
   public Optional<Login> authenticate(Credentials credentials, InetAddress peer) {
     List<String> mechanisms =
         credentials instanceof Token ? List.of(SaslServers.OAUTHBEARER) : WITH_PASSWORD;
@@ -95,12 +100,12 @@ public record SaslLogins(
   }
 
   /**
-   * Empty for a token that has just expired. A listener takes it for one request, because clocks
-   * differ, but the console's clients need more than one.
+   * Runs one SASL exchange. Returns empty for a token that has just expired: a listener accepts it
+   * for one request to allow for clock skew, but HTTP clients need more than one.
    */
   private Optional<Login> logIn(Credentials credentials, String listener, String mechanism)
       throws RefusedAuthenticationException, SaslException {
-    // Read first: if the password changes during the exchange, the login is not current.
+    // Read before the exchange, so that a concurrent password change invalidates this login.
     Optional<StoredScramCredential> stored = stored(credentials, mechanism);
     SaslExchange exchange = servers(listener).begin(mechanism).orElseThrow();
     switch (credentials) {
@@ -127,7 +132,10 @@ public record SaslLogins(
         new Login(exchange.user(), credentials, listener, mechanism, stored, endNanos));
   }
 
-  /** False if the credentials must be checked again. */
+  /**
+   * Returns whether a login is still valid: its stored SCRAM credential is unchanged and its
+   * session has not expired.
+   */
   public boolean isCurrent(Login login) {
     return login.stored().equals(stored(login.credentials(), login.mechanism()))
         && login.endNanos().stream().allMatch(endNanos -> endNanos - clock.nanoTime() > 0);

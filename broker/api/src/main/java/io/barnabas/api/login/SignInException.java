@@ -1,6 +1,9 @@
 package io.barnabas.api.login;
 
-/** Credentials are malformed or wrong, or were not checked after too many failures. */
+/**
+ * Thrown if an HTTP client's credentials are malformed or wrong, or were not checked because of too
+ * many recent failures.
+ */
 public final class SignInException extends RuntimeException {
   private final boolean isLimited;
 
@@ -13,7 +16,10 @@ public final class SignInException extends RuntimeException {
     return new SignInException(sentence, false);
   }
 
-  /** Whether the same credentials may pass later. */
+  /**
+   * Returns whether the attempt was refused by the rate limit, so that the same credentials may
+   * succeed later.
+   */
   public boolean isLimited() {
     return isLimited;
   }

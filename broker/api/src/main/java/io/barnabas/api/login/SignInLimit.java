@@ -7,9 +7,10 @@ import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows down guesses. Each user name and each token has a limit at each address. The address has a
- * wider one, against guesses at many names. A refused attempt costs nothing, so one user cannot use
- * up the limit of a proxy's address. Thread-safe.
+ * Rate-limits failed sign-ins to slow down password guessing. Each user name or token has a limit
+ * per client address, and the address has a higher limit for all names together. An attempt that
+ * the limit refuses is not counted, so one user cannot exhaust the limit of a shared proxy address.
+ * Thread-safe.
  */
 public final class SignInLimit {
   private static final int MAX_BUCKETS = 1_000;
@@ -24,7 +25,11 @@ public final class SignInLimit {
     ofUser = new Limit(10, 3);
   }
 
-  /** Counts an attempt in advance, so that parallel ones cannot pass the limit. */
+  /**
+   * Counts a sign-in attempt before it is checked, so that parallel attempts cannot exceed the
+   * limit.
+   * @throws SignInException if the limit is reached
+   */
   public void pay(InetAddress peer, Credentials credentials) {
     if (ofAddress.tryTake(peer.getHostAddress())) {
       if (ofUser.tryTake(key(peer, credentials))) {
@@ -35,13 +40,19 @@ public final class SignInLimit {
     throw new SignInException("Too many sign-ins have failed. Wait a few seconds.", true);
   }
 
-  /** Takes back an attempt that has not failed. */
+  /**
+   * Returns the cost of a sign-in attempt that has not failed, so that only failures count against
+   * the limit.
+   */
   public void refund(InetAddress peer, Credentials credentials) {
     ofAddress.giveBack(peer.getHostAddress());
     ofUser.giveBack(key(peer, credentials));
   }
 
-  /** A hash, because names may be long and tokens are secret. */
+  /**
+   * Returns the rate-limit key: the address and a hash of the user name or token, because names may
+   * be long and tokens are secret.
+   */
   private static String key(InetAddress peer, Credentials credentials) {
     String name =
         switch (credentials) {
@@ -51,7 +62,10 @@ public final class SignInLimit {
     return peer.getHostAddress() + " " + name.hashCode();
   }
 
-  /** So many failures at once, and then one in so many seconds. */
+  /**
+   * Token buckets that allow a burst of failed sign-ins for each key, and then one failure every
+   * few seconds.
+   */
   private final class Limit {
     private final TokenBuckets<String> buckets;
     private final double perSecond;

@@ -24,8 +24,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Which APIs are served, in which versions, and the cluster's features.
- *
+ * Handles ApiVersions: reports the APIs and versions that a listener serves, and the cluster's
+ * feature levels.
  * <p>Versions 0 to 5. Version 1 has a throttle time; 2 changed nothing; 3 has the client's name and
  * version, tagged fields and features; 4 allows features to begin at level 0; 5 names the cluster
  * and node that the client expects, and the node refuses a mismatch.
@@ -49,10 +49,8 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
   }
 
   /**
-   * Advertises itself and others.
-   *
-   * @param others all other APIs
-   * @param image empty while the node does not know the cluster's metadata
+   * Creates a handler that advertises ApiVersions and the given APIs.
+   * @param image supplies the metadata image, or empty while a starting node has none
    */
   public ApiVersionsHandler(
       List<Served> others, Supplier<Optional<ClusterImage>> image, int nodeId) {

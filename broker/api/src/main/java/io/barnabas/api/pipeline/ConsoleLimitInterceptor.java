@@ -17,26 +17,41 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * Sends the web console MESSAGE_TOO_LARGE in place of a long response. The console parses responses
- * in a node's heap, and Kafka's admin client has no limit of its own.
+ * Replaces an overly large response to the web console with MESSAGE_TOO_LARGE. The console parses
+ * responses in a node's heap, and Kafka's admin client has no size limit.
  */
 final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
-  /** Six views run at a time, beside searches and exports. */
+  /**
+   * One parsed response may use a tenth of the console's heap share, because six views run at a
+   * time beside searches and exports.
+   */
   private static final int PARTS = 10;
 
-  /** Every cluster has partitions, and most views list them. So they may take half of the heap. */
+  /**
+   * A parsed response that lists partitions may use half of the console's heap share, because most
+   * views need that list.
+   */
   private static final int PARTS_FOR_PARTITIONS = 2;
 
-  /** A response of short entries takes about so many times its length once it is parsed. */
+  /**
+   * A parsed response with short entries takes about this many times its serialized size in the
+   * heap.
+   */
   private static final int PARSED_FACTOR = 8;
 
-  /** A smaller heap runs fewer views. This is enough for a group with 20,000 offsets. */
+  /**
+   * The lowest limit on a response, enough for a group with 20,000 offsets. A small heap can afford
+   * it because it runs fewer views at a time.
+   */
   private static final long MIN_LIMIT_BYTES = 512 << 10;
 
   private final ApiHandler<Q> next;
   private final long limitBytes;
 
-  /** The console has so much heap for all its requests. */
+  /**
+   * Derives the limit on one response from the heap bytes that the console has for all its
+   * requests.
+   */
   ConsoleLimitInterceptor(ApiHandler<Q> next, long consoleBytes) {
     super(next);
     this.next = next;
@@ -45,7 +60,10 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
     limitBytes = Math.max(MIN_LIMIT_BYTES, parsedBytes / PARSED_FACTOR);
   }
 
-  /** The reads whose length users choose. */
+  /**
+   * Returns whether responses of this API are limited. These are the read APIs whose response size
+   * depends on what users have created.
+   */
   static boolean limits(ApiKeys api) {
     return switch (api) {
       case METADATA,
@@ -96,7 +114,8 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
   }
 
   /**
-   * Keeps the brokers and the names, because a response without them looks like an empty cluster.
+   * Removes the partitions from an overly large Metadata response. The brokers and topic names
+   * stay, because otherwise the cluster would appear empty.
    */
   private static ApiMessage withoutPartitions(MetadataResponseData metadata) {
     for (MetadataResponseData.MetadataResponseTopic topic : metadata.topics()) {
@@ -107,7 +126,10 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
     return metadata;
   }
 
-  /** Stops at the limit, because measuring a response copies its texts. */
+  /**
+   * Measures a response, and throws as soon as the limit is exceeded, because measuring copies the
+   * response's strings.
+   */
   private static final class LimitedSize extends MessageSizeAccumulator {
     private final long limitBytes;
 

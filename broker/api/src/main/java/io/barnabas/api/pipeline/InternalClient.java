@@ -34,10 +34,9 @@ public final class InternalClient {
   private final RequestPipeline pipeline;
 
   /**
-   * Sends nothing before the pipeline has its routes.
-   *
+   * Creates a client that may be used once the pipeline has its routes.
    * @param amongNodes the world whose network connects to other nodes
-   * @param peerListener inter.broker.listener.name
+   * @param peerListener the value of inter.broker.listener.name
    */
   public InternalClient(
       World amongNodes, int nodeId, String peerListener, RequestPipeline pipeline) {
@@ -60,7 +59,8 @@ public final class InternalClient {
   }
 
   /**
-   * Sends a request to the active controller for a client: with its ACLs and quotas, and audited.
+   * Sends a request to the active controller on behalf of a client. The client's ACLs and quotas
+   * apply, and the request is audited.
    */
   public CompletableFuture<ApiMessage> sendToControllerFor(Call call, ApiMessage request) {
     EnclosedRequest enclosed = inNewestVersion(call.clientId(), request);
@@ -73,15 +73,17 @@ public final class InternalClient {
         api, pipeline.route(api).handler().newestVersion(), 0, clientId, request);
   }
 
-  /** A creator with limits of its own, so that one user's requests do not crowd out another's. */
+  /**
+   * Creates a topic creator with its own concurrency limit, so that one caller's creations cannot
+   * displace another's.
+   */
   public TopicCreator newTopicCreator() {
     return new TopicCreator(amongNodes.clock(), this, pipeline);
   }
 
   /**
-   * Connections to brokers for one purpose. None is opened before the first request.
-   *
-   * @param clientId the node's id is appended to it
+   * Creates a separate set of connections to brokers. Each is opened by its first request.
+   * @param clientId the prefix of the client ID, to which this node's ID is appended
    */
   public Brokers toBrokers(String clientId, PeerLimits limits) {
     return new Brokers(
@@ -98,10 +100,13 @@ public final class InternalClient {
       this.peers = peers;
     }
 
-    /** The response of a broker; fails if there is none. This node's handler runs on the caller. */
+    /**
+     * Sends a request to a broker. The future fails if no response arrives. A request to this node
+     * runs its handler on the calling thread.
+     */
     public CompletableFuture<ApiMessage> send(
         int broker, ApiKeys api, short version, ApiMessage request, int timeoutMs) {
-      // Queries for reports are served only on connections.
+      // Report queries, which travel in DescribeCluster, are served only over a real connection.
       if (broker == nodeId && api != ApiKeys.DESCRIBE_CLUSTER) {
         return Forwarder.here(
             pipeline.route(api).handler(),

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Passes a request that carries an operation to that operation's chain, and others on. */
+/**
+ * Dispatches a request whose tagged fields carry a Barnabas operation to that operation's handler
+ * chain, and any other request to the API's usual handler.
+ */
 final class OperationInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private final Function<Q, Optional<ApiHandler<?>>> chains;
   private final ApiHandler<Q> next;

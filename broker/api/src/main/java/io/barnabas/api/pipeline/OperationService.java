@@ -30,17 +30,20 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Serves the operations that travel as JSON. A report may take long to compute, so handlers run on
- * platform threads, where they cannot keep connections from their carrier threads. These threads
- * exist only while there is work. Thread-safe.
+ * Serves the operations that travel as JSON in DescribeCluster. A report may take long to compute,
+ * so handlers run on a few platform threads, where they cannot starve the virtual threads of
+ * connections. These threads exist only while there is work. Thread-safe.
  */
 final class OperationService {
   static final int MAX_THREADS = 2;
 
-  /** The requests that have no response yet. A connection has at most one. */
+  /** The most operations that may be in progress on this service. A connection has at most one. */
   static final int MAX_OPEN_REQUESTS = 64;
 
-  /** The last places are for users with few open requests, so that one user cannot take all. */
+  /**
+   * The last slots for operations in progress are reserved for users that have few of them, so that
+   * one user cannot occupy all slots.
+   */
   private static final int RESERVED_PLACES = 16;
 
   private static final int RESERVED_PLACES_PER_USER = 4;
@@ -59,7 +62,10 @@ final class OperationService {
 
   private int threads;
 
-  /** The open requests of each user that has some. Guarded by {@link #lock}, as is their sum. */
+  /**
+   * The number of operations in progress for each user that has any. Guarded by {@link #lock}, as
+   * is the total.
+   */
   private final Map<String, Integer> openByUser = new HashMap<>();
 
   private int openRequests;
@@ -71,7 +77,10 @@ final class OperationService {
     lock = world.threads().newMonitor();
   }
 
-  /** Responds with the carrier's response, and the operation's response or an error in it. */
+  /**
+   * Executes the operation, and responds with the DescribeCluster response, to which the
+   * operation's result or error is added.
+   */
   void respond(
       Optional<Operation> known,
       DescribeClusterRequestData request,
@@ -80,7 +89,7 @@ final class OperationService {
     CompletableFuture<byte[]> result =
         known.map(each -> admit(each, request, call)).orElseGet(() -> unknown(request));
     if (known.filter(Operation::isForwarded).isEmpty()) {
-      // The connection of a forwarded request carries those of other clients too.
+      // Only a client's own connection is paused: a forwarding connection is shared by clients.
       call.holdUntil(result.exceptionally(_ -> new byte[0]));
     }
     Futures.respond(
@@ -114,7 +123,7 @@ final class OperationService {
       return refusal(
           Errors.THROTTLING_QUOTA_EXCEEDED, "This node is busy with other queries. Try again.");
     }
-    // The place is free only when the work has ended, even if the client was told of a timeout.
+    // The slot is freed only when the work ends, even if the client has already got a timeout.
     return Futures.within(
         world,
         LIMIT_MS,
@@ -153,7 +162,8 @@ final class OperationService {
               operation.acl().check(call.access());
               CompletableFuture<?> response =
                   ((InDescribeCluster) operation.carrier()).handler().apply(request, call);
-              // Behind the other queries, the reports of all of them would be in the heap at once.
+              // Encode a finished report at once. If that were queued, all reports would pile up in
+              // the heap.
               return response.isDone()
                   ? response.thenApply(OperationService::encode)
                   : Futures.within(world, LIMIT_MS, response)
@@ -204,7 +214,10 @@ final class OperationService {
     }
   }
 
-  /** Empty if the calling thread must end. */
+  /**
+   * Returns the next queued task, or empty if there is none and the calling worker thread must
+   * exit.
+   */
   private Optional<Runnable> next() {
     return lock.locked(() -> {
       if (tasks.isEmpty()) {

@@ -23,13 +23,19 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The operations of all features. Gives a request that carries one its route. Thread-safe. */
+/**
+ * Indexes the operations of all features, and finds the route for a request that carries one.
+ * Thread-safe.
+ */
 final class OperationTable {
   private final List<Operation> all;
   private final Map<String, Operation> jsonByName;
   private final OperationService shared;
 
-  /** Has its own threads and places, so that clients and nodes do not delay each other. */
+  /**
+   * Serves the operations of other nodes, with separate threads and slots, so that clients and
+   * nodes do not delay each other.
+   */
   private final OperationService ofNodes;
 
   OperationTable(World world, Quotas quotas, List<Feature> features) {

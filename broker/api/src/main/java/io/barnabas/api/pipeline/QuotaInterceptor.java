@@ -28,10 +28,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
- * Slows clients down to their share of this node's threads, request_percentage. A request is
- * carried out at once. If its client owes time for earlier ones, its next request waits.
- *
- * <p>Also pauses the clients to which the active controller has given a throttle time, because only
+ * Enforces the request_percentage quota on the time that a client's requests take. A request is
+ * executed at once, but if the client is over its quota, its next request is delayed.
+ * <p>Also pauses clients to which the active controller has returned a throttle time, because only
  * this node has their connections.
  */
 public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
@@ -42,7 +41,9 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private static final Set<ApiKeys> OF_CONTROLLER =
       EnumSet.of(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_PARTITIONS, ApiKeys.DELETE_TOPICS);
 
-  /** The longest pause on account of the controller: Kafka's clients give up after 30 s. */
+  /**
+   * The longest pause for a throttle time from the controller. Kafka's clients time out after 30 s.
+   */
   private static final int MAX_PAUSE_MS = 10_000;
 
   private final Clock clock;
@@ -76,7 +77,9 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
     long _ = requestQuota.take(workNanos * NANOS_TO_PERCENT);
   }
 
-  /** Carries out a request, and returns the time that this took without its waits. */
+  /**
+   * Runs the handler, and returns the time that it took, excluding the time that it spent waiting.
+   */
   private long workNanos(Q request, Call call) {
     long begin = clock.nanoTime();
     AtomicLong waitedNanos = new AtomicLong();
@@ -84,7 +87,10 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
     return clock.nanoTime() - begin - waitedNanos.get();
   }
 
-  /** Whether a request says that a node sends it. Other nodes must not wait for clients. */
+  /**
+   * Returns whether a request claims to come from another node. Such requests are exempt from
+   * client quotas if the sender may be a node.
+   */
   private static boolean isOfNode(ApiMessage request) {
     return switch (request) {
       case FetchRequestData fetch -> FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch));

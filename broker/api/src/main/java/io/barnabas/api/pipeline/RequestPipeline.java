@@ -64,8 +64,8 @@ public final class RequestPipeline {
   private volatile Map<String, InternalTopic> topics = Map.of();
 
   /**
-   * Has no routes until {@link #install}, because features need the pipeline to be built.
-   *
+   * Creates a pipeline without routes. They are added by {@link #install}, because features need
+   * the pipeline for their construction.
    * @param forwarder empty on a standalone node, which is always the active controller
    */
   public RequestPipeline(
@@ -84,8 +84,7 @@ public final class RequestPipeline {
   }
 
   /**
-   * Takes the routes and topics of all features. Called once, before they start.
-   *
+   * Registers the routes and internal topics of all features. Called once, before they start.
    * @throws IllegalArgumentException if two features serve the same API
    */
   public void install(List<Feature> features) {
@@ -140,8 +139,8 @@ public final class RequestPipeline {
   }
 
   /**
-   * Builds the chains, and gives those of a listener by its name.
-   *
+   * Builds the handler chains, and returns a function from a listener's name to the handlers that
+   * it serves.
    * @param listenersForNodes the listeners that also serve the APIs between nodes
    */
   public Function<String, Map<ApiKeys, ? extends ApiHandler<?>>> byListener(
@@ -173,7 +172,10 @@ public final class RequestPipeline {
     return metered(next);
   }
 
-  /** Wraps a handler from the inside out. */
+  /**
+   * Builds the part of a route's chain that follows the quota check: audit, the console's size
+   * limit, the arrival step, forwarding, and the handler.
+   */
   private <Q extends ApiMessage> ApiHandler<Q> afterQuota(Route<Q> route) {
     ApiHandler<Q> next = route.handler();
     if (route.scope() == Scope.FORWARDED && forwarder.isPresent()) {
@@ -209,8 +211,8 @@ public final class RequestPipeline {
   }
 
   /**
-   * The APIs that Kafka serves at a controller listener, without the Fetch of its quorum. Clients
-   * see from the lack of Metadata that this is no broker.
+   * Selects the handlers for the controller listener: the APIs that Kafka serves there, except the
+   * Fetch of its quorum. The absence of Metadata tells clients that this is not a broker.
    */
   private List<ApiHandler<?>> ofController(List<ApiHandler<?>> all) {
     Map<ApiKeys, ApiHandler<?>> served = new EnumMap<>(ApiKeys.class);
@@ -239,7 +241,10 @@ public final class RequestPipeline {
     return Objects.requireNonNull(routesByApi.get(api), () -> "No feature serves " + api);
   }
 
-  /** The topic of a feature, if one has declared this name. */
+  /**
+   * Returns the declaration of the internal topic with this name, or empty if no feature declares
+   * it.
+   */
   public Optional<InternalTopic> topic(String name) {
     return Optional.ofNullable(topics.get(name));
   }
@@ -269,7 +274,10 @@ public final class RequestPipeline {
         .orElseGet(() -> Forwarder.here(handler, request, self, Access.UNLIMITED));
   }
 
-  /** Leaves out refusals: clients ask again all the time, and several nodes may ask at once. */
+  /**
+   * Audits the changes of a request that the node has sent through its internal client. Refusals
+   * are left out, because clients retry constantly and several nodes may send the same request.
+   */
   CompletableFuture<ApiMessage> audit(
       EnclosedRequest request, Client client, CompletableFuture<ApiMessage> response) {
     Optional<Auditor> auditor = route(request).auditor();

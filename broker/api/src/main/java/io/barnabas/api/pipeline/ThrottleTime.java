@@ -8,11 +8,14 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The field of an API's responses that tells clients for how long they should pause. Nearly all
- * responses have it, but their generated classes share no type with it.
+ * Accesses the throttleTimeMs field of a response class through method handles. Nearly all
+ * responses have this field, but their generated classes share no interface for it.
  */
 record ThrottleTime(MethodHandle getter, MethodHandle setter) {
-  /** Looks a field up when it is first needed. For all APIs that would take a tenth of a start. */
+  /**
+   * Caches the accessors of each response class on first use. Looking up all of them eagerly would
+   * add a tenth to the startup time.
+   */
   private static final ClassValue<Optional<ThrottleTime>> FIELDS =
       new ClassValue<>() {
         @Override
@@ -21,7 +24,9 @@ record ThrottleTime(MethodHandle getter, MethodHandle setter) {
         }
       };
 
-  /** The field in a response; empty if it has none. */
+  /**
+   * Returns the accessors for the throttle time of a response, or empty if it has no such field.
+   */
   static Optional<ThrottleTime> of(ApiMessage response) {
     return FIELDS.get(response.getClass());
   }
@@ -50,7 +55,7 @@ record ThrottleTime(MethodHandle getter, MethodHandle setter) {
     }
   }
 
-  /** Sets the time, unless the response has a longer one. */
+  /** Sets the response's throttle time, unless it already has a longer one. */
   void raise(ApiMessage response, int milliseconds) {
     if (get(response) >= milliseconds) {
       return;

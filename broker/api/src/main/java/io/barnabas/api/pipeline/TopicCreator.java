@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates topics on demand: a feature's as it declares them, others with the defaults. Thread-safe.
+ * Creates topics on demand. Internal topics get the settings that their feature declares, and all
+ * others get the cluster's defaults. Thread-safe.
  */
 public final class TopicCreator {
   private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
@@ -49,7 +50,10 @@ public final class TopicCreator {
     reminders = new RareLog(clock, REMINDER_NANOS, MAX_UNDER_WAY);
   }
 
-  /** Begins to create a topic because a client asked for it; the client will ask again. */
+  /**
+   * Starts auto-creating a topic with a client's ACLs and quotas, without waiting. The client finds
+   * the topic when it retries.
+   */
   public void begin(String name, Call call) {
     begin(name, Optional.of(call));
   }
@@ -104,7 +108,10 @@ public final class TopicCreator {
             topic.configs().add(new CreatableTopicConfig().setName(config).setValue(value)));
   }
 
-  /** The next request for the topic creates it as it is declared. */
+  /**
+   * Deletes an internal topic that an earlier release created with unsuitable settings. The next
+   * request for the topic creates it as declared.
+   */
   private void delete(TopicImage topic) {
     LOG.info(
         "Topic {} is replaced: an earlier release created it with settings that lose records",
@@ -132,7 +139,7 @@ public final class TopicCreator {
             ? List.of()
             : response.topics().stream().filter(topic -> topic.errorCode() != 0).toList();
     boolean refused = response == null || !refusals.isEmpty();
-    // Clients ask again many times a second, and each time it is refused again.
+    // The log line is rate-limited, because clients retry many times a second.
     if (!refused || !reminders.isDue(name)) {
       return;
     }

@@ -11,12 +11,10 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many connections the clients' hosts may open in a second, by the quotas that the cluster
- * keeps for addresses. The names of hosts are not looked up: that could take long, and each node
- * could find something else.
- *
- * @param ofOthers for hosts without a quota of their own
- * @param byHost by the addresses in digits
+ * The connection_creation_rate quotas of IP addresses, in connections per second. Quotas for host
+ * names are ignored, because a lookup could be slow and could differ between nodes.
+ * @param ofOthers the rate for addresses without their own quota
+ * @param byHost the rates by literal IP address
  */
 public record HostRates(int ofOthers, Map<String, Integer> byHost) {
   static final HostRates NONE = new HostRates(Integer.MAX_VALUE, Map.of());
@@ -38,7 +36,9 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
         : new HostRates(ofOthers, Map.copyOf(byHost));
   }
 
-  /** The hosts whose quota does not hold, because it is for a name. */
+  /**
+   * Returns the hosts whose quota has no effect because it names a host instead of an IP address.
+   */
   public static List<String> unknown(SecurityImage security) {
     return given(security).keySet().stream()
         .flatMap(Optional::stream)
@@ -47,7 +47,7 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
         .toList();
   }
 
-  /** The quotas by host; that of the default has none. */
+  /** Returns the configured connection rates by host. The default quota has an empty key. */
   private static Map<Optional<String>, Integer> given(SecurityImage security) {
     Map<Optional<String>, Integer> given = new HashMap<>();
     security
@@ -62,7 +62,7 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
     return given;
   }
 
-  /** The usual form of a literal address; empty for a name. */
+  /** Returns the canonical form of a literal IP address, or empty if the text is a host name. */
   public static Optional<String> address(String host) {
     try {
       return Optional.of(InetAddress.ofLiteral(host).getHostAddress());

@@ -4,7 +4,9 @@ import io.barnabas.net.ClientActivity;
 import io.barnabas.world.Clock;
 import io.barnabas.world.TokenBucket;
 
-/** The quota that a client has to keep, and its use so far. Thread-safe. */
+/**
+ * The quota that applies to one client, with the token bucket that tracks its usage. Thread-safe.
+ */
 public final class Quota {
   private final Clock clock;
   private final QuotaKind kind;
@@ -28,35 +30,37 @@ public final class Quota {
     this.client = client;
   }
 
-  /** How much the client may take in a second. */
+  /** Returns the quota's rate per second, in the unit of its kind. */
   public double perSecond() {
     return perSecond;
   }
 
   /**
-   * Takes an amount; a negative one is given back.
-   *
-   * @return the time after which the client has paid for it; 0 if it has already
+   * Charges an amount against the quota. A negative amount is a refund.
+   * @return the nanoseconds until the client is within its quota again; 0 if it is now
    */
   public long take(double amount) {
     return bucket.take(clock.nanoTime(), amount, perSecond);
   }
 
-  /** The time after which the client has paid for all that it took; 0 if it has already. */
+  /** Returns the nanoseconds until the client is within its quota again, or 0 if it is now. */
   public long owedNanos() {
     return take(0);
   }
 
   /**
-   * Uses up a connection's turn to get records, if it has come.
-   *
-   * @return the time until the turn; 0 if it has come
+   * Checks whether a connection may fetch records now. Connections that share a quota take turns,
+   * and a successful check uses up the turn.
+   * @return the nanoseconds until the connection's turn; 0 if it may fetch now
    */
   public long claimTurn(long connectionId) {
     return turns.claim(bucket, connectionId, clock.nanoTime(), owedNanos());
   }
 
-  /** As {@link #take}. The connection's next turn comes after the returned time. */
+  /**
+   * Charges an amount against the quota, and returns the nanoseconds until the client is within its
+   * quota again. The connection's next turn to fetch is set to that time.
+   */
   public long takeInTurn(long connectionId, double amount) {
     long owedNanos = take(amount);
     if (owedNanos > 0) {
@@ -66,9 +70,9 @@ public final class Quota {
   }
 
   /**
-   * The pause of a client that owes this time.
-   *
-   * @return 0 if the client need not pause
+   * Caps the owed time at the longest pause for this kind of quota, and records the pause for
+   * metrics and reports.
+   * @return the nanoseconds for which the caller must pause the client; 0 if none
    */
   public long pause(long owedNanos) {
     long pauseNanos = Math.min(owedNanos, kind.maxPauseNanos());

@@ -5,27 +5,32 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The order in which connections under one quota get records. A connection's turn comes when the
- * debt that it last saw is paid, whatever others have taken since. So none of them starves.
- * Thread-safe.
+ * Lets the connections that share a fetch quota take turns, so that none starves. A connection's
+ * turn comes when the debt that it last saw is paid off, whatever other connections have fetched
+ * since. Thread-safe.
  */
 final class QuotaFetchOrder {
-  /** The oldest turn is forgotten beyond this number. Its connection then queues again. */
+  /**
+   * The most waiting connections that are tracked. Beyond this the oldest entry is dropped, and its
+   * connection queues again.
+   */
   private static final int MAX_TURNS = 20_000;
 
   private record Waiter(TokenBucket bucket, long connectionId) {}
 
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The times of the turns, the longest unused first. Under the lock. */
+  /**
+   * The time of each waiting connection's next turn, least recently updated first. Guarded by the
+   * lock.
+   */
   private final LinkedHashMap<Waiter, Long> turnsNanos = new LinkedHashMap<>();
 
   /**
-   * Uses up a connection's turn if it has come. Otherwise the connection keeps its place, or gets
-   * one.
-   *
-   * @param owedNanos the bucket's debt now
-   * @return the time until the turn; 0 if it has come
+   * Uses up a connection's turn to fetch if it has come. Otherwise the connection keeps its
+   * position in the queue, or is added to it.
+   * @param owedNanos the time until the bucket's current debt is paid off
+   * @return the nanoseconds until the turn; 0 if it has come
    */
   long claim(TokenBucket bucket, long connectionId, long nowNanos, long owedNanos) {
     Waiter waiter = new Waiter(bucket, connectionId);

@@ -6,21 +6,27 @@ import java.util.concurrent.TimeUnit;
 /** The kinds of quotas, with Kafka's names. */
 public enum QuotaKind {
   /**
-   * Bytes of records that clients write. A write cannot be held back, so the pause after it lasts
-   * for the whole debt, as in Kafka. Its bound lets a raised quota take effect.
+   * Limits the bytes that clients produce. A write cannot be held back, so the pause after it
+   * covers the whole excess, as in Kafka. The pause is capped so that a raised quota takes effect.
    */
   PRODUCE("producer_byte_rate", "Produce", "byte_rate", 1, 86_400, 300),
 
-  /** Bytes of records that clients read. If a pause is too short, the next fetch gets none. */
+  /**
+   * Limits the bytes that clients fetch. If a pause was too short to cover the excess, the next
+   * fetch returns no records.
+   */
   FETCH("consumer_byte_rate", "Fetch", "byte_rate", 1, 86_400, 10),
 
   /**
-   * The time for which threads of this node work for clients, in percent of one thread. The pauses
-   * are short, because members of groups must not miss their heartbeats.
+   * Limits the time that this node spends on a client's requests, in percent of one thread. The
+   * pauses are short, because group members must not miss their heartbeats.
    */
   REQUEST("request_percentage", "Request", "request_time", 10, 60, 1),
 
-  /** Created and deleted partitions. A single request may take more than a quota gives in hours. */
+  /**
+   * Limits the rate at which clients create and delete partitions. A single request may use more
+   * than the quota allows in hours.
+   */
   CONTROLLER_MUTATION(
       "controller_mutation_rate", "ControllerMutation", "mutation_rate", 11, 86_400, 10);
 
@@ -46,7 +52,7 @@ public enum QuotaKind {
     maxPauseNanos = TimeUnit.SECONDS.toNanos(maxPauseSeconds);
   }
 
-  /** The name under which the cluster keeps such quotas. */
+  /** Returns the quota's configuration key, such as producer_byte_rate. */
   public String key() {
     return key;
   }
@@ -56,19 +62,22 @@ public enum QuotaKind {
     return resource;
   }
 
-  /** The name of the metric that shows how much clients take in a second. */
+  /** Returns the name of the metric that shows the clients' usage per second. */
   public String rateName() {
     return rateName;
   }
 
-  /** How far clients may go beyond their quota for a moment. */
+  /**
+   * Returns the token bucket's parameters: the burst that is allowed, and the largest debt that is
+   * remembered.
+   */
   TokenBucket.Terms terms() {
     return new TokenBucket.Terms(aheadNanos, maxDebtNanos);
   }
 
   /**
-   * The longest pause of a connection. Requests that the client sent before it heard of the pause
-   * wait for its end, and many clients give up after 30 s.
+   * Returns the longest time for which a connection is paused. Requests that the client has already
+   * sent wait during the pause, and many clients time out after 30 s.
    */
   long maxPauseNanos() {
     return maxPauseNanos;

@@ -21,7 +21,10 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
  * share its token bucket. Thread-safe.
  */
 public final class Quotas {
-  /** Clients choose their ids, and may choose many. Clients that come later share one bucket. */
+  /**
+   * The most token buckets. Clients can choose any number of client IDs, so beyond this limit they
+   * share one bucket.
+   */
   private static final int MAX_BUCKETS = 10_000;
 
   private static final int MAX_NAME_CHARACTERS = 200;
@@ -34,7 +37,10 @@ public final class Quotas {
       new Memo<>(Quotas::search, QuotaKey::characters);
   private volatile InUse inUse = new InUse(Map.of(), Set.of());
 
-  /** The clients that share a bucket. */
+  /**
+   * Identifies the clients that share a token bucket: a kind of quota, and a user, a client ID or
+   * both.
+   */
   private record Holder(QuotaKind kind, Optional<String> user, Optional<String> clientId) {
     static Holder of(QuotaKind kind, AppliedQuota quota) {
       return new Holder(kind, shortened(quota.user()), shortened(quota.clientId()));
@@ -45,10 +51,16 @@ public final class Quotas {
     }
   }
 
-  /** Each request asks for its client's quotas, and a search tries up to nine entities. */
+  /**
+   * The cache key for a client's quota. The result is cached because every request needs it, and a
+   * search tries up to nine entities.
+   */
   private record QuotaKey(QuotaKind kind, String user, String clientId)
       implements Comparable<QuotaKey> {
-    /** Clients choose their ids. A map stays quick with equal hash codes if it can sort them. */
+    /**
+     * Orders keys by client ID, so that a hash map stays fast even if clients choose IDs with
+     * colliding hash codes.
+     */
     @Override
     public int compareTo(QuotaKey other) {
       return clientId.compareTo(other.clientId);
@@ -61,16 +73,18 @@ public final class Quotas {
 
   private record Limit(Holder holder, double perSecond) {}
 
-  /** The kinds of quotas that an image uses. Requests skip the search for all other kinds. */
+  /**
+   * The kinds of quotas that are configured in a metadata image. Requests skip the search for all
+   * other kinds.
+   */
   private record InUse(Map<ClientQuotaEntity, ?> quotas, Set<QuotaKind> kinds) {}
 
   /**
-   * The use of one quota in the last seconds.
-   *
-   * @param user empty if the quota is for all users together
-   * @param clientId empty if the quota is for all client ids together
-   * @param perSecond in the unit of the quota
-   * @param averagePauseMs the average of the clients' pauses; 0 if there were none
+   * The usage of one quota during the last seconds.
+   * @param user empty if all users share the quota
+   * @param clientId empty if all client IDs share the quota
+   * @param perSecond the measured rate, in the unit of the quota
+   * @param averagePauseMs the average throttle time; 0 if no client was throttled
    */
   public record Usage(
       QuotaKind kind, String user, String clientId, double perSecond, double averagePauseMs) {}
@@ -86,7 +100,9 @@ public final class Quotas {
             holder -> new Holder(holder.kind(), Optional.empty(), Optional.empty()));
   }
 
-  /** The quota that the client of a call has to keep, if there is one. */
+  /**
+   * Returns the quota of this kind that applies to the call's client, or empty if there is none.
+   */
   public Optional<Quota> find(QuotaKind kind, Call call) {
     SecurityImage security = images.get().security();
     if (!kindsInUse(security).contains(kind)) {
@@ -109,7 +125,7 @@ public final class Quotas {
         .map(found -> new Limit(Holder.of(asked.kind(), found), found.value()));
   }
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
   private Set<QuotaKind> kindsInUse(SecurityImage security) {
     InUse known = inUse;
     if (known.quotas() != security.quotas()) {

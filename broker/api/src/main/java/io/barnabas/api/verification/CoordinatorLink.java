@@ -12,9 +12,8 @@ public interface CoordinatorLink {
   OptionalInt coordinator(String transactionalId);
 
   /**
-   * Sends a request in the form that brokers use among each other.
-   *
-   * @return the reply; or an {@link IOException} if none came in a bounded time
+   * Sends an AddPartitionsToTxn request, in the batched form that brokers use, to a coordinator.
+   * @return the response; fails with an {@link IOException} if none arrives within a bounded time
    */
   CompletableFuture<AddPartitionsToTxnResponseData> ask(
       int node, AddPartitionsToTxnRequestData request);

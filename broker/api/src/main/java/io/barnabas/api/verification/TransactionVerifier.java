@@ -16,15 +16,18 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class TransactionVerifier {
   /**
-   * The first pause before asking again while the coordinator still ends the producer's previous
-   * transaction. It doubles with each try. As a rule there is no pause: the coordinator keeps the
-   * request until the markers are written, unless they are slow.
+   * The first backoff after CONCURRENT_TRANSACTIONS, which means that the producer's previous
+   * transaction is still ending. It doubles with each retry. Retries are rare, because the
+   * coordinator holds the request until the markers are written, unless they are slow.
    */
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** How long the verifier keeps asking. After that the producer must send its records again. */
+  /**
+   * How long the verifier retries after CONCURRENT_TRANSACTIONS. After that, the producer gets the
+   * error and sends its records again.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final World world;
@@ -37,16 +40,14 @@ public final class TransactionVerifier {
   }
 
   /**
-   * Asks the coordinator of a transaction.
-   *
-   * @return the errors of the partitions that are not in the transaction, as the coordinator names
-   *     them; NETWORK_EXCEPTION if it did not respond, COORDINATOR_NOT_AVAILABLE if there is none.
-   *     Ends in a bounded time and never fails. Any thread completes it, so callbacks must not
-   *     block
+   * Asks a transaction's coordinator whether the partitions belong to it. The future never fails
+   * and completes within a bounded time, on any thread, so callbacks must not block.
+   * @return the coordinator's errors for the partitions that are not confirmed; NETWORK_EXCEPTION
+   * if it did not respond, and COORDINATOR_NOT_AVAILABLE if there is none
    */
   public CompletableFuture<Map<TopicPartition, Errors>> verify(VerificationRequest request) {
     if (Utils.utf8Length(request.transactionalId()) > Short.MAX_VALUE) {
-      // No producer has such an id, and no request can bring it to the coordinator.
+      // A transactional ID this long cannot be registered, or even be encoded in the request.
       return CompletableFuture.completedFuture(request.all(Errors.INVALID_PRODUCER_ID_MAPPING));
     }
     long deadlineNanos = world.clock().nanoTime() + PATIENCE_NANOS;

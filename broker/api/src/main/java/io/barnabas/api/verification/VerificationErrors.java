@@ -4,14 +4,15 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Chooses the error for a client if the coordinator of its transaction does not confirm a
- * partition.
- *
- * @param adds whether the coordinator adds partitions for this client
- * @param again the error after which this client repeats its request at the same node
+ * Chooses the error for a client whose transaction coordinator has not confirmed a partition.
+ * @param adds whether the coordinator adds partitions implicitly for this client (KIP-890)
+ * @param again the retriable error after which this client repeats its request to the same node
  */
 public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors again) {
-  /** Translates the coordinator's error for the client, and adds a sentence. */
+  /**
+   * Translates the coordinator's error into the exception that the client gets, with a message that
+   * names the original error.
+   */
   public ApiException reason(Errors error) {
     Errors told =
         switch (error) {

@@ -19,18 +19,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The verifications to one node. A coordinator keeps a verification while the producer's last
- * transaction ends, so several requests may be under way. Further verifications wait, and go
- * together in the next request. Each connection of a client has one verification at most, so they
- * are few.
+ * Batches the transaction verifications for one coordinator node. Several requests may be in
+ * flight, because a coordinator holds a request while a producer's previous transaction ends.
+ * Further verifications wait and are sent together. The queue is small, because each client
+ * connection has at most one verification.
  */
 final class VerificationQueue {
   private static final Logger LOG = LoggerFactory.getLogger(VerificationQueue.class);
 
-  /** The most verifications in one request. Each must have another transactional id. */
+  /** The most verifications in one request. Their transactional IDs must all differ. */
   private static final int MOST_IN_REQUEST = 1_000;
 
-  /** Half of the requests that a node reads from a connection before it responds. */
+  /**
+   * The most requests in flight to one coordinator: half of what a node reads from a connection
+   * before it must respond.
+   */
   private static final int MOST_UNDER_WAY = 16;
 
   private record Asked(
@@ -40,7 +43,7 @@ final class VerificationQueue {
   private final CoordinatorLink link;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The queue and the count of requests in flight are guarded by lock.
   private final List<Asked> waiting = new ArrayList<>();
   private int underWay;
 
@@ -49,7 +52,10 @@ final class VerificationQueue {
     this.link = link;
   }
 
-  /** Returns the errors of the partitions that are not confirmed. Never fails. */
+  /**
+   * Queues a verification, and returns the errors of the partitions that are not confirmed. The
+   * future never fails.
+   */
   CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest verification) {
     Asked asked = new Asked(verification, new CompletableFuture<>());
     lock.lock();
@@ -63,9 +69,8 @@ final class VerificationQueue {
   }
 
   /**
-   * Sends the verifications that wait, unless too many requests are under way.
-   *
-   * @param done whether a request has ended
+   * Sends the waiting verifications in one request, unless too many requests are in flight.
+   * @param done true if this call reports that an earlier request has finished
    */
   private void sendNext(boolean done) {
     Map<String, Asked> next = new LinkedHashMap<>();
@@ -104,7 +109,10 @@ final class VerificationQueue {
             });
   }
 
-  /** A defect costs these verifications, and not those after them. */
+  /**
+   * Sends a request to the coordinator. An unexpected exception becomes a failed future, so that
+   * later verifications are still sent.
+   */
   private CompletableFuture<AddPartitionsToTxnResponseData> ask(
       AddPartitionsToTxnRequestData request) {
     try {

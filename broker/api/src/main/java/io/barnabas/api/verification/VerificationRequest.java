@@ -10,9 +10,8 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitio
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Whether partitions are in a producer's open transaction.
- *
- * @param adds whether the coordinator adds them if they are not
+ * Asks whether partitions belong to a producer's open transaction.
+ * @param adds whether the coordinator should add partitions that are missing
  */
 public record VerificationRequest(
     String transactionalId,
@@ -30,7 +29,7 @@ public record VerificationRequest(
     return errors;
   }
 
-  /** The part of a request that asks this. */
+  /** Converts this verification into one transaction's entry of an AddPartitionsToTxn request. */
   AddPartitionsToTxnTransaction inRequest() {
     AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection topics =
         new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection();

@@ -42,7 +42,7 @@ public record AuditFeature(
                   + " each refused request. The same at all nodes. Empty means that only the log"
                   + " output has them.");
 
-  /** For the node's catalog. */
+  /** The audit's settings, which the node's catalog lists. */
   public static final Declarations SETTINGS = DECLARE.build();
 
   private static void checkTopic(String name, String topic) {
@@ -58,12 +58,18 @@ public record AuditFeature(
     }
   }
 
-  /** Takes records from the node's first connection on, long before the feature is built. */
+  /**
+   * Creates the queue for audit records. It must exist from the node's first connection on, long
+   * before this feature is built.
+   */
   public static AuditTrail newTrail(World world, NodeSettings settings) {
     return new AuditTrail(world, settings.nodeId(), settings.values().text(TOPIC).isPresent());
   }
 
-  /** One partition, so that the records are in order. */
+  /**
+   * Declares the audit topic, if one is configured. It has one partition, so that its records are
+   * in order.
+   */
   @Override
   public List<InternalTopic> topics() {
     Map<String, String> configs =

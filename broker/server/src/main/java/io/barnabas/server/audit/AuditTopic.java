@@ -33,19 +33,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit's records to their topic, on a thread of its own. The thread repeats a failed
- * write, so the topic may get a record twice. The trail limits the records that wait meanwhile.
+ * Writes queued audit records to the audit topic, on its own thread. Failed writes are retried, so
+ * the topic may get a record twice.
  */
 final class AuditTopic implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTopic.class);
 
-  /** The newest version that names topics. */
+  /** The newest Produce version that identifies topics by name rather than by ID. */
   private static final short VERSION = 12;
 
   private static final int TIMEOUT_MS = 2_000;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** Failures are logged only after this time. A new topic or a new leader needs less. */
+  /**
+   * Failed writes are logged only after this time, which is longer than creating the topic or
+   * electing a leader takes.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -60,7 +63,7 @@ final class AuditTopic implements AutoCloseable {
   private final RareLog reminders;
   private final WorldThread thread;
 
-  /** Begins to write to the topic of this name. */
+  /** Starts the thread that writes the trail's records to the named topic. */
   AuditTopic(
       World world,
       int nodeId,
@@ -83,13 +86,14 @@ final class AuditTopic implements AutoCloseable {
     boolean goesOn = true;
     while (goesOn) {
       List<Line> lines = trail.next();
-      // A stopping node tries once, and does not wait for a topic that refuses records.
+      // During shutdown, the first failed write ends the thread.
       goesOn = !lines.isEmpty() && (write(lines) || !trail.isClosed());
     }
   }
 
   /**
-   * Repeats the write until it succeeds or is hopeless. Returns whether all records were written.
+   * Writes records, and retries after retriable errors until the node shuts down. A batch that is
+   * too large is split. Returns whether all records were written.
    */
   private boolean write(List<Line> lines) {
     long beganNanos = world.clock().nanoTime();
@@ -114,7 +118,7 @@ final class AuditTopic implements AutoCloseable {
     return error == Errors.NONE;
   }
 
-  /** Whether the topic may take the same records later. */
+  /** Returns whether a write that ended with this error should be retried with the same records. */
   private static boolean mayPass(Errors error) {
     return switch (error) {
       case NONE, MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_RECORD, CORRUPT_MESSAGE -> false;

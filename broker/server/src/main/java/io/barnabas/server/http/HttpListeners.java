@@ -17,13 +17,15 @@ import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** Binds a node's HTTP listeners. Those with https share the settings of the listener HTTPS. */
+/**
+ * Binds a node's HTTP listeners. All that use https take their TLS settings from the listener name
+ * HTTPS.
+ */
 public record HttpListeners(World world, NodeSettings settings, Lifecycle lifecycle) {
   /**
-   * Binds the address of a setting.
-   *
-   * @throws IOException if the address is taken or not this machine's
-   * @throws StartupException if its keys or certificates cannot be used
+   * Binds the address that a setting gives, with TLS if its scheme is https.
+   * @throws IOException if the address is in use or does not belong to this machine
+   * @throws StartupException if the keys or certificates cannot be used
    */
   public Listener bind(Setting<String> setting, ListenerAddress wanted)
       throws IOException, StartupException {
@@ -35,7 +37,7 @@ public record HttpListeners(World world, NodeSettings settings, Lifecycle lifecy
         .listen(address);
   }
 
-  /** For an address that the operator has given. */
+  /** Builds the startup error for a configured address that could not be bound. */
   public static StartupException unusable(
       Setting<String> setting, ListenerAddress wanted, IOException cause) {
     return new StartupException(

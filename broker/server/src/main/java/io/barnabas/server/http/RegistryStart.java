@@ -15,7 +15,10 @@ import io.barnabas.world.Listener;
 import java.io.IOException;
 import java.util.List;
 
-/** Gives the schema registry its listener, and the node's users. */
+/**
+ * Builds the schema registry: binds its HTTP listener, and connects it to the node's SASL
+ * authentication.
+ */
 public final class RegistryStart {
   private RegistryStart() {}
 

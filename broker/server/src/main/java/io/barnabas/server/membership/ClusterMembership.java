@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * This node's membership in a cluster of several nodes: its registrations and heartbeats, and its
- * watch over other brokers while it is the active controller.
+ * Runs this node's membership in a cluster of several nodes: its registrations, its heartbeats and
+ * its disk health checks. On a controller it also runs the elections that compare replicas.
  */
 public final class ClusterMembership implements AutoCloseable {
   private final Lifecycle lifecycle = new Lifecycle();
@@ -37,10 +37,10 @@ public final class ClusterMembership implements AutoCloseable {
   private final Optional<BrokerLifecycle> broker;
 
   /**
-   * Begins to register the node.
-   *
+   * Starts registering the node in the background.
    * @param amongNodes the world whose network connects to other nodes
-   * @param sessions closed with the membership, so that a stopping node fences no broker
+   * @param sessions is closed together with the membership, so that a stopping node fences no
+   * broker
    */
   public ClusterMembership(
       World world,
@@ -98,7 +98,7 @@ public final class ClusterMembership implements AutoCloseable {
             : Optional.empty();
     broker.ifPresent(each -> {
       disk.onLook(health -> each.report());
-      // The controller may suspect that the process has ended.
+      // Send a heartbeat at once: the controller takes a closed connection for a sign of a crash.
       connections.onConnectionEnd(each::report);
     });
   }
@@ -135,8 +135,7 @@ public final class ClusterMembership implements AutoCloseable {
   /**
    * Waits until this broker has joined the cluster. Returns at once on a node without the broker
    * role.
-   *
-   * @param ended completes when the node cannot go on
+   * @param ended completes when the node has failed or is closed
    * @throws StartupException if that happens first, or if the cluster refuses the broker
    */
   public void join(CompletableFuture<Optional<String>> ended) throws StartupException {
@@ -154,7 +153,10 @@ public final class ClusterMembership implements AutoCloseable {
     }
   }
 
-  /** Adds a listener for the state of the disks, as {@link DiskWatch#onLook} does. */
+  /**
+   * Adds a listener that is called when the health of the disks changes, and after every check
+   * while a disk is hung. It must not block.
+   */
   public void onDisk(Consumer<Health> listener) {
     disk.onLook(listener);
   }

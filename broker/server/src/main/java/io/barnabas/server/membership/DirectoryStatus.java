@@ -18,7 +18,10 @@ import org.apache.kafka.common.Uuid;
  * @param cordoned the directories that take no new replicas, by the settings
  */
 public record DirectoryStatus(Supplier<Set<Uuid>> failed, Supplier<List<Uuid>> cordoned) {
-  /** Of this node, as of the newest image. */
+  /**
+   * Creates suppliers that compute this node's failed and cordoned directories from the newest
+   * metadata image.
+   */
   public static DirectoryStatus of(
       Controller controller, Replicas replicas, LiveSettings live, LogDirectories directories) {
     return new DirectoryStatus(

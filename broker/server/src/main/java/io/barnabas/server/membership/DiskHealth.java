@@ -15,32 +15,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Judges the state of a broker's disks. For one thread. */
+/**
+ * Determines the health of a broker's disks: which data directories have failed or are full, and
+ * whether a hung disk should cost the broker its leaderships. Not thread-safe.
+ */
 public final class DiskHealth implements Supplier<Health> {
   /**
-   * A disk counts as healthy only this long after its last hang. It is likely to hang again soon,
-   * and each hang moves all leaderships to other brokers and back. The time is a few times that of
-   * the shortest hang, and not longer, because the partitions lack a replica meanwhile.
+   * A disk counts as healthy again only this long after its last hang, because it is likely to hang
+   * again and each hang moves all leaderships away and back. The time is kept short, because the
+   * partitions lack a replica meanwhile.
    */
   public static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
 
   /**
-   * A disk that has not responded for this long is hung. If other brokers do better, it keeps the
-   * broker from leading partitions that they can lead.
+   * A disk that has not responded for this long is hung. If other brokers' disks are faster, this
+   * broker then stops leading the partitions that they can lead.
    */
   public static final long HUNG_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-  /** The other brokers are asked after this time, so that their reports are there when needed. */
+  /**
+   * After a disk has stalled for this long, other brokers are asked for their disk latencies, so
+   * that the responses are there when the disk counts as hung.
+   */
   private static final long SUSPECT_NANOS = HUNG_NANOS / 3;
 
-  /** Another disk does better if its slowest recent call was this many times shorter. */
+  /**
+   * Another broker's disk counts as faster if its slowest recent call was shorter than this disk's
+   * stall by this factor.
+   */
   private static final int BETTER_FACTOR = 4;
 
   /**
-   * Until then most of the others must do better, because ISRs that lose several replicas take no
-   * records at all. Afterwards one is enough.
+   * During a shorter hang, leaderships move only if most other brokers' disks are faster, because
+   * an ISR that loses several replicas accepts no records at all. After this time, one faster
+   * broker is enough.
    */
   private static final long LONG_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -55,12 +65,12 @@ public final class DiskHealth implements Supplier<Health> {
   private long hungAt;
 
   /**
-   * Regards the disks as healthy at first.
-   *
-   * @param failed the failed data directories
-   * @param full the data directories without free space for records
-   * @param busyNanos the time for which a disk has not responded
-   * @param peerLatenciesNanos as {@link PeerDisks#latenciesNanos}
+   * Creates a check that initially regards the disks as healthy.
+   * @param failed supplies the failed data directories
+   * @param full supplies the data directories without free space for records
+   * @param busyNanos supplies the longest time for which a disk has not responded
+   * @param peerLatenciesNanos returns the disk latencies that other brokers have reported since a
+   * given time
    * @param directories the number of data directories
    */
   DiskHealth(
@@ -110,7 +120,10 @@ public final class DiskHealth implements Supplier<Health> {
     return new Health(hung, offline, fullIds);
   }
 
-  /** Whether a disk hangs, and other brokers would do better. */
+  /**
+   * Returns whether a disk is hung while enough other brokers have faster disks, so that
+   * leaderships should move to them.
+   */
   private boolean hangsAlone(long stalledNanos, long nowNanos) {
     if (stalledNanos < SUSPECT_NANOS) {
       return false;
@@ -128,7 +141,7 @@ public final class DiskHealth implements Supplier<Health> {
             .flatMapToLong(OptionalLong::stream)
             .filter(nanos -> nanos < stalledNanos / BETTER_FACTOR)
             .count();
-    // Without peers no partition can move, and the cluster's events record the hang.
+    // Without peers no partition can move, so reporting the hang only records an event.
     if (peers.isEmpty()
         || 2 * better > peers.size()
         || (better > 0 && stalledNanos > LONG_HANG_NANOS)) {
@@ -143,7 +156,7 @@ public final class DiskHealth implements Supplier<Health> {
     return false;
   }
 
-  /** On another thread, because the log output may go to the same disk. */
+  /** Logs on a separate thread, because the log output may go to the hung disk. */
   private void log(Level level, String sentence) {
     world.threads().startPlatform("barnabas-disk-log", () -> LOG.atLevel(level).log(sentence));
   }

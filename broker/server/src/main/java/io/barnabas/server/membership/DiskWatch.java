@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Checks a broker's disks at intervals, on a platform thread of its own. A thread that also waits
- * for disks or connections would be late at the worst time. Thread-safe.
+ * Checks the health of a broker's disks every 250 ms. It has its own platform thread, because a
+ * thread that also does I/O would be blocked exactly when a disk hangs. Thread-safe.
  */
 final class DiskWatch implements Supplier<Health>, AutoCloseable {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -24,9 +24,8 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
   private final WorldThread thread;
 
   /**
-   * Begins to check.
-   *
-   * @param health called by one thread at a time; must not wait
+   * Runs a first check, and starts the thread.
+   * @param health is called by one thread at a time, and must not block
    */
   DiskWatch(World world, Supplier<Health> health) {
     this.health = health;
@@ -36,14 +35,14 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
   }
 
   /**
-   * Adds a listener. It is called when the state changes, and after every check while a disk keeps
-   * the broker from leading. It must not wait.
+   * Adds a listener that is called when the disks' health changes, and after every check while a
+   * disk is hung. It must not block.
    */
   void onLook(Consumer<Health> listener) {
     listeners.add(listener);
   }
 
-  /** The state at the last check. */
+  /** Returns the disks' health as of the last check. */
   @Override
   public Health get() {
     return newest;

@@ -12,7 +12,7 @@ import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
 
 /**
- * Watches the other nodes and handles their registrations, while this node is the active
+ * Tracks the heartbeats of brokers and handles their registrations, while this node is the active
  * controller.
  */
 public final class MemberSessions implements AutoCloseable {
@@ -52,7 +52,7 @@ public final class MemberSessions implements AutoCloseable {
     sessions.connectionGone(connectionId);
   }
 
-  /** Safe to repeat. */
+  /** Stops tracking brokers, and closes the connections to them. Idempotent. */
   @Override
   public void close() {
     lifecycle.stopAll();

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notes in a standalone node's data directories how far its metadata has come. {@link
- * OlderMetadata} reads the notes at the next start. For one thread at a time.
+ * Writes a note with the newest metadata version and leader epoch into each data directory of a
+ * standalone node. At the next startup, {@link OlderMetadata} uses the notes to detect that the
+ * metadata has lost entries. Used by one thread at a time.
  */
 public final class MetadataNotes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataNotes.class);
@@ -39,7 +40,10 @@ public final class MetadataNotes implements AutoCloseable {
   private final List<Writer> writers;
   private Optional<ClusterImage> previous = Optional.empty();
 
-  /** A timer repeats failed writes, so the writers' turns need a lock. */
+  /**
+   * Serializes the scheduling of writes, because a timer retries failed writes concurrently with
+   * new images.
+   */
   private final Mutex lock = new Mutex();
 
   private boolean closed;
@@ -50,8 +54,9 @@ public final class MetadataNotes implements AutoCloseable {
   }
 
   /**
-   * Only a change of producer IDs or of partitions waits until its notes are durable. The first
-   * image does not: it gives out no ID, and a log that takes records in its epochs shows them.
+   * Starts writing the notes for a new metadata image. Waits until they are durable only if
+   * producer IDs or partitions have changed. The first image never waits: it issues no IDs, and its
+   * leader epochs show in any log that gets records.
    */
   public void accept(ClusterImage image) {
     lock.runLocked(() -> writers.forEach(writer -> writer.note(image)));
@@ -61,12 +66,15 @@ public final class MetadataNotes implements AutoCloseable {
     previous = Optional.of(image);
   }
 
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
   private static boolean givesOutNumbers(ClusterImage before, ClusterImage image) {
     return before.nextProducerId() != image.nextProducerId() || before.topics() != image.topics();
   }
 
-  /** A disk that hangs is waited for only once, and briefly. */
+  /**
+   * Waits briefly for the pending writes of notes. Skips a directory whose disk is hung, or whose
+   * previously awaited write has still not finished.
+   */
   private void awaitWrites() {
     List<CompletableFuture<Void>> pending = new ArrayList<>();
     for (Writer writer : writers) {
@@ -83,14 +91,20 @@ public final class MetadataNotes implements AutoCloseable {
     }
   }
 
-  /** Must follow the close of the controller, so that no write begins later. */
+  /**
+   * Stops retrying, and waits briefly for pending writes. Must be called after the controller is
+   * closed, so that no new write begins.
+   */
   @Override
   public void close() {
     lock.runLocked(() -> closed = true);
     awaitWrites();
   }
 
-  /** Writes one directory's notes in turn. Of the images that wait, only the newest is written. */
+  /**
+   * Writes the notes of one data directory, one at a time. If several images arrive during a write,
+   * only the newest is written next.
+   */
   private final class Writer {
     private final LogDirectory directory;
     private final TaskStatus status = world.tasks().of(ServerDeclarations.METADATA_NOTES);
@@ -100,7 +114,7 @@ public final class MetadataNotes implements AutoCloseable {
     private volatile CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> awaited = last;
 
-    // Of the thread that writes.
+    // The two fields below are used only by the thread that writes a note.
     private Map<Uuid, TopicImage> scanned = Map.of();
     private int highestEpoch;
 
@@ -118,7 +132,10 @@ public final class MetadataNotes implements AutoCloseable {
       }
     }
 
-    /** Unless a later write has begun, which has the newest image. */
+    /**
+     * Retries a failed write, unless the directory has failed, the notes are closed, or a later
+     * write with a newer image has begun.
+     */
     @SuppressWarnings("ReferenceEquality") // Each write has a future of its own.
     private void repeat(CompletableFuture<Void> failed, ClusterImage image) {
       if (directory.failure().isPresent()) {
@@ -149,7 +166,7 @@ public final class MetadataNotes implements AutoCloseable {
       }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+    @SuppressWarnings("ReferenceEquality") // Unchanged parts of images are the same object.
     private void scan(Map<Uuid, TopicImage> topics) {
       if (topics == scanned) {
         return;

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a standalone node starts with metadata that lacks entries, and repairs that.
- * The evidence is an operator's mark or the {@link MetadataNotes}. Where a note is missing, it is
- * the leader epochs of the logs. For one use.
+ * Detects at startup that a standalone node's metadata is older than its logs, and computes the
+ * records that repair it. The evidence is a restore marker or the {@link MetadataNotes}; if a note
+ * is missing, it is the leader epochs in the logs. Each instance is used once.
  */
 public final class OlderMetadata {
   private static final Logger LOG = LoggerFactory.getLogger(OlderMetadata.class);
@@ -49,10 +49,16 @@ public final class OlderMetadata {
   private final Path quorum;
   private final List<SeenMetadata> notes;
 
-  /** The partitions on disk with the last epochs of their logs, once they are read. */
+  /**
+   * The partitions on disk, each with the last leader epoch in its log. Empty until the logs are
+   * read.
+   */
   private final Map<TopicIdPartition, Integer> logs = new LinkedHashMap<>();
 
-  /** Those that may be newer than the metadata. An older directory has deleted topics instead. */
+  /**
+   * The partitions on disk that may be newer than the metadata. Those in a directory that is older
+   * than the metadata are excluded, because an unknown topic there was deleted.
+   */
   private final Set<TopicIdPartition> recoverable = new LinkedHashSet<>();
 
   public OlderMetadata(
@@ -78,7 +84,10 @@ public final class OlderMetadata {
     return marked;
   }
 
-  /** Must follow the commit of the {@link #repairs}. */
+  /**
+   * Deletes the restore markers from the node's directories. Must be called only after the {@link
+   * #repairs} are committed.
+   */
   public static void removeMarks(Disk disk, NodeSettings settings, LogDirectories directories)
       throws IOException {
     for (Path path : marked(disk, settings, directories)) {
@@ -87,9 +96,8 @@ public final class OlderMetadata {
   }
 
   /**
-   * The metadata records that skip epochs and ids, and add the partitions that only the disks have.
-   * None if the metadata is current.
-   *
+   * Returns the metadata records that skip ahead in leader epochs and producer IDs, and that add
+   * the partitions found only on disk. Empty if the metadata is current.
    * @throws IOException if the node must not start; the message is for the operator
    */
   public List<MetadataRecord> repairs() throws IOException {
@@ -163,14 +171,20 @@ public final class OlderMetadata {
     }
   }
 
-  /** The highest epoch that a log or a client may have, as far as the disks tell. */
+  /**
+   * Returns the highest leader epoch that a partition may have used, judging by the metadata, its
+   * log and the notes.
+   */
   private int usedEpoch(TopicIdPartition id, int inImage) {
     int known = Math.max(inImage, logs.getOrDefault(id, -1));
     int noted = notes.stream().mapToInt(SeenMetadata::leaderEpoch).max().orElse(0);
     return Math.max(known, LeaderEpoch.firstOfEra(known) + noted);
   }
 
-  /** Folders of several topics with one name are left out, and become strays. */
+  /**
+   * Returns the topics that have partitions on disk which the metadata lacks. If folders with one
+   * topic name have different topic IDs, they are left out and become strays.
+   */
   private List<RecoveredTopic> newerTopics() {
     return recoverable.stream()
         .collect(groupingBy(TopicIdPartition::topic, TreeMap::new, toList()))
@@ -188,8 +202,9 @@ public final class OlderMetadata {
   }
 
   /**
-   * Another topic of this name counts as deleted only if every directory is ahead of the metadata.
-   * None of them then has a folder of it, or this topic would have been left out.
+   * Returns whether a topic found on disk may be recovered under its name. If the metadata has
+   * another topic of that name, that one counts as deleted only if every data directory is newer
+   * than the metadata.
    */
   private boolean mayTakeName(TopicIdPartition id) {
     return image.topicByName(id.topic()).filter(other -> !other.id().equals(id.topicId())).isEmpty()
@@ -215,7 +230,7 @@ public final class OlderMetadata {
                 Cause.of(Cause.Type.OLD_FILES, settings.nodeId()),
                 this::usedEpoch));
     for (RecoveredTopic topic : newer) {
-      // Such a topic has no folder left: it was deleted, and created again.
+      // An older topic of this name has no folders left, so it was deleted and created again.
       image
           .topicByName(topic.name())
           .filter(former -> !former.id().equals(topic.id()))

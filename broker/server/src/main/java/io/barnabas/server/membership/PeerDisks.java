@@ -20,26 +20,31 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks the brokers that could take over this broker's partitions how slow their disks are. It asks
- * them directly, because the controller may be waiting for the same disk. For one thread; never
- * waits.
+ * Asks the brokers that could take over this broker's partitions for their disk latencies. It asks
+ * them directly, because the controller may be blocked on the same hung disk. Not thread-safe, and
+ * never blocks.
  */
 final class PeerDisks {
-  /** A sample of this many brokers tells whether a disk is slower than the others. */
+  /**
+   * The most brokers that are asked. This sample is enough to tell whether the local disk is slower
+   * than others.
+   */
   private static final int MAX_PEERS = 8;
 
   private static final short VERSION = 0;
   private static final int TIMEOUT_MS = 5_000;
 
   /**
-   * The newest query to one broker.
-   *
-   * @param latencyNanos empty if the query has failed
-   * @param earlierNanos the result of the query before, within the same stall
+   * The latest query for one broker's disk latency.
+   * @param latencyNanos completes with the latency, or empty if the query has failed
+   * @param earlierNanos the result of the previous query during the same stall
    */
   private record Asked(
       long atNanos, CompletableFuture<OptionalLong> latencyNanos, OptionalLong earlierNanos) {
-    /** A broker that responded before and is late now has become slower. */
+    /**
+     * Returns the broker's latency as far as it is known. While the query is unanswered, this is
+     * the previous result or the time waited so far, whichever is longer.
+     */
     OptionalLong latencyAt(long nowNanos) {
       return latencyNanos.getNow(
           earlierNanos.stream().map(nanos -> Math.max(nanos, nowNanos - atNanos)).findAny());
@@ -62,9 +67,9 @@ final class PeerDisks {
   }
 
   /**
-   * Returns the latency of each broker as far as it is known, and asks again.
-   *
-   * @param sinceNanos when this broker's disk stalled. Older reports do not count
+   * Returns the known disk latency of each sampled broker, and sends a new query to those that have
+   * responded.
+   * @param sinceNanos the time at which this broker's disk stalled; older results are discarded
    */
   List<OptionalLong> latenciesNanos(long sinceNanos) {
     ClusterImage image = images.get();
@@ -110,7 +115,10 @@ final class PeerDisks {
         .orElseGet(() -> CompletableFuture.completedFuture(OptionalLong.empty()));
   }
 
-  /** An earlier release cannot tell. It counts as quick, so that a hung disk still fails over. */
+  /**
+   * Extracts the disk latency from a broker's response. An earlier release does not know the query
+   * and counts as fast, so that a hung disk still causes a failover.
+   */
   private static OptionalLong latencyNanos(DescribeClusterResponseData response) {
     Errors error = Errors.forCode(response.errorCode());
     if (error != Errors.NONE && error != Errors.UNSUPPORTED_VERSION) {

@@ -15,7 +15,10 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's membership in a cluster that has no other node. */
+/**
+ * Registers a standalone node's broker with its own controller, and reports the state of its data
+ * directories there.
+ */
 public final class StandaloneBroker {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneBroker.class);
 

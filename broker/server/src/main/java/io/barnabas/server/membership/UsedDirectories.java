@@ -18,15 +18,15 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
 /**
- * Combines the notes of all data directories about their broker's registrations. A directory that
- * fails to take a note is skipped, unless all have failed.
+ * Reads and writes the broker epochs and incarnations that each data directory stores about the
+ * broker's registrations. A directory that fails during a write is skipped, unless all have failed.
  */
 record UsedDirectories(
     LogDirectories directories, RestoredFiles restored, Supplier<List<Uuid>> cordons)
     implements BrokerFiles {
   private static final long NONE = -1;
 
-  /** The directories that a broker has used. */
+  /** Returns the data directories that a broker has used before. */
   private List<LogDirectory> used() {
     return directories.all().stream()
         .filter(each -> each.wasCleanlyClosed() || each.lastUsedBrokerEpoch() != NONE)
@@ -103,7 +103,8 @@ record UsedDirectories(
       }
     }
     if (haveAllFailed()) {
-      // After a registration without any note, these files would look like an old copy.
+      // If the broker registered without recording that, its files would later look like an old
+      // copy.
       throw new KafkaStorageException("All of them have failed");
     }
   }

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * What one share of a node uses and may use. Threads that take at the same moment can exceed the
- * limit by what each takes. Takes no lock. Thread-safe.
+ * Counts the bytes that one heap share of a node uses, and computes how many more it may use.
+ * Concurrent threads can exceed the limit by what each of them takes. Lock-free and thread-safe.
  */
 public final class HeapAllowance {
   private final HeapShare share;
@@ -33,7 +33,7 @@ public final class HeapAllowance {
     return share;
   }
 
-  /** The declared limit. */
+  /** Returns the share's declared limit, which it reaches only if it can borrow enough. */
   public long maxBytes() {
     return maxBytes;
   }
@@ -42,7 +42,10 @@ public final class HeapAllowance {
     return usedBytes.get();
   }
 
-  /** The present limit: lower than the declared one if the account cannot lend the difference. */
+  /**
+   * Returns the share's current limit. It is below the declared limit while other shares have
+   * borrowed the free heap.
+   */
   public long limitBytes() {
     return limitAt(usedBytes.get());
   }
@@ -56,13 +59,16 @@ public final class HeapAllowance {
     return Math.min(maxBytes, Math.max(reservedBytes, used) + Math.max(0, lendableBytes.get()));
   }
 
-  /** Counts bytes whether they fit or not. Negative ones are given back. */
+  /** Adds bytes to the share's usage, even beyond its limit. A negative number releases bytes. */
   public void add(long bytes) {
     long before = usedBytes.getAndAdd(bytes);
     borrow(before, before + bytes);
   }
 
-  /** Notes all that the share uses, whether it fits or not. For a share with a single owner. */
+  /**
+   * Replaces the share's usage with a measured total, even beyond its limit. Only for a share with
+   * a single owner.
+   */
   public void set(long bytes) {
     borrow(usedBytes.getAndSet(bytes), bytes);
   }
@@ -74,7 +80,7 @@ public final class HeapAllowance {
     }
   }
 
-  /** Counts bytes if they fit. */
+  /** Adds bytes to the share's usage if they fit within its limit, and returns whether they did. */
   public boolean tryTake(long bytes) {
     boolean fits = bytes <= freeBytes();
     if (fits) {
@@ -83,14 +89,17 @@ public final class HeapAllowance {
     return fits;
   }
 
-  /** Counts as many of the bytes as fit, and returns their number. */
+  /**
+   * Adds as many of the bytes to the share's usage as fit within its limit, and returns that
+   * number.
+   */
   public long takeUpTo(long bytes) {
     long taken = Math.min(bytes, freeBytes());
     add(taken);
     return taken;
   }
 
-  /** Notes that the limit has refused or held up some work. */
+  /** Records that the share's limit has caused some work to be refused or delayed. */
   public void refused() {
     refusals.increment();
     refusedMs = OptionalLong.of(wallTimeMs.getAsLong());
@@ -100,12 +109,15 @@ public final class HeapAllowance {
     return refusals.sum();
   }
 
-  /** The wall-clock time of the last refusal. */
+  /** Returns the wall-clock time of the last refusal, or empty if there has been none. */
   public OptionalLong refusedMs() {
     return refusedMs;
   }
 
-  /** Has {@link HeapAccount#recount} run this, in place of an earlier one. */
+  /**
+   * Sets the action with which {@link HeapAccount#recount} measures this share's usage again. It
+   * replaces any earlier action.
+   */
   public void recountWith(Runnable count) {
     counter = count;
   }

@@ -2,7 +2,10 @@ package io.barnabas.world.heap;
 
 import java.util.Optional;
 
-/** The bytes that one request holds of a share, until it ends. Not thread-safe. */
+/**
+ * Tracks the bytes that one request has taken from a heap share, and releases them when it is
+ * closed. Not thread-safe.
+ */
 public final class HeapLease implements AutoCloseable {
   private final Optional<HeapAllowance> share;
   private long heldBytes;
@@ -15,7 +18,7 @@ public final class HeapLease implements AutoCloseable {
     return new HeapLease(Optional.of(share));
   }
 
-  /** For a command, which has its process to itself. */
+  /** Creates a lease without a limit, for a command-line tool that has the whole heap to itself. */
   public static HeapLease unlimited() {
     return new HeapLease(Optional.empty());
   }
@@ -28,12 +31,17 @@ public final class HeapLease implements AutoCloseable {
     return heldBytes;
   }
 
-  /** The declared limit of the share. */
+  /**
+   * Returns the declared limit of the heap share, or {@code Long.MAX_VALUE} for an unlimited lease.
+   */
   public long maxBytes() {
     return share.map(HeapAllowance::maxBytes).orElse(Long.MAX_VALUE);
   }
 
-  /** Takes more if that fits, and otherwise notes a refusal. */
+  /**
+   * Takes more bytes from the share if they fit, and returns whether they did. A failure is
+   * recorded as a refusal.
+   */
   public boolean tryTake(long bytes) {
     if (share.isPresent() && !share.get().tryTake(bytes)) {
       share.get().refused();
@@ -43,7 +51,7 @@ public final class HeapLease implements AutoCloseable {
     return true;
   }
 
-  /** Takes more whether it fits or not. */
+  /** Takes more bytes from the share, even beyond its limit. */
   public void take(long bytes) {
     heldBytes += bytes;
     share.ifPresent(each -> each.add(bytes));

@@ -22,12 +22,18 @@ public final class TaskBoard {
     order = List.copyOf(tasks);
   }
 
-  /** A task counts as one of this node from the first call on. */
+  /**
+   * Returns the status to which a task reports. The task appears in this node's reports from the
+   * first call on.
+   */
   public TaskStatus of(BackgroundTask task) {
     return statuses.computeIfAbsent(task.name(), _ -> new TaskStatus(task, nanoTime));
   }
 
-  /** The tasks of this node, in the order of their declaration. */
+  /**
+   * Returns the current state of each task that this node runs, in the order given to {@link
+   * #reportInOrder}.
+   */
   public List<TaskStatus.Outcomes> outcomes() {
     return statuses.values().stream()
         .map(TaskStatus::outcomes)
@@ -35,12 +41,15 @@ public final class TaskBoard {
         .toList();
   }
 
-  /** Replaces what the last check of the listener's certificates found. */
+  /**
+   * Records the earliest expiry among a listener's certificates, replacing the result of the
+   * previous check.
+   */
   public void note(CertificateExpiry expiry) {
     certificates.put(expiry.listener(), expiry);
   }
 
-  /** One entry for each listener with TLS, by its name. */
+  /** Returns the earliest certificate expiry of each TLS listener, sorted by listener name. */
   public List<CertificateExpiry> certificates() {
     return certificates.values().stream()
         .sorted(Comparator.comparing(CertificateExpiry::listener))

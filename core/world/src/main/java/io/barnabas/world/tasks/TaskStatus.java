@@ -16,17 +16,19 @@ import java.util.function.LongSupplier;
  * another's failure. Never waits for more than its own lock. Thread-safe.
  */
 public final class TaskStatus {
-  /** Further subjects get a place at a later failure, once one is free. */
+  /**
+   * The most subjects, such as data directories, whose failures one task tracks. A further subject
+   * is tracked from its first failure after an entry has become free.
+   */
   static final int MAX_SUBJECTS = 16;
 
   static final int MAX_CHARACTERS = 300;
 
   /**
-   * A task's state at one moment.
-   *
+   * A background task's state at one moment.
    * @param successAgeMs the time since its last success; empty if it has had none
-   * @param failedAttempts since the process started
-   * @param failures those that have lasted first, then the oldest first
+   * @param failedAttempts the number of failures since the process started
+   * @param failures the current failures: persistent ones first, and then the oldest first
    */
   public record Outcomes(
       BackgroundTask task, OptionalLong successAgeMs, long failedAttempts, List<Failure> failures) {
@@ -36,11 +38,11 @@ public final class TaskStatus {
   }
 
   /**
-   * Failures in a row.
-   *
-   * @param subject empty if the task has only one
-   * @param reason of the latest
-   * @param ageMs the time since the first
+   * A series of consecutive failures of a task for one subject.
+   * @param subject what the task works on, such as a data directory; empty if the task has only one
+   * subject
+   * @param reason the reason for the latest failure
+   * @param ageMs the time since the first failure
    * @param hasLasted false while the next attempt may well succeed, as during a failover
    */
   public record Failure(String subject, String reason, long ageMs, boolean hasLasted) {}
@@ -53,7 +55,7 @@ public final class TaskStatus {
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The four fields below are guarded by lock.
   private final Map<String, Streak> streaks = new HashMap<>();
   private final Map<String, Attempt> running = new HashMap<>();
   private OptionalLong succeededNanos = OptionalLong.empty();
@@ -65,7 +67,8 @@ public final class TaskStatus {
   }
 
   /**
-   * Notes an attempt that could hang. Without an outcome within the limit, it counts as failing.
+   * Records the start of an attempt that could hang. If no outcome is reported within the limit,
+   * the task counts as failing.
    */
   public void began(String subject, long limitNanos) {
     locked(() -> {
@@ -86,7 +89,10 @@ public final class TaskStatus {
     });
   }
 
-  /** Ends a subject's failures without a success, as when another node has taken the work over. */
+  /**
+   * Clears a subject's failures without recording a success, as when another node has taken over
+   * the work.
+   */
   public void isNotDue(String subject) {
     locked(() -> {
       running.remove(shortened(subject));
