@@ -24,12 +24,14 @@ import org.apache.kafka.common.TopicPartition;
 public record KeptFiles(Disk disk, NodeFile file) {
   /**
    * A range of records that were written after the takeover, and that Kafka's files therefore lack.
+   *
    * @param toOffset the offset of the last such record (inclusive)
    */
   public record NewRecords(@Json.Inline TopicPartition partition, long fromOffset, long toOffset) {}
 
   /**
    * Describes what would be lost by undoing the takeover of a node.
+   *
    * @param hasRun whether the node has joined its cluster, whose metadata may have changed since
    * @param mayBeMore whether the node has crashed, so that its journal may have further records
    */
@@ -37,25 +39,27 @@ public record KeptFiles(Disk disk, NodeFile file) {
 
   /**
    * The result of an attempt to undo a takeover: what it loses, and whether it was carried out.
+   *
    * @param hasKafkaFiles false on a node that was added after the takeover, and after a finish;
-   * such a node cannot be undone, and all its records count as new
+   *     such a node cannot be undone, and all its records count as new
    */
   public record Undo(@Json.Inline Loss loss, boolean isDone, boolean hasKafkaFiles) {}
 
   /**
    * Undoes the takeover by restoring the node's data directories as Kafka left them.
+   *
    * @param acceptsLoss if false, a node that has already run is left unchanged, and the result only
-   * says what would be lost
+   *     says what would be lost
    */
   public Undo undo(boolean acceptsLoss) throws IOException {
-    try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
+    try (DirectoryLocks locks = DirectoryLocks.lockAll(disk, file.directories())) {
       List<Path> own = ownDirectories();
       if (!own.isEmpty()) {
         return new Undo(lossIn(own, NewRecordScan.withoutKafka(disk)), false, false);
       }
-      List<DirectorySwap> directories = undoable();
+      List<DirectorySwap> directories = undoableDirectories();
       checkMounted(directories);
-      Loss loss = loss(directories);
+      Loss loss = lossOfUndo(directories);
       if (loss.hasRun() && !acceptsLoss) {
         return new Undo(loss, false, true);
       }
@@ -63,10 +67,10 @@ public record KeptFiles(Disk disk, NodeFile file) {
         directory.beginUndo();
       }
       for (DirectorySwap directory : directories) {
-        directory.moveBack(locks);
+        directory.moveKafkaFilesBack(locks);
       }
       for (DirectorySwap directory : directories.reversed()) {
-        directory.end();
+        directory.completeUndo();
       }
       return new Undo(loss, true, true);
     }
@@ -89,7 +93,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
     return List.copyOf(own);
   }
 
-  private List<DirectorySwap> undoable() throws IOException {
+  private List<DirectorySwap> undoableDirectories() throws IOException {
     List<DirectorySwap> directories = new ArrayList<>();
     boolean isAnyKafkas = false;
     for (Path path : file.directories()) {
@@ -132,7 +136,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
     }
   }
 
-  private Loss loss(List<DirectorySwap> directories) throws IOException {
+  private Loss lossOfUndo(List<DirectorySwap> directories) throws IOException {
     List<DirectorySwap> takenOver = new ArrayList<>();
     for (DirectorySwap directory : directories) {
       if (directory.stage() == TakeoverStage.TAKEN_OVER) {
@@ -144,7 +148,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
       return new Loss(false, List.of(), false);
     }
     List<Path> paths = takenOver.stream().map(DirectorySwap::path).toList();
-    return lossIn(paths, NewRecordScan.after(disk, takenOver));
+    return lossIn(paths, NewRecordScan.afterTakeover(disk, takenOver));
   }
 
   private Loss lossIn(List<Path> directories, NewRecordScan scan) throws IOException {
@@ -153,7 +157,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
     for (Path path : directories) {
       boolean isClean = disk.exists(path.resolve(KafkaDirectory.CLEAN_STOP));
       hasCrashed |= !isClean && file.isBroker() && file.settings().logDirs().contains(path);
-      records.addAll(scan.in(path));
+      records.addAll(scan.newRecordsIn(path));
     }
     return new Loss(true, records, hasCrashed);
   }
@@ -164,6 +168,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
 
   /**
    * The files of Kafka that finishing the takeover would delete, or has deleted.
+   *
    * @param directories the data directories with files of Kafka
    * @param leftOut the folders with records that exist nowhere else on this node
    */
@@ -171,6 +176,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
 
   /**
    * Finishes the takeover by deleting Kafka's retained files. The node may be running.
+   *
    * @param executes false for a dry run, which only lists the files
    */
   public Finish finish(boolean executes) throws IOException {
@@ -178,23 +184,23 @@ public record KeptFiles(Disk disk, NodeFile file) {
     List<Path> leftOut = new ArrayList<>();
     for (Path path : file.directories()) {
       DirectorySwap directory = new DirectorySwap(disk, path);
-      checkServed(directory);
+      checkMayFinish(directory);
       if (directory.hasKafkaFiles()) {
         directories.add(directory);
       }
       if (directory.stage() == TakeoverStage.TAKEN_OVER) {
         directory
-            .leftOut()
+            .leftOutFolders()
             .forEach(name -> leftOut.add(path.resolve(KafkaFiles.FOLDER).resolve(name)));
       }
     }
     for (DirectorySwap directory : executes ? directories : List.<DirectorySwap>of()) {
-      directory.finish();
+      directory.deleteKafkaFiles();
     }
     return new Finish(directories.stream().map(DirectorySwap::path).toList(), leftOut, executes);
   }
 
-  private void checkServed(DirectorySwap directory) throws IOException {
+  private void checkMayFinish(DirectorySwap directory) throws IOException {
     TakeoverStage stage = directory.stage();
     if (stage == TakeoverStage.KAFKAS || stage.isHalfDone()) {
       throw new IOException(directory.path() + " is not taken over");

@@ -34,13 +34,13 @@ record NewRecordScan(
     Disk disk, ClusterImage planned, Map<TopicPartition, KafkasFolder> kafkasFolders) {
   private record KafkasFolder(Path path, long recoveryPoint) {}
 
-  static NewRecordScan after(Disk disk, List<DirectorySwap> takenOver) throws IOException {
+  static NewRecordScan afterTakeover(Disk disk, List<DirectorySwap> takenOver) throws IOException {
     Map<TopicPartition, KafkasFolder> folders = new HashMap<>();
     for (DirectorySwap directory : takenOver) {
       Path kept = directory.path().resolve(KafkaFiles.FOLDER);
       Map<TopicPartition, Long> points =
-          KafkaDirectory.at(disk, directory.path()).offsets(KafkaDirectory.RECOVERY_POINTS);
-      List<String> leftOut = directory.leftOut();
+          KafkaDirectory.at(disk, directory.path()).readCheckpoint(KafkaDirectory.RECOVERY_POINTS);
+      List<String> leftOut = directory.leftOutFolders();
       for (Path name : disk.list(kept)) {
         KafkaDirectory.partitionOf(name.toString())
             .filter(_ -> !leftOut.contains(name.toString()))
@@ -65,7 +65,7 @@ record NewRecordScan(
    * Returns the ranges of records written since the takeover to the partitions in a data directory,
    * including records that are now in tiered storage.
    */
-  List<NewRecords> in(Path directory) throws IOException {
+  List<NewRecords> newRecordsIn(Path directory) throws IOException {
     Map<TopicPartition, Long> points =
         AtomicFiles.readOffsets(disk, directory.resolve(KafkaDirectory.RECOVERY_POINTS));
     List<NewRecords> records = new ArrayList<>();

@@ -48,6 +48,7 @@ public final class Takeover {
   /**
    * The directories from which Kafka's metadata is read. A KRaft node's own copy is used without
    * being listed.
+   *
    * @param controllers the metadata directories of other KRaft nodes
    * @param zooKeepers the directories of ZooKeeper's servers
    */
@@ -83,7 +84,7 @@ public final class Takeover {
    */
   public Outcome check(Sources sources) throws IOException {
     boolean isRunning = DirectoryLocks.isAnyHeld(disk, file.directories());
-    Optional<Plan> plan = read(sources, false);
+    Optional<Plan> plan = readMetadataAndPlan(sources, false);
     if (plan.isEmpty()) {
       return outcome(plan, Optional.empty());
     }
@@ -105,7 +106,7 @@ public final class Takeover {
       findings.obstacle(
           "Make the plan with the settings of a broker, which have the defaults of the topics.");
     }
-    Optional<Plan> plan = read(sources, true);
+    Optional<Plan> plan = readMetadataAndPlan(sources, true);
     plan.ifPresent(this::checkSettings);
     return new Planned(outcome(plan, Optional.empty()), plan.filter(_ -> !findings.hasObstacles()));
   }
@@ -121,24 +122,25 @@ public final class Takeover {
   /**
    * Takes over this node's data directories according to a plan, or resumes an interrupted
    * takeover.
+   *
    * @param acceptsMissing whether to proceed although in-sync replicas are missing or corrupt on
-   * this node
+   *     this node
    */
   public Outcome apply(Plan plan, boolean acceptsMissing) throws IOException {
-    try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
+    try (DirectoryLocks locks = DirectoryLocks.lockAll(disk, file.directories())) {
       return apply(plan, locks, acceptsMissing);
     }
   }
 
   /** Plans and applies the takeover of a single-node cluster in one step. */
-  public Outcome applyAlone(Sources sources) throws IOException {
-    try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
+  public Outcome planAndApplySingleNode(Sources sources) throws IOException {
+    try (DirectoryLocks locks = DirectoryLocks.lockAll(disk, file.directories())) {
       for (DirectorySwap directory : directories()) {
         if (directory.stage().isHalfDone()) {
           return apply(directory.plan(), locks, false);
         }
       }
-      Optional<Plan> plan = read(sources, true);
+      Optional<Plan> plan = readMetadataAndPlan(sources, true);
       if (plan.isEmpty()) {
         return outcome(plan, Optional.empty());
       }
@@ -155,10 +157,11 @@ public final class Takeover {
 
   private Outcome apply(Plan plan, DirectoryLocks locks, boolean acceptsMissing)
       throws IOException {
-    if (!isDue(plan)) {
+    if (!needsApplying(plan)) {
       return outcome(Optional.of(plan), Optional.empty());
     }
-    new NodeIdentities(disk, file, plan, findings).checkLastRun(world.clock().wallTimeMillis());
+    new NodeIdentities(disk, file, plan, findings)
+        .checkKafkaHasNotRunSincePlan(world.clock().wallTimeMillis());
     Surveyed node = survey(plan, false, acceptsMissing);
     checkSpace(node);
     if (!findings.hasObstacles()) {
@@ -172,7 +175,7 @@ public final class Takeover {
    * takeover with this plan was interrupted. Records an obstacle if they are in a conflicting
    * state.
    */
-  private boolean isDue(Plan plan) throws IOException {
+  private boolean needsApplying(Plan plan) throws IOException {
     Set<TakeoverStage> stages = EnumSet.noneOf(TakeoverStage.class);
     for (DirectorySwap directory : directories()) {
       TakeoverStage stage = directory.stage();
@@ -211,16 +214,18 @@ public final class Takeover {
    * Reads Kafka's metadata and makes a plan from it. If the metadata cannot be read, records an
    * obstacle and returns empty.
    */
-  private Optional<Plan> read(Sources sources, boolean needsMajority) {
+  private Optional<Plan> readMetadataAndPlan(Sources sources, boolean needsMajority) {
     try {
-      return Optional.of(Planner.plan(world, metadata(sources, needsMajority), file, findings));
+      return Optional.of(
+          Planner.plan(world, readKafkaMetadata(sources, needsMajority), file, findings));
     } catch (IOException e) {
       findings.obstacle(e instanceof FileSystemException ? e + "." : e.getMessage() + ".");
       return Optional.empty();
     }
   }
 
-  private KafkaMetadata metadata(Sources sources, boolean needsMajority) throws IOException {
+  private KafkaMetadata readKafkaMetadata(Sources sources, boolean needsMajority)
+      throws IOException {
     for (DirectorySwap directory : directories()) {
       if (directory.stage() != TakeoverStage.KAFKAS && directory.stage() != TakeoverStage.UNUSED) {
         throw new IOException(
@@ -236,9 +241,9 @@ public final class Takeover {
       sources.zooKeepers().forEach(path -> servers.add(path.toAbsolutePath().normalize()));
       ZooKeeperMetadata zooKeeper =
           new ZooKeeperMetadata(disk, servers, file.text("zookeeper.connect").orElse(""), findings);
-      zooKeeper.checkKnows(storedTopics());
+      zooKeeper.checkHasTopics(storedTopics());
       if (needsMajority) {
-        zooKeeper.checkCurrent();
+        zooKeeper.checkUpToDate();
       }
       return zooKeeper.read();
     }

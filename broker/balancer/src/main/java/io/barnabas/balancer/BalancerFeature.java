@@ -21,6 +21,7 @@ import java.util.function.Function;
 /**
  * Adds the balancer to a node: its thread, and Kafka's APIs for reassignments, which also carry
  * operators' requests to the balancer.
+ *
  * @param internalTopics finds an internal topic's definition by its name
  */
 public record BalancerFeature(
@@ -50,7 +51,7 @@ public record BalancerFeature(
   @Override
   public void startTasks(Lifecycle lifecycle) {
     BalancerThread thread = lifecycle.add("The balancer", new BalancerThread(this));
-    controller.onImage(_ -> thread.look());
-    controller.onLeadership(_ -> thread.look());
+    controller.onImage(_ -> thread.wakeOrStart());
+    controller.onLeadership(_ -> thread.wakeOrStart());
   }
 }

@@ -25,7 +25,7 @@ final class BalancerThread implements AutoCloseable {
    * The minimum pause between two steps of the balancer, so that one step handles a burst of
    * metadata changes.
    */
-  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long PAUSE_AFTER_DEFECT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -45,7 +45,7 @@ final class BalancerThread implements AutoCloseable {
    * Wakes the balancer's thread after a change of the metadata or of the active controller, or
    * starts the thread if there is work for the first time. Never blocks.
    */
-  void look() {
+  void wakeOrStart() {
     lock.lock();
     try {
       if (thread != null) {
@@ -78,7 +78,7 @@ final class BalancerThread implements AutoCloseable {
       try {
         runTerm();
       } catch (RuntimeException e) {
-        LOG.error("A defect in the balancer; it begins again in a minute", e);
+        LOG.error("A defect in the balancer; it restarts in a minute", e);
         status().failed(e.toString());
         boolean _ = signal.sleepUnlessClosed(PAUSE_AFTER_DEFECT_NANOS);
       }
@@ -93,7 +93,7 @@ final class BalancerThread implements AutoCloseable {
     int epoch = node.controller().leadership().epoch();
     try (ControllerTerm term = new ControllerTerm(node, signal)) {
       Balancer balancer = new Balancer(term);
-      while (signal.sleepUnlessClosed(LEAST_PAUSE_NANOS)
+      while (signal.sleepUnlessClosed(MIN_PAUSE_NANOS)
           && hasWork()
           && node.controller().leadership().epoch() == epoch) {
         long pauseNanos = balancer.step();

@@ -31,6 +31,7 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
 
   /**
    * Creates the balancer's access to the cluster, without sending any request.
+   *
    * @param signal ends all waits when it is closed
    */
   ControllerTerm(BalancerFeature node, Signal signal) {
@@ -63,7 +64,7 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   }
 
   @Override
-  public List<Integer> conflicting() {
+  public List<Integer> nodesWithConflictingMetadata() {
     return node.controller().quorumStatus().conflicting();
   }
 
@@ -73,7 +74,7 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   }
 
   @Override
-  public int leastReplicas(String topic, ClusterImage image) {
+  public int minReplicas(String topic, ClusterImage image) {
     return node.internalTopics()
         .apply(topic)
         .map(internal -> internal.replicationFactor().applyAsInt(image))
@@ -82,12 +83,12 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
 
   @Override
   public BrokerLoads loads(boolean withSizes) {
-    return reports.ask(image(), withSizes);
+    return reports.fetchLoads(image(), withSizes);
   }
 
   @Override
-  public boolean decide(String what, Command<?> command) {
-    return submitter.make(what, command);
+  public boolean submitAndWait(String what, Command<?> command) {
+    return submitter.submitAndWait(what, command);
   }
 
   @Override

@@ -58,9 +58,10 @@ final class LoadReports implements AutoCloseable {
   /**
    * Requests the disk usage of all active brokers, and returns that of the brokers that respond in
    * time.
+   *
    * @param withSizes whether to request the size of each replica too
    */
-  BrokerLoads ask(ClusterImage image, boolean withSizes) {
+  BrokerLoads fetchLoads(ClusterImage image, boolean withSizes) {
     Map<Integer, CompletableFuture<ApiMessage>> asked = new TreeMap<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
       if (broker.isActive()) {

@@ -112,7 +112,7 @@ class BalancerBugsTest {
 
   /** Cruise Control 2365: a restart forgets the plan, and there is always another. */
   @Test
-  void aSuccessorGoesOnWithThePlanAndThenRests() {
+  void aNewControllerFinishesThePlanAndThenMovesNothing() {
     begin(3, 12, 100);
     cluster.start(4, Optional.empty());
     cluster.pass(6);
@@ -287,7 +287,7 @@ class BalancerBugsTest {
   }
 
   @Test
-  void aCancelUndoesWhatHasNotArrived() {
+  void aCancelUndoesUnfinishedMoves() {
     begin(3, 12, 200);
     cluster.start(4, Optional.empty());
     cluster.pass(6);

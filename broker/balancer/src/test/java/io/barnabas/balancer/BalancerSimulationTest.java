@@ -29,7 +29,7 @@ class BalancerSimulationTest {
   }
 
   @Test
-  void everyRunEndsWholeAndAtRest() {
+  void everyRunEndsFullyReplicatedWithoutMoves() {
     Seeds seeds = Seeds.scaled(500);
     Set<Cause.Type> causes = EnumSet.noneOf(Cause.Type.class);
     long moves = 0;

@@ -278,7 +278,7 @@ final class ModelCluster implements ManagedCluster {
   }
 
   @Override
-  public List<Integer> conflicting() {
+  public List<Integer> nodesWithConflictingMetadata() {
     return List.of();
   }
 
@@ -299,7 +299,7 @@ final class ModelCluster implements ManagedCluster {
   }
 
   @Override
-  public int leastReplicas(String topic, ClusterImage now) {
+  public int minReplicas(String topic, ClusterImage now) {
     return topic.equals(INTERNAL) ? ClusterDefaults.replicationFactor(now) : 0;
   }
 
@@ -319,7 +319,7 @@ final class ModelCluster implements ManagedCluster {
   }
 
   @Override
-  public boolean decide(String what, Command<?> command) {
+  public boolean submitAndWait(String what, Command<?> command) {
     boolean fails = random.nextInt(100) < failuresInHundred;
     if (!fails || random.nextBoolean()) {
       checked(command);

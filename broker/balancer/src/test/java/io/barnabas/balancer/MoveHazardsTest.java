@@ -150,7 +150,7 @@ class MoveHazardsTest {
   @Test
   @Tag("slow")
   void theQueueHasALimit() {
-    int most = ApplyBalancerRequest.MOST_TARGETS;
+    int most = ApplyBalancerRequest.MAX_TARGETS;
     begin(2, Collections.nCopies(10 * most + 1, List.of(1)));
     IntStream.range(0, 10).forEach(i -> queue(i * most, most, List.of(2)));
     assertThatThrownBy(() -> queue(10 * most, 1, List.of(2)))

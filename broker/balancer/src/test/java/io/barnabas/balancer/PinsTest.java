@@ -182,7 +182,7 @@ class PinsTest {
   }
 
   @Test
-  void aCommandTakesThePinAlong() {
+  void anOperatorsMoveUpdatesThePin() {
     healOntoRackA();
     cluster.start(5, Optional.of("b"));
     List<Integer> four = List.of(2, 1, 4, 5);

@@ -245,7 +245,7 @@ final class RandomRun {
     if (!balancer.hasMoves()) {
       assertThat(balancer.marked(Mark.Kind.FILLING)).as("%s", balancer).isSubsetOf(dead);
     }
-    boolean isOverfull = !cluster.loads(false).overfull().isEmpty();
+    boolean isOverfull = !cluster.loads(false).overfullBrokers().isEmpty();
     assertThat(!isOverfull || balancer.stall().isPresent()).as("a full disk is named").isTrue();
   }
 

@@ -50,10 +50,11 @@ final class LedPartitions implements AutoCloseable {
   /**
    * Describes the partitions of a mirror topic that this node leads, sorted by number. Leaves out
    * replicas that are not in the image's leader epoch.
+   *
    * @param withSealedEnd whether to include the final end offset of a sealed partition; false for
-   * metrics, which must not wait for a log's lock
+   *     metrics, which must not wait for a log's lock
    */
-  List<MirrorPartition> of(TopicImage topic, boolean withSealedEnd) {
+  List<MirrorPartition> describeLedPartitions(TopicImage topic, boolean withSealedEnd) {
     List<MirrorPartition> led = new ArrayList<>();
     new TreeMap<>(topic.partitions())
         .forEach((number, state) ->

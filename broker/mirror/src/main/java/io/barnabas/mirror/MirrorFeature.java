@@ -35,6 +35,7 @@ public final class MirrorFeature implements Feature {
 
   /**
    * Creates the feature without starting any thread.
+   *
    * @param world must have the plain network, which has none of this cluster's credentials
    */
   public MirrorFeature(
@@ -81,8 +82,8 @@ public final class MirrorFeature implements Feature {
   public void startTasks(Lifecycle lifecycle) {
     controller.onImage(lifecycle.add("The mirrors' copiers", led)::accept);
     MirrorLoops loops = lifecycle.add("The mirrors' loops", new MirrorLoops(node));
-    controller.onImage(_ -> loops.look());
-    controller.onLeadership(_ -> loops.look());
+    controller.onImage(_ -> loops.reconcileLoops());
+    controller.onLeadership(_ -> loops.reconcileLoops());
   }
 
   /** All mirrors and their topics, for this node's metrics. Does no I/O. */

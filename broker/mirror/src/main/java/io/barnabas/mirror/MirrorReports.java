@@ -62,7 +62,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
   MirrorPartitionsQuery.Page partitions(MirrorPartitionsQuery query, Access access) {
     List<MirrorPartition> all = new ArrayList<>();
     topics(images.get(), query.mirror(), query.topic(), access)
-        .forEach(topic -> all.addAll(led.of(topic, /* withSealedEnd= */ true)));
+        .forEach(topic -> all.addAll(led.describeLedPartitions(topic, /* withSealedEnd= */ true)));
     if (query.isWorstFirst()) {
       all.sort(
           Comparator.comparing(MirrorReports::isFailing)
@@ -181,7 +181,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
         topic.stopped().size(),
         stopped,
         topic.isReadOnly() ? List.of() : topic.endOffsets(),
-        sums(led.of(here, /* withSealedEnd= */ false)));
+        sums(led.describeLedPartitions(here, /* withSealedEnd= */ false)));
   }
 
   private static Led sums(List<MirrorPartition> partitions) {

@@ -50,7 +50,7 @@ final class BackgroundTasks {
     void run() throws IOException;
   }
 
-  static Task always(Step step) {
+  static Task alwaysDue(Step step) {
     return () -> {
       step.run();
       return true;
@@ -110,12 +110,14 @@ final class BackgroundTasks {
       status.failed(name, StoreFailures.reason(e));
       if (!signal.isClosed() && failures.isDue(name)) {
         LOG.warn(
-            "Tiered storage's {} task failed, and is repeated: {}", name, StoreFailures.reason(e));
+            "Tiered storage's {} task failed, and will be retried: {}",
+            name,
+            StoreFailures.reason(e));
       }
     } catch (RuntimeException e) {
       status.failed(name, e.toString());
       if (failures.isDue(name + e.getClass())) {
-        LOG.error("A defect in tiered storage's {} task, which is repeated", name, e);
+        LOG.error("A defect in tiered storage's {} task, which will be retried", name, e);
       }
     }
     return false;

@@ -1,6 +1,6 @@
 package io.barnabas.tiering;
 
-import static io.barnabas.tiering.BackgroundTasks.always;
+import static io.barnabas.tiering.BackgroundTasks.alwaysDue;
 import static io.barnabas.tiering.s3.TieringDeclarations.BACKUPS;
 import static io.barnabas.tiering.s3.TieringDeclarations.BUCKET_OWNER;
 import static io.barnabas.tiering.s3.TieringDeclarations.REMOTE_SEGMENT_LISTS;
@@ -111,14 +111,18 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     node.replicas().useRemoteLog(led);
 
     tasks.start(
-        "leaders", REMOTE_SEGMENT_LISTS, electionSignal, led::pauseNanos, always(led::look));
+        "leaders",
+        REMOTE_SEGMENT_LISTS,
+        electionSignal,
+        led::pauseNanos,
+        alwaysDue(led::processLedPartitions));
     long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
     tasks.start(
         "store-check",
         STORE_CHECK,
         new Signal(node.world()),
         shared::pauseNanos,
-        always(shared::check));
+        alwaysDue(shared::check));
     tasks.start("owner-check", BUCKET_OWNER, taskNanos, ownerCheck::check);
     tasks.start(
         "backup",
@@ -129,8 +133,12 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     DeletedTopics deleted = new DeletedTopics(node.world(), coordinator, deletionSignal::wake);
     node.controller().onImage(deleted::accept);
     tasks.start(
-        "deletions", REMOTE_SEGMENT_LISTS, deletionSignal, () -> taskNanos, always(deleted::mark));
-    tasks.start("restore", RESTORE, taskNanos, always(restores::advance));
+        "deletions",
+        REMOTE_SEGMENT_LISTS,
+        deletionSignal,
+        () -> taskNanos,
+        alwaysDue(deleted::markDeletedLogs));
+    tasks.start("restore", RESTORE, taskNanos, alwaysDue(restores::advance));
     Sweep sweep = new Sweep(node, coordinator, store, access, objects, unlisted);
     tasks.start(
         "sweep", SWEEP, node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS), () -> sweep(sweep));
@@ -144,7 +152,8 @@ final class TieredStorage implements TieringStats, AutoCloseable {
       MissingObjects.Census census = missing.beginCensus();
       sweep.run(own.get(), _ -> true, census);
       long intervalMs = node.settings().get(SegmentSettings.BACKUP_INTERVAL_MS);
-      for (Ancestry.Adopted adopted : Ancestry.sweepable(backups, own.get(), intervalMs)) {
+      for (Ancestry.Adopted adopted :
+          Ancestry.sweepableNamespaces(backups, own.get(), intervalMs)) {
         sweep.run(adopted.namespace(), adopted::covers, census);
       }
       census.end();

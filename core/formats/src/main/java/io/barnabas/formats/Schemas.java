@@ -40,12 +40,14 @@ public final class Schemas {
         Stream.concat(Stream.of(text), references.stream().map(Referenced::text)).toList();
     return BYTES_PER_SCHEMA
         + BYTES_PER_CHARACTER * SchemaLimits.characters(text, references)
-        + (type == SchemaType.PROTOBUF ? ProtoHeap.bytes(texts) : JsonHeap.bytes(texts));
+        + (type == SchemaType.PROTOBUF
+            ? ProtoHeap.estimateBytes(texts)
+            : JsonHeap.estimateBytes(texts));
   }
 
   /** Returns an upper estimate of the heap needed to encode a JSON value as a record. */
   public static long heapBytes(String json) {
-    return JsonHeap.bytes(List.of(json)) + 3L * SchemaLimits.encodedBytes(json.length());
+    return JsonHeap.estimateBytes(List.of(json)) + 3L * SchemaLimits.maxEncodedBytes(json.length());
   }
 
   /**

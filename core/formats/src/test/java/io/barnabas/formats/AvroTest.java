@@ -188,7 +188,7 @@ class AvroTest {
   }
 
   @Test
-  void whatARecordClaimsCostsNothing() {
+  void falseLengthsInARecordAreRefusedCheaply() {
     assertThatThrownBy(() -> decodeHex(avro("'string'"), "feffffff0f"))
         .hasMessage("it claims a length of 2147483647 bytes where 0 are left");
     assertThatThrownBy(() -> decodeHex(avro("{'type':'array','items':'null'}"), "feffffffffffff7f"))

@@ -195,7 +195,7 @@ class JsonCompatibilityTest {
   }
 
   @Test
-  void aPairThatCountedOnAFailedOneIsComparedAgain() {
+  void aResultThatAssumedAFailedComparisonIsComputedAgain() {
     String text =
         """
         {P:{'first':{'anyOf':[{'$ref':'#/a'}%s]},'second':{'$ref':'#/b'}},

@@ -71,7 +71,7 @@ final class RandomAvro {
   }
 
   private static JsonNode json(String text) {
-    return JsonTrees.value(text.replace('\'', '"'));
+    return JsonTrees.parseValue(text.replace('\'', '"'));
   }
 
   private JsonNode type(int depth) {

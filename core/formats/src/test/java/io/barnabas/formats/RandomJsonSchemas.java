@@ -303,7 +303,7 @@ final class RandomJsonSchemas {
   }
 
   private static ObjectNode parse(String text) {
-    return (ObjectNode) JsonTrees.value(text.replace('\'', '"'));
+    return (ObjectNode) JsonTrees.parseValue(text.replace('\'', '"'));
   }
 
   private <T> T pick(List<T> options) {

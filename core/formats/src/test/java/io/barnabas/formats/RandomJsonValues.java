@@ -17,7 +17,7 @@ final class RandomJsonValues {
       Stream.concat(
               RandomJsonSchemas.CONSTANTS.stream(),
               Stream.of("-1", "3", "4", "0.25", "1.0", "2.0", "'c'", "'bca'", "[]", "{}"))
-          .map(text -> JsonTrees.value(text.replace('\'', '"')))
+          .map(text -> JsonTrees.parseValue(text.replace('\'', '"')))
           .toList();
 
   private static final List<String> NAMES =

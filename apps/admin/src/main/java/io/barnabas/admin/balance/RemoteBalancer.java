@@ -45,8 +45,8 @@ final class RemoteBalancer implements BalancerClient {
   @Override
   public Set<TopicPartition> queue(Cause cause, List<Move> moves) {
     Set<TopicPartition> refused = new HashSet<>();
-    for (int from = 0; from < moves.size(); from += ApplyBalancerRequest.MOST_TARGETS) {
-      int to = Math.min(moves.size(), from + ApplyBalancerRequest.MOST_TARGETS);
+    for (int from = 0; from < moves.size(); from += ApplyBalancerRequest.MAX_TARGETS) {
+      int to = Math.min(moves.size(), from + ApplyBalancerRequest.MAX_TARGETS);
       var response = new ControllerRequests(reports).send(request(cause, moves.subList(from, to)));
       for (var topic : response.responses()) {
         for (var partition : topic.partitions()) {

@@ -31,7 +31,8 @@ public final class TakeoverAtStart {
       NodeFile node = NodeCommand.nodeFile(given);
       outcome =
           new Takeover(world, node, StartCheck.afterKafkaHasStopped(world, node))
-              .applyAlone(new Takeover.Sources(List.of(), zooKeeperData.stream().toList()));
+              .planAndApplySingleNode(
+                  new Takeover.Sources(List.of(), zooKeeperData.stream().toList()));
     } catch (IOException e) {
       throw NodeCommand.failure(e);
     }

@@ -20,7 +20,7 @@ final class BalancerMetrics {
   static void write(NodeParts parts, int nodeId, long nowMs, MetricText text) throws IOException {
     ClusterImage image = parts.controller().image();
     CopyProgress copies = CopyProgress.of(image, nodeId, parts.replicas()::sizeBytes, nowMs);
-    double left = (double) copies.leftBytes();
+    double left = (double) copies.remainingBytes();
     gauge(text, "left_bytes", "Bytes that running and queued moves still copy to this node.", left);
     gauge(
         text,

@@ -43,7 +43,7 @@ public final class DirectoryLocks implements Closeable {
   }
 
   /** Locks each of the data directories that exists, and throws if one is in use. */
-  public static DirectoryLocks take(Disk disk, List<Path> directories) throws IOException {
+  public static DirectoryLocks lockAll(Disk disk, List<Path> directories) throws IOException {
     DirectoryLocks locks = new DirectoryLocks(disk);
     try {
       for (Path directory : directories) {
@@ -71,11 +71,11 @@ public final class DirectoryLocks implements Closeable {
     }
   }
 
-  boolean isKafkas(Path directory) {
+  boolean hadLockFile(Path directory) {
     return !added.contains(directory.resolve(FILE));
   }
 
-  void removeAtEnd(Path directory) {
+  void deleteLockFileOnClose(Path directory) {
     added.add(directory.resolve(FILE));
   }
 

@@ -20,11 +20,14 @@ import java.util.TreeSet;
 
 /**
  * The steps between Kafka's files and a node's in one data directory. Each is durable, and can be
- * repeated after a crash. Kafka's files are only renamed, and only {@link #finish} deletes any.
+ * repeated after a crash. Kafka's files are only renamed, and only {@link #deleteKafkaFiles}
+ * deletes any.
  *
  * <pre>
- * KAFKAS --begin--> MOVING --moveAside--> BUILDING --NodeBuilder--> TAKEN_OVER --finish--> OWN
- * KAFKAS <--end---- MOVING <--moveBack--- BUILDING <--beginUndo---- TAKEN_OVER
+ * takeover: KAFKAS --beginTakeover--> MOVING --moveKafkaFilesAside--> BUILDING
+ *                  --NodeBuilder--> TAKEN_OVER --deleteKafkaFiles--> OWN
+ * undo:     TAKEN_OVER --beginUndo--> BUILDING --moveKafkaFilesBack--> MOVING
+ *                  --completeUndo--> KAFKAS
  * </pre>
  */
 public record DirectorySwap(Disk disk, Path path) {
@@ -42,7 +45,7 @@ public record DirectorySwap(Disk disk, Path path) {
 
   private static final String TEMPORARY_IDENTITY = KafkaIdentity.FILE + ".tmp";
 
-  private Path kept() {
+  private Path keptFolder() {
     return path.resolve(KafkaFiles.FOLDER);
   }
 
@@ -52,38 +55,41 @@ public record DirectorySwap(Disk disk, Path path) {
 
   /** Reads the takeover plan stored in this directory, which must be half done or taken over. */
   public Plan plan() throws IOException {
-    return Plan.read(disk, kept().resolve(PLAN));
+    return Plan.read(disk, keptFolder().resolve(PLAN));
   }
 
   /** Returns the names of Kafka's partition folders that have records but were not taken over. */
-  public List<String> leftOut() throws IOException {
-    return AtomicFiles.readLines(disk, kept().resolve(LEFT_OUT));
+  public List<String> leftOutFolders() throws IOException {
+    return AtomicFiles.readLines(disk, keptFolder().resolve(LEFT_OUT));
   }
 
   public boolean isBeingUndone() throws IOException {
-    return stage().isHalfDone() && disk.exists(kept().resolve(UNDO));
+    return stage().isHalfDone() && disk.exists(keptFolder().resolve(UNDO));
   }
 
   /**
    * Starts the takeover of the directory: stores the plan and marks the directory as half done, so
    * that neither Kafka nor Barnabas starts on it.
    */
-  public void begin(Plan plan, List<String> leftOut, DirectoryLocks locks) throws IOException {
+  public void beginTakeover(Plan plan, List<String> leftOut, DirectoryLocks locks)
+      throws IOException {
     TakeoverStage stage = stage();
     if (stage == TakeoverStage.TAKEN_OVER) {
       TakeoverStage.BUILDING.mark(disk, path);
     } else if (!stage.isHalfDone()) {
-      removeOwnNotes();
-      disk.createDirectories(kept());
+      deleteTakeoverFiles();
+      disk.createDirectories(keptFolder());
       if (stage == TakeoverStage.KAFKAS) {
-        disk.link(path.resolve(KafkaIdentity.FILE), kept().resolve(KafkaIdentity.FILE));
+        disk.link(path.resolve(KafkaIdentity.FILE), keptFolder().resolve(KafkaIdentity.FILE));
       }
       Map<Path, ByteBuffer> notes = new LinkedHashMap<>();
-      notes.put(kept().resolve(PLAN), ByteBuffer.wrap(plan.encode()));
+      notes.put(keptFolder().resolve(PLAN), ByteBuffer.wrap(plan.encode()));
       notes.put(
-          kept().resolve(LEFT_OUT), StandardCharsets.UTF_8.encode(String.join("\n", leftOut)));
+          keptFolder().resolve(LEFT_OUT),
+          StandardCharsets.UTF_8.encode(String.join("\n", leftOut)));
       notes.put(
-          kept().resolve(FOREIGN), StandardCharsets.UTF_8.encode(String.join("/", foreign(locks))));
+          keptFolder().resolve(FOREIGN),
+          StandardCharsets.UTF_8.encode(String.join("/", foreignEntries(locks))));
       AtomicFiles.replace(disk, notes);
       TakeoverStage.MOVING.mark(disk, path);
     }
@@ -93,34 +99,34 @@ public record DirectorySwap(Disk disk, Path path) {
    * Returns the names of the directory's entries that are not moved aside and do not belong to
    * Barnabas, such as lost+found.
    */
-  private Set<String> foreign(DirectoryLocks locks) throws IOException {
+  private Set<String> foreignEntries(DirectoryLocks locks) throws IOException {
     Set<String> names = new TreeSet<>();
     disk.list(path).forEach(name -> names.add(name.toString()));
-    KafkaDirectory.movable(disk, path).forEach(names::remove);
-    if (!locks.isKafkas(path)) {
+    KafkaDirectory.movableEntries(disk, path).forEach(names::remove);
+    if (!locks.hadLockFile(path)) {
       names.remove(DirectoryLocks.FILE);
     }
     return names;
   }
 
-  private Set<String> notedForeign() throws IOException {
-    return Set.of(AtomicFiles.readText(disk, kept().resolve(FOREIGN)).split("/", -1));
+  private Set<String> storedForeignEntries() throws IOException {
+    return Set.of(AtomicFiles.readText(disk, keptFolder().resolve(FOREIGN)).split("/", -1));
   }
 
   /**
    * Moves Kafka's files into the folder where they are retained, and deletes any files of Barnabas
    * that an earlier attempt has left.
    */
-  public void moveAside() throws IOException {
+  public void moveKafkaFilesAside() throws IOException {
     if (stage() == TakeoverStage.MOVING) {
-      move(path, kept());
+      move(path, keptFolder());
       TakeoverStage.BUILDING.mark(disk, path);
     }
     removeNodesFiles();
   }
 
   private void move(Path from, Path to) throws IOException {
-    for (String name : KafkaDirectory.movable(disk, from)) {
+    for (String name : KafkaDirectory.movableEntries(disk, from)) {
       if (disk.exists(to.resolve(name))) {
         throw new IOException(
             "%s and %s both exist. Move the one that is not Kafka's elsewhere"
@@ -134,10 +140,10 @@ public record DirectorySwap(Disk disk, Path path) {
 
   /**
    * Deletes Barnabas's files, which are all entries that have appeared in the directory since
-   * {@link #begin}.
+   * {@link #beginTakeover}.
    */
   private void removeNodesFiles() throws IOException {
-    Set<String> staying = new HashSet<>(notedForeign());
+    Set<String> staying = new HashSet<>(storedForeignEntries());
     staying.addAll(List.of(KafkaFiles.FOLDER, KafkaIdentity.FILE, DirectoryLocks.FILE));
     for (Path name : disk.list(path)) {
       if (!staying.contains(name.toString())) {
@@ -154,7 +160,7 @@ public record DirectorySwap(Disk disk, Path path) {
   public void beginUndo() throws IOException {
     TakeoverStage stage = stage();
     if (stage == TakeoverStage.TAKEN_OVER || stage.isHalfDone()) {
-      AtomicFiles.replace(disk, kept().resolve(UNDO), "");
+      AtomicFiles.replace(disk, keptFolder().resolve(UNDO), "");
     }
     if (stage == TakeoverStage.TAKEN_OVER) {
       TakeoverStage.BUILDING.mark(disk, path);
@@ -164,26 +170,26 @@ public record DirectorySwap(Disk disk, Path path) {
   /**
    * Deletes Barnabas's files and moves Kafka's files back into place, except for meta.properties.
    */
-  public void moveBack(DirectoryLocks locks) throws IOException {
+  public void moveKafkaFilesBack(DirectoryLocks locks) throws IOException {
     if (stage() == TakeoverStage.BUILDING) {
       removeNodesFiles();
       TakeoverStage.MOVING.mark(disk, path);
     }
     if (stage() == TakeoverStage.MOVING) {
-      move(kept(), path);
-      if (!notedForeign().contains(DirectoryLocks.FILE)) {
-        locks.removeAtEnd(path);
+      move(keptFolder(), path);
+      if (!storedForeignEntries().contains(DirectoryLocks.FILE)) {
+        locks.deleteLockFileOnClose(path);
       }
     }
   }
 
   /**
-   * Completes an undo after {@link #moveBack}: restores Kafka's meta.properties and removes the
-   * takeover's own files.
+   * Completes an undo after {@link #moveKafkaFilesBack}: restores Kafka's meta.properties and
+   * removes the takeover's own files.
    */
-  public void end() throws IOException {
+  public void completeUndo() throws IOException {
     if (stage() == TakeoverStage.MOVING) {
-      Path identity = kept().resolve(KafkaIdentity.FILE);
+      Path identity = keptFolder().resolve(KafkaIdentity.FILE);
       if (disk.exists(identity)) {
         disk.rename(identity, path.resolve(KafkaIdentity.FILE));
       } else {
@@ -191,50 +197,50 @@ public record DirectorySwap(Disk disk, Path path) {
       }
       disk.fsyncDirectory(path);
     }
-    removeOwnNotes();
+    deleteTakeoverFiles();
   }
 
   /**
    * Deletes the takeover's own files and their folder, and fails if the folder has anything else.
    * Kafka's meta.properties must be in its original place.
    */
-  private void removeOwnNotes() throws IOException {
-    if (disk.exists(kept())) {
+  private void deleteTakeoverFiles() throws IOException {
+    if (disk.exists(keptFolder())) {
       for (String name : List.of(PLAN, FOREIGN, LEFT_OUT, UNDO)) {
-        disk.delete(kept().resolve(name));
-        disk.delete(kept().resolve(name + ".tmp"));
+        disk.delete(keptFolder().resolve(name));
+        disk.delete(keptFolder().resolve(name + ".tmp"));
       }
       if (stage() == TakeoverStage.KAFKAS) {
-        disk.delete(kept().resolve(KafkaIdentity.FILE));
+        disk.delete(keptFolder().resolve(KafkaIdentity.FILE));
       }
       disk.delete(path.resolve(TEMPORARY_IDENTITY));
-      disk.delete(kept());
+      disk.delete(keptFolder());
       disk.fsyncDirectory(path);
     }
   }
 
   /**
-   * Returns whether the directory still has retained files of Kafka, which {@link #finish} would
-   * delete.
+   * Returns whether the directory still has retained files of Kafka, which {@link
+   * #deleteKafkaFiles} would delete.
    */
   public boolean hasKafkaFiles() throws IOException {
-    return disk.exists(kept()) || disk.exists(path.resolve(FINISHED));
+    return disk.exists(keptFolder()) || disk.exists(path.resolve(FINISHED));
   }
 
   /**
    * Deletes Kafka's retained files. The node may be running, so no lock excludes a concurrent undo.
    */
-  public void finish() throws IOException {
+  public void deleteKafkaFiles() throws IOException {
     Path finished = path.resolve(FINISHED);
     if (stage() == TakeoverStage.TAKEN_OVER) {
-      disk.rename(kept(), finished);
+      disk.rename(keptFolder(), finished);
       disk.fsyncDirectory(path);
     }
     // An undo marks the directory before it checks for Kafka's files, so in a race either it or
     // this call fails.
     if (stage() != TakeoverStage.OWN) {
       if (disk.exists(finished)) {
-        disk.rename(finished, kept());
+        disk.rename(finished, keptFolder());
       }
       throw new IOException(path + " is being undone");
     }

@@ -72,7 +72,7 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
    * Returns the names of the entries that a takeover moves aside: all of Kafka's except
    * meta.properties and the lock file.
    */
-  static List<String> movable(Disk disk, Path directory) throws IOException {
+  static List<String> movableEntries(Disk disk, Path directory) throws IOException {
     List<String> names = new ArrayList<>();
     for (Path entry : disk.list(directory)) {
       String name = entry.toString();
@@ -85,7 +85,7 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   }
 
   /** Returns the folder in which a takeover retains Kafka's files. */
-  Path kept() {
+  Path keptFolder() {
     return path.resolve(KafkaFiles.FOLDER);
   }
 
@@ -96,12 +96,13 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   List<String> names() throws IOException {
     return switch (stage) {
       case UNUSED, OWN -> List.of();
-      case KAFKAS -> movable(disk, path);
+      case KAFKAS -> movableEntries(disk, path);
       case MOVING ->
-          Stream.concat(movable(disk, path).stream(), movable(disk, kept()).stream())
+          Stream.concat(
+                  movableEntries(disk, path).stream(), movableEntries(disk, keptFolder()).stream())
               .distinct()
               .toList();
-      case BUILDING, TAKEN_OVER -> movable(disk, kept());
+      case BUILDING, TAKEN_OVER -> movableEntries(disk, keptFolder());
     };
   }
 
@@ -125,8 +126,8 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
         stage == TakeoverStage.KAFKAS
             || (stage == TakeoverStage.MOVING
                 && !name.equals(KafkaIdentity.FILE)
-                && !disk.exists(kept().resolve(name)));
-    return (isInPlace ? path : kept()).resolve(name);
+                && !disk.exists(keptFolder().resolve(name)));
+    return (isInPlace ? path : keptFolder()).resolve(name);
   }
 
   /** Reads Kafka's meta.properties. Returns empty if Kafka has not used the directory. */
@@ -141,7 +142,7 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
    * Reads the offsets in one of Kafka's checkpoint files. Returns none if the file is missing, or
    * empty as after a crash.
    */
-  public Map<TopicPartition, Long> offsets(String checkpoint) throws IOException {
+  public Map<TopicPartition, Long> readCheckpoint(String checkpoint) throws IOException {
     Path file = resolve(checkpoint);
     return disk.exists(file) && disk.size(file) > 0
         ? AtomicFiles.readOffsets(disk, file)

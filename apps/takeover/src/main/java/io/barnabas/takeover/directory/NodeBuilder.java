@@ -36,13 +36,14 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
   public void run(DirectoryLocks locks) throws IOException {
     Disk disk = world.disk();
     for (Content content : node.contents()) {
-      new DirectorySwap(disk, content.directory().path()).begin(plan, content.leftOut(), locks);
+      new DirectorySwap(disk, content.directory().path())
+          .beginTakeover(plan, content.leftOut(), locks);
     }
     for (Content content : node.contents()) {
       Path path = content.directory().path();
-      new DirectorySwap(disk, path).moveAside();
+      new DirectorySwap(disk, path).moveKafkaFilesAside();
       if (file.isBroker() && file.settings().logDirs().contains(path)) {
-        build(KafkaDirectory.at(disk, path), content.replicas());
+        writeReplicas(KafkaDirectory.at(disk, path), content.replicas());
       }
     }
     StoredMetadata.createForTakeover(
@@ -50,11 +51,11 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
         file.settings().metadataLogDir().resolve(TakeoverStage.INITIAL_METADATA),
         plan.image());
     for (Content content : node.contents().reversed()) {
-      complete(KafkaDirectory.at(disk, content.directory().path()));
+      markTakenOver(KafkaDirectory.at(disk, content.directory().path()));
     }
   }
 
-  private void build(KafkaDirectory directory, List<Replica> replicas) throws IOException {
+  private void writeReplicas(KafkaDirectory directory, List<Replica> replicas) throws IOException {
     Parallel.forEach(
         world,
         replicas,
@@ -66,7 +67,7 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
                 directory.path(),
                 replica.id()));
     writeCheckpoints(directory, replicas);
-    noteHowItWasLeft(directory.path());
+    recordShutdownState(directory.path());
   }
 
   private void writeCheckpoints(KafkaDirectory directory, List<Replica> replicas)
@@ -79,7 +80,7 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
         each -> bounds.put(each.id(), each.log().startOffset(), each.log().recoveryPoint()));
     bounds.write(List.of());
     for (String checkpoint : List.of(KafkaDirectory.HIGH_WATERMARKS, KafkaDirectory.CLEANED)) {
-      Map<TopicPartition, Long> kafkas = directory.offsets(checkpoint);
+      Map<TopicPartition, Long> kafkas = directory.readCheckpoint(checkpoint);
       Map<TopicPartition, Long> offsets = new HashMap<>();
       for (Replica replica : replicas) {
         Long offset = kafkas.get(replica.id().topicPartition());
@@ -95,7 +96,7 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
    * Records in a data directory whether Kafka shut down cleanly. From this the controller decides
    * whether the broker may lead without a comparison of the replicas' logs.
    */
-  private void noteHowItWasLeft(Path path) throws IOException {
+  private void recordShutdownState(Path path) throws IOException {
     BrokerEpochs epochs = new BrokerEpochs(world.disk(), path);
     boolean isMember =
         file.settings().cluster().hasQuorum()
@@ -110,7 +111,7 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
     }
   }
 
-  private void complete(KafkaDirectory directory) throws IOException {
+  private void markTakenOver(KafkaDirectory directory) throws IOException {
     Uuid id =
         directory
             .identity()

@@ -104,7 +104,7 @@ public record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findi
    * has no copy of the metadata, so the check uses the modification times of files that it writes
    * while it runs and when it stops. A time in the future comes from another clock and is ignored.
    */
-  public void checkLastRun(long nowMs) throws IOException {
+  public void checkKafkaHasNotRunSincePlan(long nowMs) throws IOException {
     if (!plan.position().isOfZooKeeper() || plan.madeAtMs().isEmpty()) {
       return;
     }

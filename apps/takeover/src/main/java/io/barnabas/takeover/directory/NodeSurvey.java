@@ -97,7 +97,7 @@ public final class NodeSurvey {
       for (KafkaDirectory directory : directories) {
         contents.add(survey(directory));
       }
-      checkFutures(directories);
+      checkFutureFolders(directories);
       checkMissing();
     }
     return new Surveyed(contents, mayLackRecords, List.copyOf(missing));
@@ -115,7 +115,7 @@ public final class NodeSurvey {
       }
       if (KafkaDirectory.isFolderName(name) && !name.equals(KraftLog.FOLDER)) {
         try {
-          Optional<TopicIdPartition> id = assigned(directory, name);
+          Optional<TopicIdPartition> id = assignedPartition(directory, name);
           id.ifPresent(carried::add);
           if (id.isEmpty() && !name.endsWith("-delete") && hasRecords(directory.resolve(name))) {
             leftOut.add(name);
@@ -155,7 +155,7 @@ public final class NodeSurvey {
    * Returns the partition stored in a folder, if the plan assigns that partition to this node.
    * Records an obstacle if the folder is a duplicate or outside log.dirs.
    */
-  private Optional<TopicIdPartition> assigned(KafkaDirectory directory, String name)
+  private Optional<TopicIdPartition> assignedPartition(KafkaDirectory directory, String name)
       throws IOException {
     Optional<TopicIdPartition> id =
         KafkaDirectory.partitionOf(name)
@@ -164,7 +164,7 @@ public final class NodeSurvey {
                     .topicByName(named.topic())
                     .map(topic -> new TopicIdPartition(topic.id(), named)))
             .filter(each ->
-                planned(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
+                plannedState(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
     if (id.isEmpty() || isOfEarlierTopic(directory, directory.resolve(name), id.get())) {
       return Optional.empty();
     }
@@ -180,7 +180,7 @@ public final class NodeSurvey {
     return id;
   }
 
-  private Optional<PartitionImage> planned(TopicIdPartition id) {
+  private Optional<PartitionImage> plannedState(TopicIdPartition id) {
     return plan.image().partition(id.topicId(), id.partition());
   }
 
@@ -216,9 +216,9 @@ public final class NodeSurvey {
                   + " longest log leads once all its brokers have started.")
               .formatted(directory.path()));
     }
-    Map<TopicPartition, Long> starts = directory.offsets(KafkaDirectory.LOG_STARTS);
-    Map<TopicPartition, Long> points = directory.offsets(KafkaDirectory.RECOVERY_POINTS);
-    Map<TopicPartition, Long> cleaned = directory.offsets(KafkaDirectory.CLEANED);
+    Map<TopicPartition, Long> starts = directory.readCheckpoint(KafkaDirectory.LOG_STARTS);
+    Map<TopicPartition, Long> points = directory.readCheckpoint(KafkaDirectory.RECOVERY_POINTS);
+    Map<TopicPartition, Long> cleaned = directory.readCheckpoint(KafkaDirectory.CLEANED);
     Queue<Replica> replicas = new ConcurrentLinkedQueue<>();
     Parallel.forEach(
         world,
@@ -229,11 +229,11 @@ public final class NodeSurvey {
           long cleanedBelow = cleaned.getOrDefault(name, 0L);
           long start = starts.getOrDefault(name, 0L);
           long point = points.getOrDefault(name, 0L);
-          boolean hasOthers = planned(id).orElseThrow().replicas().size() > 1;
+          boolean hasOthers = plannedState(id).orElseThrow().replicas().size() > 1;
           var known = new LogScan.Known(start, point, hasCrashed, hasOthers);
           try {
             Replica replica = new Replica(id, LogScan.of(disk, folder, known));
-            judge(replica, folder, cleanedBelow);
+            reportLogProblems(replica, folder, cleanedBelow);
             replicas.add(replica);
           } catch (InvalidRecordException e) {
             findings.obstacle("%s: %s.".formatted(folder, e.getMessage()));
@@ -255,9 +255,9 @@ public final class NodeSurvey {
         && stopped.getAsLong() != plan.brokerEpochs().getOrDefault(nodeId, -1L);
   }
 
-  private void judge(Replica replica, Path folder, long cleanedBelow) {
+  private void reportLogProblems(Replica replica, Path folder, long cleanedBelow) {
     ScannedLog log = replica.log();
-    PartitionImage planned = planned(replica.id()).orElseThrow();
+    PartitionImage planned = plannedState(replica.id()).orElseThrow();
     if (log.hasGapFrom(cleanedBelow)) {
       findings.note(
           ("%s has no records between two of its segments, and keeps that gap, as Kafka does."
@@ -266,7 +266,7 @@ public final class NodeSurvey {
     }
     if (log.hasLostRecords()) {
       String problem = "%s is corrupt from offset %s on".formatted(folder, log.endOffset());
-      lacks(planned, new Missing(problem, wayToKeep(log, folder)));
+      reportMissingReplica(planned, new Missing(problem, wayToKeep(log, folder)));
     } else if (!isRunning && !log.rest().isEmpty()) {
       findings.note(
           ("%s is unreadable at offset %s. The log ends there, as in Kafka's recovery, and its"
@@ -290,7 +290,7 @@ public final class NodeSurvey {
     if (log.indexOfLostRecords().isPresent()) {
       return log.indexOfLostRecords().map(index -> "delete " + index);
     }
-    return log.endsBadly()
+    return log.endsInUnreadableBytes()
         ? Optional.empty()
         : Optional.of(
             "set its offset in %s to %s"
@@ -301,7 +301,7 @@ public final class NodeSurvey {
    * Reports a missing or corrupt replica. Barnabas would not serve it, so it is an obstacle if the
    * partition has no other replica.
    */
-  private void lacks(PartitionImage planned, Missing replica) {
+  private void reportMissingReplica(PartitionImage planned, Missing replica) {
     if (planned.replicas().size() == 1) {
       findings.obstacle(
           replica.problem()
@@ -316,7 +316,7 @@ public final class NodeSurvey {
     }
   }
 
-  private void checkFutures(List<KafkaDirectory> directories) throws IOException {
+  private void checkFutureFolders(List<KafkaDirectory> directories) throws IOException {
     for (KafkaDirectory directory : directories) {
       for (String name : directory.names()) {
         KafkaDirectory.originalOfFuture(name)
@@ -344,7 +344,7 @@ public final class NodeSurvey {
             TopicPartition name = new TopicPartition(topic.name(), number);
             if (state.isr().contains(nodeId) && !found.contains(name)) {
               String problem = "This node has no folder of its replica " + name;
-              lacks(state, new Missing(problem, Optional.empty()));
+              reportMissingReplica(state, new Missing(problem, Optional.empty()));
             }
           });
     }

@@ -81,6 +81,7 @@ public final class BatchFile implements Closeable {
   /**
    * Uses the segment's offset index to move to a batch that ends at or before an offset. Moves to
    * the beginning of the file if the index is missing or wrong.
+   *
    * @param relativeOffset counted from the segment's base offset
    */
   public void seek(long relativeOffset) throws IOException {
@@ -137,7 +138,7 @@ public final class BatchFile implements Closeable {
    * Returns whether a valid batch follows the unreadable bytes at the current position. If so,
    * these are corruption and not a torn write.
    */
-  public boolean hasBatchBehind() throws IOException {
+  public boolean hasValidBatchAfterPosition() throws IOException {
     for (long at = position + 1; at + BatchFormat.MAGIC < size; at++) {
       if (bytes(at, BatchFormat.MAGIC + 1).get(BatchFormat.MAGIC) == RecordBatch.MAGIC_VALUE_V2
           && batchAt(at).filter(RecordBatch::isValid).isPresent()) {

@@ -80,16 +80,16 @@ public final class FolderWriter {
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
       if (part.bytes() > 0) {
-        carry(part);
+        linkOrConvertSegment(part);
       }
       if (i + 1 < parts.size()) {
         fillGap(part, parts.get(i + 1).baseOffset());
       }
     }
     for (Part part : log.rest()) {
-      carry(part);
+      linkOrConvertSegment(part);
     }
-    if (!log.endsBadly()) {
+    if (!log.endsInUnreadableBytes()) {
       disk.openForAppend(target.resolve(Segment.name(log.endOffset(), ".log"))).close();
     }
   }
@@ -102,7 +102,7 @@ public final class FolderWriter {
     int epoch = log.epochs().epochOf(toOffset - 1);
     var gap = new GapSegments(disk, target, epoch, before.lastTimestampMs());
     for (long base : gap.fill(before.endOffset(), toOffset)) {
-      keepAge(base, before);
+      copyModificationTime(base, before);
     }
   }
 
@@ -110,7 +110,7 @@ public final class FolderWriter {
    * Gives a new segment the modification time of the original. Retention uses that time if the
    * records have no timestamps, as in format v0.
    */
-  private void keepAge(long base, Part original) throws IOException {
+  private void copyModificationTime(long base, Part original) throws IOException {
     disk.setLastModifiedMillis(
         target.resolve(Segment.name(base, ".log")), disk.lastModifiedMillis(segmentOf(original)));
   }
@@ -121,7 +121,7 @@ public final class FolderWriter {
         .orElseThrow(() -> new IOException(source + " has changed while it was read"));
   }
 
-  private void carry(Part part) throws IOException {
+  private void linkOrConvertSegment(Part part) throws IOException {
     long base = part.baseOffset();
     boolean isIndexed = base < log.indexedBelow();
     if (part.isConverted()) {
@@ -195,7 +195,7 @@ public final class FolderWriter {
       if (old.position() == part.goodBytes()) {
         old.copyRest(part.goodBytes(), file);
       }
-      keepAge(base, part);
+      copyModificationTime(base, part);
       file.fsync();
     }
     return end;
@@ -217,7 +217,7 @@ public final class FolderWriter {
    * indexes, and its leader epochs.
    */
   private void writeState() throws IOException {
-    for (long offset : kafkas.all(".snapshot").keySet()) {
+    for (long offset : kafkas.filesWithSuffix(".snapshot").keySet()) {
       link(offset, ".snapshot");
     }
     if (abortsBelow > 0) {

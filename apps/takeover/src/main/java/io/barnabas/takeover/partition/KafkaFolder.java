@@ -39,12 +39,12 @@ final class KafkaFolder {
   }
 
   /** The files with a suffix, by their offsets. */
-  NavigableMap<Long, Path> all(String suffix) {
+  NavigableMap<Long, Path> filesWithSuffix(String suffix) {
     return files.getOrDefault(suffix, new TreeMap<>());
   }
 
   Optional<Path> find(long offset, String suffix) {
-    return Optional.ofNullable(all(suffix).get(offset));
+    return Optional.ofNullable(filesWithSuffix(suffix).get(offset));
   }
 
   /**
@@ -52,7 +52,7 @@ final class KafkaFolder {
    * not deleting that segment.
    */
   Optional<Path> orphanedIndex(long fromOffset, long toOffset) {
-    return all(".index").subMap(fromOffset, toOffset).entrySet().stream()
+    return filesWithSuffix(".index").subMap(fromOffset, toOffset).entrySet().stream()
         .filter(index -> find(index.getKey(), ".log").isEmpty())
         .filter(index -> find(index.getKey(), ".log.deleted").isEmpty())
         .map(Map.Entry::getValue)
@@ -70,13 +70,13 @@ final class KafkaFolder {
   private void discardIncompleteSwaps() {
     for (String cleaned : suffixesEndingIn(".cleaned")) {
       for (String swap : suffixesEndingIn(SWAP)) {
-        all(swap).tailMap(all(cleaned).firstKey()).clear();
+        filesWithSuffix(swap).tailMap(filesWithSuffix(cleaned).firstKey()).clear();
       }
     }
   }
 
   private void completeSwaps(Disk disk) throws IOException {
-    NavigableMap<Long, Path> swaps = all(".log" + SWAP);
+    NavigableMap<Long, Path> swaps = filesWithSuffix(".log" + SWAP);
     if (!swaps.isEmpty()) {
       long fromOffset = swaps.firstKey();
       long toOffset = Math.max(swaps.lastKey() + 1, endOffset(disk, swaps.lastEntry().getValue()));
@@ -88,7 +88,7 @@ final class KafkaFolder {
     }
     for (String swap : suffixesEndingIn(SWAP)) {
       String suffix = swap.substring(0, swap.length() - SWAP.length());
-      files.computeIfAbsent(suffix, _ -> new TreeMap<>()).putAll(all(swap));
+      files.computeIfAbsent(suffix, _ -> new TreeMap<>()).putAll(filesWithSuffix(swap));
     }
   }
 

@@ -65,7 +65,7 @@ public final class LogScan {
     this.disk = disk;
     this.known = known;
     folder = new KafkaFolder(disk, path);
-    files = folder.all(".log");
+    files = folder.filesWithSuffix(".log");
     flushedBelow =
         known.hasCrashed()
             ? Objects.requireNonNullElse(files.floorKey(known.recoveryPoint()), 0L)
@@ -114,7 +114,7 @@ public final class LogScan {
         intact.add(part);
         endOffset = part.endOffset();
         isBroken = part.hasBadEnd() && endOffset != next;
-        takeNotedEpochs(base, isBroken || next == Long.MAX_VALUE ? endOffset : next);
+        addCheckpointedEpochs(base, isBroken || next == Long.MAX_VALUE ? endOffset : next);
       }
     }
     return new ScannedLog(
@@ -143,7 +143,7 @@ public final class LogScan {
     }
   }
 
-  private void takeNotedEpochs(long base, long belowOffset) {
+  private void addCheckpointedEpochs(long base, long belowOffset) {
     while (base < flushedBelow && !noted.isEmpty() && noted.firstKey() < belowOffset) {
       Map.Entry<Long, Integer> first = noted.pollFirstEntry();
       epochs.assign(first.getValue(), first.getKey());
@@ -155,13 +155,13 @@ public final class LogScan {
       if (base < flushedBelow && !needsEpochsOfBatches(base) && !file.beginsWithOldFormat()) {
         file.seek(Long.MAX_VALUE);
         boolean isWhole = file.position() == 0;
-        Part end = walk(file, base, next);
+        Part end = scanBatches(file, base, next);
         if (isWhole || (!end.hasBadEnd() && !end.isConverted())) {
           return end;
         }
         file.rewind();
       }
-      return walk(file, base, next);
+      return scanBatches(file, base, next);
     }
   }
 
@@ -176,7 +176,7 @@ public final class LogScan {
         && (known.startOffset() < firstEpochOffset || epochs.latest() >= 0);
   }
 
-  private Part walk(BatchFile file, long base, long next) throws IOException {
+  private Part scanBatches(BatchFile file, long base, long next) throws IOException {
     long from = file.position();
     long goodBytes = from;
     long end = base;
@@ -190,7 +190,7 @@ public final class LogScan {
         break;
       }
       if (!isBroken && (base >= flushedBelow || batch.baseOffset() < firstEpochOffset)) {
-        takeEpochOf(batch, goodBytes == 0 ? lastBatchEnd() : end);
+        addEpochOf(batch, goodBytes == 0 ? lastBatchEnd() : end);
       }
       hasOldFormat |= isOld;
       growthBytes += batch.sizeInBytes() - read.get().sizeInBytes();
@@ -215,7 +215,7 @@ public final class LogScan {
    * Records a batch's leader epoch, and the checkpointed epochs that begin in the gap before the
    * batch. A follower whose log ends in that gap needs those to find that it does not diverge.
    */
-  private void takeEpochOf(RecordBatch batch, long gapStart) {
+  private void addEpochOf(RecordBatch batch, long gapStart) {
     // Old batches have no epoch. They get epoch 0, so that replicas can find where their logs
     // diverge.
     int epoch = Math.max(0, batch.partitionLeaderEpoch());

@@ -9,17 +9,18 @@ import java.util.stream.Stream;
 
 /**
  * The result of scanning a replica's folder of Kafka.
+ *
  * @param intact the consecutive readable segments; the last may end in unreadable bytes
  * @param rest the segments after unreadable bytes or lost records, which are left to Barnabas's
- * recovery
+ *     recovery
  * @param indexOfLostRecords an offset index that describes records after the intact segments, which
- * no segment has
+ *     no segment has
  * @param endOffset the offset after the last valid batch
  * @param recoveryPoint above the end offset if fsynced records are missing
  * @param indexedBelow the index files of the segments below this offset are complete
  * @param epochs the leader epochs of all batches, including those of the old formats
  * @param lastLeaderEpoch the newest epoch in which the broker has led or followed; -1 if none is
- * known
+ *     known
  */
 public record ScannedLog(
     List<Part> intact,
@@ -33,9 +34,10 @@ public record ScannedLog(
     int lastLeaderEpoch) {
   /**
    * The result of scanning one segment.
+   *
    * @param goodBytes the position at which unreadable bytes begin, or the segment's size
    * @param lastTimestampMs the timestamp of its last batch; -1 if that has none, or if there is no
-   * batch
+   *     batch
    * @param convertedBytes its size in format v2; 0 if it has no older batches
    * @param readBytes how much of it had to be read
    */
@@ -66,11 +68,11 @@ public record ScannedLog(
 
   /** Returns whether the scan found neither lost records nor unreadable bytes. */
   public boolean isWhole() {
-    return !hasLostRecords() && rest.isEmpty() && !endsBadly();
+    return !hasLostRecords() && rest.isEmpty() && !endsInUnreadableBytes();
   }
 
   /** Whether the log ends in unreadable bytes. */
-  public boolean endsBadly() {
+  public boolean endsInUnreadableBytes() {
     return !intact.isEmpty() && intact.getLast().hasBadEnd();
   }
 

@@ -61,7 +61,7 @@ final class PlannedSettings {
     this.findings = findings;
   }
 
-  boolean hasMinimumOfFile() {
+  boolean takesMinIsrFromFile() {
     return !kafka
         .configs()
         .getOrDefault(CLUSTER, Map.of())
@@ -73,18 +73,18 @@ final class PlannedSettings {
     all.putIfAbsent(CLUSTER, Map.of());
     List<MetadataRecord> records = new ArrayList<>();
     all.forEach((resource, kafkas) ->
-        carry(resource, new TreeMap<>(kafkas))
+        convertSettings(resource, new TreeMap<>(kafkas))
             .forEach((name, value) ->
                 records.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)))));
     return records;
   }
 
-  private Map<String, String> carry(ConfigResource resource, Map<String, String> own) {
+  private Map<String, String> convertSettings(ConfigResource resource, Map<String, String> own) {
     try {
       switch (resource.type()) {
-        case TOPIC -> carryTopic(resource.name(), own);
-        case BROKER -> carryBroker(resource, own);
-        case GROUP -> carryGroup(resource.name(), own);
+        case TOPIC -> convertTopicSettings(resource.name(), own);
+        case BROKER -> convertBrokerSettings(resource, own);
+        case GROUP -> convertGroupSettings(resource.name(), own);
         case CLIENT_METRICS -> ClientMetricsSettings.validate(own);
         default -> throw new ConfigException("Barnabas has no such settings");
       }
@@ -103,8 +103,8 @@ final class PlannedSettings {
         : "the %s %s".formatted(resource.type().name().toLowerCase(Locale.ROOT), resource.name());
   }
 
-  private void carryTopic(String topic, Map<String, String> own) {
-    modernize("", own);
+  private void convertTopicSettings(String topic, Map<String, String> own) {
+    replaceObsoleteSettings("", own);
     if (TieredTopicSettings.isTiered(own)) {
       findings.obstacle(
           "The topic %s is tiered, and its remote segments cannot be taken over. Use a mirror."
@@ -114,7 +114,7 @@ final class PlannedSettings {
     if (Long.parseLong(own.getOrDefault(SEGMENT_BYTES, "" + MIN_SEGMENT_BYTES).strip())
         < MIN_SEGMENT_BYTES) {
       findings.note(
-          "The topic %s gets segment.bytes=%s, the least since Kafka 4."
+          "The topic %s gets segment.bytes=%s, the minimum since Kafka 4."
               .formatted(topic, MIN_SEGMENT_BYTES));
       own.put(SEGMENT_BYTES, Integer.toString(MIN_SEGMENT_BYTES));
     }
@@ -126,7 +126,7 @@ final class PlannedSettings {
     own.replaceAll(TopicSettings::plain);
   }
 
-  private static void modernize(String prefix, Map<String, String> own) {
+  private static void replaceObsoleteSettings(String prefix, Map<String, String> own) {
     OBSOLETE.forEach(name -> own.remove(prefix + name));
     String difference = own.remove(prefix + TIME_DIFFERENCE);
     if (difference != null) {
@@ -134,8 +134,8 @@ final class PlannedSettings {
     }
   }
 
-  private void carryBroker(ConfigResource resource, Map<String, String> own) {
-    modernize("log.", own);
+  private void convertBrokerSettings(ConfigResource resource, Map<String, String> own) {
+    replaceObsoleteSettings("log.", own);
     BrokerSettings known = file.settings().catalog().ofBrokers();
     Set<String> others = new TreeSet<>(own.keySet());
     others.removeAll(known.changeable().names());
@@ -158,21 +158,21 @@ final class PlannedSettings {
     own.replaceAll(known.nearest());
     var _ = known.changeable().parse(own);
     if (resource.equals(CLUSTER)) {
-      pinDefaults(own);
+      addKafkaDefaults(own);
       noteDecompressionLimit(own);
     }
   }
 
-  private void pinDefaults(Map<String, String> cluster) {
+  private void addKafkaDefaults(Map<String, String> cluster) {
     cluster.putIfAbsent(
         Elections.MIN_INSYNC_REPLICAS, file.text(Elections.MIN_INSYNC_REPLICAS).orElse("1"));
     if (kafka.brokers().size() > 1) {
-      pinUnlessGiven(cluster, NewTopicSettings.REPLICATION_FACTOR.name(), "1");
+      setUnlessConfigured(cluster, NewTopicSettings.REPLICATION_FACTOR.name(), "1");
     }
     if (kafka.features().getOrDefault(Features.METADATA_VERSION, (short) 0) < KAFKA_4) {
       Optional<String> difference = file.text("log." + TIME_DIFFERENCE);
-      difference.ifPresent(ms -> pinUnlessGiven(cluster, "log." + TIME_BOUNDS.getFirst(), ms));
-      pinUnlessGiven(
+      difference.ifPresent(ms -> setUnlessConfigured(cluster, "log." + TIME_BOUNDS.getFirst(), ms));
+      setUnlessConfigured(
           cluster,
           "log." + TIME_BOUNDS.getLast(),
           difference.orElse(Long.toString(Long.MAX_VALUE)));
@@ -192,7 +192,7 @@ final class PlannedSettings {
     }
   }
 
-  private void pinUnlessGiven(Map<String, String> cluster, String name, String value) {
+  private void setUnlessConfigured(Map<String, String> cluster, String name, String value) {
     if (file.text(name).isEmpty()) {
       cluster.putIfAbsent(name, value);
     }
@@ -202,7 +202,7 @@ final class PlannedSettings {
    * Drops the settings of a group that Barnabas lacks, and parses the rest. Their bounds are not
    * checked, because these depend on the brokers' files, against which Kafka has checked them.
    */
-  private void carryGroup(String group, Map<String, String> own) {
+  private void convertGroupSettings(String group, Map<String, String> own) {
     ConfigDef known = GroupSettings.definitions();
     for (String name : List.copyOf(own.keySet())) {
       if (!known.names().contains(name)) {

@@ -48,6 +48,7 @@ public final class Planner {
   /**
    * Makes the takeover plan for a cluster. The plan must not be used if the findings have obstacles
    * afterwards.
+   *
    * @param file the settings of one broker, for the defaults that only the brokers' files have
    */
   public static Plan plan(World world, KafkaMetadata kafka, NodeFile file, Findings findings) {
@@ -67,7 +68,7 @@ public final class Planner {
           .partitions()
           .forEach((number, state) ->
               records.add(
-                  new MetadataRecord.PartitionAdded(id, number, leaderless(state, isUnclean))));
+                  new MetadataRecord.PartitionAdded(id, number, withoutLeader(state, isUnclean))));
     }
     PlannedSettings settings = new PlannedSettings(kafka, file, findings);
     records.addAll(settings.records());
@@ -83,7 +84,7 @@ public final class Planner {
         image.apply(SkippedEpochsAndIds.after(image, nowMs)),
         kafka.position(),
         brokerEpochs,
-        settings.hasMinimumOfFile(),
+        settings.takesMinIsrFromFile(),
         voters(kafka, file.settings().controllerListenerName()),
         Optional.of(nowMs));
   }
@@ -155,14 +156,15 @@ public final class Planner {
   /**
    * Returns a partition's initial state without a leader. It waits for a member of its ISR, or else
    * for a comparison of all its replicas' logs.
+   *
    * @param isUnclean whether unclean elections are enabled, so that the first broker to start would
-   * otherwise lead, however stale it is
+   *     otherwise lead, however stale it is
    */
-  private static PartitionImage leaderless(PartitionImage kafkas, boolean isUnclean) {
+  private static PartitionImage withoutLeader(PartitionImage kafkas, boolean isUnclean) {
     List<Integer> complete =
         isUnclean
             ? List.of()
-            : complete(kafkas).stream().filter(kafkas.replicas()::contains).toList();
+            : replicasWithAllRecords(kafkas).stream().filter(kafkas.replicas()::contains).toList();
     return new PartitionImage(
         kafkas.replicas(),
         List.of(),
@@ -185,7 +187,7 @@ public final class Planner {
    * if it is eligible. Other eligible replicas have the records of acks=all, but lack those
    * accepted with acks=1 since they left the ISR.
    */
-  private static List<Integer> complete(PartitionImage kafkas) {
+  private static List<Integer> replicasWithAllRecords(PartitionImage kafkas) {
     if (!kafkas.isr().isEmpty()) {
       return kafkas.isr();
     }

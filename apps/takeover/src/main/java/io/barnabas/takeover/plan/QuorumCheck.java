@@ -52,7 +52,7 @@ public final class QuorumCheck {
       compareBootstrapServers();
     }
     if (!cluster.hasQuorum()) {
-      checkAlone();
+      checkNoOtherBrokers();
       return;
     }
     checkClusterId();
@@ -64,7 +64,7 @@ public final class QuorumCheck {
     }
   }
 
-  private void checkAlone() {
+  private void checkNoOtherBrokers() {
     Set<Integer> brokers = new TreeSet<>(plan.image().brokers().keySet());
     if (brokers.stream().anyMatch(id -> id != settings.nodeId())) {
       findings.obstacle(
@@ -79,8 +79,8 @@ public final class QuorumCheck {
       Uuid _ = Uuid.fromString(plan.image().clusterId());
     } catch (IllegalArgumentException _) {
       findings.obstacle(
-          ("The cluster ID %s is not one that kafka-storage.sh draws, which a quorum of Barnabas"
-                  + " needs. A single node can do without controller.quorum.voters.")
+          ("The cluster ID %s is not one that kafka-storage.sh generates, which a quorum of"
+               + " Barnabas needs. A single node can do without controller.quorum.voters.")
               .formatted(plan.image().clusterId()));
     }
   }
@@ -238,7 +238,7 @@ public final class QuorumCheck {
     } else {
       findings.obstacle(
           ("%s Give it TLS or SASL, as docs/operating/security.md describes. If only the nodes can"
-               + " reach its port, set %s with %s:PLAINTEXT and your other listeners.")
+                  + " reach its port, set %s with %s:PLAINTEXT and your other listeners.")
               .formatted(risk, PROTOCOLS, listeners.quorumName()));
     }
   }

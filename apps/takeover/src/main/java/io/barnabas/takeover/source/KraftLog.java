@@ -95,7 +95,7 @@ public final class KraftLog {
       // The formatter's snapshot has records that the first controller writes to the log again.
       readSnapshot(snapshots.lastEntry().getValue(), state, snapshots.lastKey().offset() > 0);
     }
-    Position _ = readSegments(state::take);
+    Position _ = readSegments(state::replay);
     return state;
   }
 
@@ -105,7 +105,7 @@ public final class KraftLog {
       for (Optional<RecordBatch> batch = file.next(); batch.isPresent(); batch = file.next()) {
         boolean isControl = batch.get().isControlBatch();
         if (isControl || hasRecords) {
-          state.take(batch.get());
+          state.replay(batch.get());
         }
         isComplete =
             isControl
@@ -136,7 +136,8 @@ public final class KraftLog {
             end = new Position(batch.partitionLeaderEpoch(), batch.nextOffset());
           }
         }
-        if (file.hasBatchBehind() || (!file.isAtEnd() && segment.getKey() < segments.lastKey())) {
+        if (file.hasValidBatchAfterPosition()
+            || (!file.isAtEnd() && segment.getKey() < segments.lastKey())) {
           throw new IOException(
               "%s is corrupt at byte %s".formatted(segment.getValue(), file.position()));
         }

@@ -78,11 +78,11 @@ final class KraftState {
   private final Map<Integer, List<ListenerAddress>> voters = new TreeMap<>();
   private boolean isMigrating;
 
-  void take(RecordBatch batch) throws IOException {
+  void replay(RecordBatch batch) throws IOException {
     try {
       for (Record record : batch) {
         if (!batch.isControlBatch()) {
-          take(decode(record));
+          replay(decode(record));
         } else if (ControlRecordType.parse(record.key()) == ControlRecordType.KRAFT_VOTERS) {
           replaceVoters(ControlRecordUtils.deserializeVotersRecord(record));
         }
@@ -137,7 +137,7 @@ final class KraftState {
     return read.message();
   }
 
-  private void take(ApiMessage record) {
+  private void replay(ApiMessage record) {
     switch (record) {
       case BeginTransactionRecord _ -> transaction = Optional.of(new ArrayList<>());
       case AbortTransactionRecord _ -> transaction = Optional.empty();

@@ -54,7 +54,7 @@ public final class ZooKeeperMetadata {
    * Records an obstacle if ZooKeeper's files may be outdated: they are not from a majority of its
    * servers, or brokers are still registered. A dry run does not need this check.
    */
-  public void checkCurrent() {
+  public void checkUpToDate() {
     checkMajority();
     checkStopped();
   }
@@ -62,9 +62,10 @@ public final class ZooKeeperMetadata {
   /**
    * Records an obstacle if this broker has folders of topics that ZooKeeper's files lack. The
    * takeover would leave these out, perhaps only because the files are outdated.
+   *
    * @param storedTopics the topics that have folders on this broker
    */
-  public void checkKnows(Set<String> storedTopics) {
+  public void checkHasTopics(Set<String> storedTopics) {
     List<String> unknown =
         storedTopics.stream().filter(topic -> !znodes.has(TOPICS + "/" + topic)).toList();
     if (!unknown.isEmpty()) {
@@ -81,7 +82,7 @@ public final class ZooKeeperMetadata {
    */
   private void checkMajority() {
     long present = trees.stream().map(ZooKeeperTree::server).distinct().count();
-    long voters = znodes.tree().voters();
+    long voters = znodes.tree().voterCount();
     if (voters == 0 && znodes.tree().isOfEnsemble() && 2 * present <= Math.max(2, namedServers)) {
       findings.obstacle(
           "ZooKeeper's files do not say how many servers it has. Name the files of a majority, each"

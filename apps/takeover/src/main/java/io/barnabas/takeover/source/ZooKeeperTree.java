@@ -30,20 +30,21 @@ final class ZooKeeperTree {
 
   /**
    * Loads a ZooKeeper server's newest snapshot and replays its transaction logs.
+   *
    * @param directory contains the server's dataDir and dataLogDir, or is both
    */
   ZooKeeperTree(Disk disk, Path directory) throws IOException {
     List<Path> folders = new ArrayList<>();
     findFolders(disk, directory, MAX_DEPTH, folders);
-    List<Path> snapshots = having(disk, folders, "snapshot.");
-    List<Path> logs = having(disk, folders, "log.");
+    List<Path> snapshots = foldersWithFilePrefix(disk, folders, "snapshot.");
+    List<Path> logs = foldersWithFilePrefix(disk, folders, "log.");
     if (logs.size() != 1 || snapshots.size() > 1) {
       throw new IOException(
           ("%s must have the files of one ZooKeeper server: the folder %s of its dataDir, and that"
                   + " of its dataLogDir if it has one")
               .formatted(directory, FOLDER));
     }
-    isOfEnsemble = !having(disk, folders, "currentEpoch").isEmpty();
+    isOfEnsemble = !foldersWithFilePrefix(disk, folders, "currentEpoch").isEmpty();
     Path id = (snapshots.isEmpty() ? logs : snapshots).getFirst().resolveSibling("myid");
     server = disk.exists(id) ? AtomicFiles.readText(disk, id).strip() : id.toString();
     refuseEmptyLogs(disk, logs.getFirst());
@@ -66,7 +67,7 @@ final class ZooKeeperTree {
     }
   }
 
-  private static List<Path> having(Disk disk, List<Path> folders, String prefix)
+  private static List<Path> foldersWithFilePrefix(Disk disk, List<Path> folders, String prefix)
       throws IOException {
     List<Path> having = new ArrayList<>();
     for (Path folder : folders) {
@@ -127,7 +128,7 @@ final class ZooKeeperTree {
   }
 
   /** Returns the number of voting ZooKeeper servers, or 0 if the files do not say. */
-  long voters() {
+  long voterCount() {
     String members =
         new String(data("/zookeeper/config").orElse(new byte[0]), StandardCharsets.UTF_8);
     return members.lines().filter(line -> line.contains(":participant")).count();

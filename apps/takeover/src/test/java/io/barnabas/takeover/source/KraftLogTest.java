@@ -65,7 +65,7 @@ class KraftLogTest {
   }
 
   @Test
-  void aDeletedUserTakesNoOtherAlong() throws IOException {
+  void deletingAUserKeepsTheOtherUsers() throws IOException {
     for (String user : List.of("a", "b")) {
       append(new UserScramCredentialRecord().setName(user).setMechanism(MECHANISM.type()));
     }

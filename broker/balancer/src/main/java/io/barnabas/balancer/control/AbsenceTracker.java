@@ -28,6 +28,7 @@ public final class AbsenceTracker {
 
   /**
    * The absence of one broker or data directory.
+   *
    * @param watchedSinceNanos when this controller first observed the absence
    * @param isBeingReplaced whether moves were already replacing its replicas at that time
    */
@@ -59,7 +60,7 @@ public final class AbsenceTracker {
    * Stops tracking the brokers that are active again. It is cheap enough to run at every step, so
    * that even a short return resets the absence.
    */
-  void noteReturns(ClusterImage image) {
+  void forgetReturnedBrokers(ClusterImage image) {
     brokers.keySet().removeIf(id -> image.broker(id).filter(BrokerImage::isActive).isPresent());
   }
 
@@ -76,16 +77,16 @@ public final class AbsenceTracker {
         .filter(id -> image.broker(id).filter(BrokerImage::isActive).isEmpty())
         .forEach(absent::add);
     absent.removeIf(id -> image.balancer().has(Mark.Kind.MAINTENANCE, id));
-    cluster.conflicting().forEach(absent::remove);
-    keep(brokers, absent, deadlines::awaySinceMs, id -> isBeingReplaced(image, id));
-    keep(
+    cluster.nodesWithConflictingMetadata().forEach(absent::remove);
+    syncWatches(brokers, absent, deadlines::awaySinceMs, id -> isBeingReplaced(image, id));
+    syncWatches(
         directories,
         missingDirectories(image),
         each -> deadlines.directoryAwaySinceMs(each.broker()),
         each -> hasMove(image, Cause.of(Cause.Type.DISK_LOST, each.broker())));
   }
 
-  private <K> void keep(
+  private <K> void syncWatches(
       Map<K, Watch> watches,
       Set<K> absent,
       ToLongFunction<K> awaySinceMs,

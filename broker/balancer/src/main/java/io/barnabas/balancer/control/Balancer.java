@@ -56,17 +56,18 @@ public final class Balancer {
   /**
    * Runs one iteration of the balancer: checks the brokers and plans if that is due, and advances
    * the moves.
+   *
    * @return the time until the next check, in nanoseconds
    */
   public long step() {
     ClusterImage image = cluster.image();
     BalancerSettings settings = cluster.settings(image);
     long intervalNanos = TimeUnit.MILLISECONDS.toNanos(settings.checkIntervalMs());
-    absences.noteReturns(image);
+    absences.forgetReturnedBrokers(image);
     noteMoves(image);
     boolean plans = settings.mode() != BalancerSettings.Mode.OFF;
     if (settings.mode() != BalancerSettings.Mode.ON) {
-      boolean _ = cluster.decide("drop its own moves", QueuePlan.NOTHING);
+      boolean _ = cluster.submitAndWait("drop its own moves", QueuePlan.NOTHING);
     }
     if (!plans) {
       obstacle = Optional.empty();
@@ -75,13 +76,13 @@ public final class Balancer {
     if (now() - lastCheckNanos >= intervalNanos) {
       absences.update(deadlines(image, settings));
       if (plans) {
-        check(settings);
+        checkBrokersAndPlan(settings);
       }
       lastCheckNanos = now();
     }
     Set<Integer> lost = absences.lostBrokers(settings);
     boolean _ =
-        cluster.decide(
+        cluster.submitAndWait(
             "advance its moves", new AdvanceMoves(lost, settings.movesPerBroker(), obstacle));
     return Math.max(0, lastCheckNanos + intervalNanos - now());
   }
@@ -101,13 +102,14 @@ public final class Balancer {
     return moves.stream().anyMatch(condition);
   }
 
-  private void check(BalancerSettings settings) {
+  private void checkBrokersAndPlan(BalancerSettings settings) {
     BrokerLoads disks = cluster.loads(false);
     Set<Integer> settled = responding;
     responding = disks.byBroker().keySet();
-    boolean hasNewOverfull = !overfull.containsAll(disks.overfull());
-    boolean hasRelief = disks.overfull().isEmpty() && !overfull.isEmpty() && obstacle.isPresent();
-    overfull = disks.overfull();
+    boolean hasNewOverfull = !overfull.containsAll(disks.overfullBrokers());
+    boolean hasRelief =
+        disks.overfullBrokers().isEmpty() && !overfull.isEmpty() && obstacle.isPresent();
+    overfull = disks.overfullBrokers();
     ClusterImage image = cluster.image();
     checksSincePlan++;
     checksSinceDrain = Math.min(checksSinceDrain + 1, CHECKS_AFTER_DRAIN + 1);
@@ -131,16 +133,16 @@ public final class Balancer {
     BrokerLoads loads = cluster.loads(true);
     responding = loads.byBroker().keySet();
     ClusterImage image = cluster.image();
-    absences.noteReturns(image);
+    absences.forgetReturnedBrokers(image);
     PlanningConditions conditions = conditions(image, settings, settled);
     boolean mayDrain =
         checksSinceDrain >= CHECKS_AFTER_DRAIN
             || has(image.balancer().queued().values(), Balancer::isDraining);
     PlanSelector selector =
         new PlanSelector(
-            image, conditions, loads, topic -> cluster.leastReplicas(topic, image), mayDrain);
+            image, conditions, loads, topic -> cluster.minReplicas(topic, image), mayDrain);
     PlanSelector.Verdict verdict = selector.verdict();
-    boolean isQueued = cluster.decide("queue its plan", verdict.plan());
+    boolean isQueued = cluster.submitAndWait("queue its plan", verdict.plan());
     if (isQueued && !verdict.plan().filled().isEmpty()) {
       selector.lackingSpaceForFill().forEach(this::warnOfShortFill);
     }
@@ -167,7 +169,7 @@ public final class Balancer {
         absences.lostDirectories(settings),
         responding,
         settled,
-        deadlines(image, settings).isStill(cluster.nowMs()));
+        deadlines(image, settings).isSettled(cluster.nowMs()));
   }
 
   private BalancerDeadlines deadlines(ClusterImage image, BalancerSettings settings) {

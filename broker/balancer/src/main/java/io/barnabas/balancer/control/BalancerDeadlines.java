@@ -27,13 +27,13 @@ import java.util.stream.Gatherers;
 public record BalancerDeadlines(
     ClusterImage image, ClusterHistory history, BalancerSettings settings) {
   /** The upper bound on configured durations, which keeps sums of times from overflowing. */
-  private static final long LONGEST_MS = Long.MAX_VALUE / 4;
+  private static final long MAX_DURATION_MS = Long.MAX_VALUE / 4;
 
   /**
    * The active controller must itself observe an absence for at least balancer.heal.after.ms
    * divided by this number.
    */
-  private static final int WATCHED_PART = 6;
+  private static final int MIN_OBSERVATION_DIVISOR = 6;
 
   /**
    * The kinds of events whose latest occurrence marks the start of a broker's absence, or the end
@@ -77,13 +77,15 @@ public record BalancerDeadlines(
    * the whole cluster the nodes need time to start, and the wall clock may have jumped. So the
    * result is bounded on both sides by how long the active controller has itself observed the
    * absence.
+   *
    * @param watchedSinceMs when the active controller first observed the absence
    * @param isBeingReplaced whether an earlier controller has already observed it for long enough
    */
   public static long lostAtMs(
       BalancerSettings settings, long awaySinceMs, long watchedSinceMs, boolean isBeingReplaced) {
-    long afterMs = Math.min(settings.healAfterMs(), LONGEST_MS);
-    long earliestMs = isBeingReplaced ? Long.MIN_VALUE : watchedSinceMs + afterMs / WATCHED_PART;
+    long afterMs = Math.min(settings.healAfterMs(), MAX_DURATION_MS);
+    long earliestMs =
+        isBeingReplaced ? Long.MIN_VALUE : watchedSinceMs + afterMs / MIN_OBSERVATION_DIVISOR;
     return Math.clamp(awaySinceMs + afterMs, earliestMs, watchedSinceMs + afterMs);
   }
 
@@ -93,28 +95,29 @@ public record BalancerDeadlines(
    */
   public long lostAtMs(int broker) {
     long awayMs = awaySinceMs(broker);
-    long watchedMs = Math.max(awayMs, last(Set.of(EventKind.CONTROLLER_CHANGED), _ -> true));
+    long watchedMs =
+        Math.max(awayMs, lastEventTimeMs(Set.of(EventKind.CONTROLLER_CHANGED), _ -> true));
     return lostAtMs(settings, awayMs, watchedMs, AbsenceTracker.isBeingReplaced(image, broker));
   }
 
   long awaySinceMs(int broker) {
     IntPredicate its = node -> node == broker;
-    long leftMs = last(LEAVING, its);
+    long leftMs = lastEventTimeMs(LEAVING, its);
     // A broker that hangs, or was unregistered while it ran, has not been fenced.
-    return leftMs > last(Set.of(EventKind.BROKER_UNFENCED), its)
+    return leftMs > lastEventTimeMs(Set.of(EventKind.BROKER_UNFENCED), its)
         ? leftMs
-        : last(EnumSet.allOf(EventKind.class), its);
+        : lastEventTimeMs(EnumSet.allOf(EventKind.class), its);
   }
 
   long directoryAwaySinceMs(int broker) {
-    return last(OF_DISKS, node -> node == broker);
+    return lastEventTimeMs(OF_DISKS, node -> node == broker);
   }
 
   /**
    * Returns the time of the latest event of these kinds and nodes, or the time at which the history
    * began if there is none.
    */
-  private long last(Set<EventKind> kinds, IntPredicate nodes) {
+  private long lastEventTimeMs(Set<EventKind> kinds, IntPredicate nodes) {
     return history
         .ofNodes()
         .filter(each -> kinds.contains(each.kind()))
@@ -125,20 +128,20 @@ public record BalancerDeadlines(
         .orElse(history.beganMs().orElse(0));
   }
 
-  boolean isStill(long nowMs) {
-    return stillAtMs().stream().anyMatch(atMs -> atMs <= nowMs);
+  boolean isSettled(long nowMs) {
+    return settledAtMs().stream().anyMatch(atMs -> atMs <= nowMs);
   }
 
   /**
    * Returns the time at which balancer.settle.ms will have passed since the last change of a broker
    * or reassignment by an operator. Returns empty while an operator's reassignment is running.
    */
-  public OptionalLong stillAtMs() {
+  public OptionalLong settledAtMs() {
     if (isOperatorReassigning()) {
       return OptionalLong.empty();
     }
-    long changedMs = Math.max(last(UNSETTLING, _ -> true), lastReassignmentMs());
-    return OptionalLong.of(changedMs + Math.min(settings.settleMs(), LONGEST_MS));
+    long changedMs = Math.max(lastEventTimeMs(UNSETTLING, _ -> true), lastReassignmentMs());
+    return OptionalLong.of(changedMs + Math.min(settings.settleMs(), MAX_DURATION_MS));
   }
 
   /**
@@ -167,7 +170,8 @@ public record BalancerDeadlines(
 
   /**
    * Returns the time at which an operator's reassignment last started or ended, or 0. A completion
-   * event does not say who started the reassignment, so it is paired with the event before it.
+   * event does not name the initiator of the reassignment, so it is paired with the event before
+   * it.
    */
   private long lastReassignmentMs() {
     return history

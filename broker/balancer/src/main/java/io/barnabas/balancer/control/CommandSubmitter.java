@@ -40,10 +40,11 @@ public final class CommandSubmitter {
 
   /**
    * Submits a command to the controller and waits for it, unless it would change nothing.
+   *
    * @param what completes the log message "The balancer could not"
    * @return false if the command may not have been carried out
    */
-  public boolean make(String what, Command<?> command) {
+  public boolean submitAndWait(String what, Command<?> command) {
     if (command.decide(controller.image(), clock.wallTimeMillis()).records().isEmpty()) {
       status.isNotDue(subject(what));
       return true;
@@ -61,7 +62,7 @@ public final class CommandSubmitter {
           if (failure == null) {
             status.succeeded(subject(what));
           } else {
-            report(what, FutureFailures.cause(failure));
+            reportFailure(what, FutureFailures.cause(failure));
           }
           return failure == null;
         });
@@ -72,7 +73,7 @@ public final class CommandSubmitter {
     return "It could not " + what;
   }
 
-  private void report(String what, Throwable cause) {
+  private void reportFailure(String what, Throwable cause) {
     if (cause instanceof NotControllerException) {
       status.isNotDue(subject(what));
       return;

@@ -32,7 +32,7 @@ public interface ManagedCluster {
    * Returns the IDs of the nodes that stay out of the cluster because they have committed metadata
    * that the quorum lacks. They may have the newest records, so they never count as lost.
    */
-  List<Integer> conflicting();
+  List<Integer> nodesWithConflictingMetadata();
 
   /**
    * Returns the balancer's settings as of an image. The mode is off where there is nothing to plan,
@@ -44,20 +44,22 @@ public interface ManagedCluster {
    * Returns the minimum number of replicas that an internal topic should have, or 0 for any other
    * topic.
    */
-  int leastReplicas(String topic, ClusterImage image);
+  int minReplicas(String topic, ClusterImage image);
 
   /**
    * Returns the disk usage of the active brokers that respond in time.
+   *
    * @param withSizes whether to request the size of each replica too
    */
   BrokerLoads loads(boolean withSizes);
 
   /**
    * Submits a command to the controller and waits for the result.
+   *
    * @param what completes the log message "The balancer could not"
    * @return false if the command may not have been carried out
    */
-  boolean decide(String what, Command<?> command);
+  boolean submitAndWait(String what, Command<?> command);
 
   /** Logs a warning for the operator. */
   void warn(String sentences);
@@ -65,6 +67,7 @@ public interface ManagedCluster {
   /**
    * Takes the next step in replacing a lost voter or in giving a returned one its place back, if a
    * step is due.
+   *
    * @param isStill whether the brokers have been unchanged for balancer.settle.ms
    */
   void checkVoters(BalancerSettings settings, boolean isStill);

@@ -36,6 +36,7 @@ import org.apache.kafka.common.Uuid;
  * move has to be undone for a more urgent one. While an absent broker may still return, it only
  * replaces lost replicas and drains full disks. Restoring pinned placements, spreading over racks
  * and filling new brokers also wait until the cluster has settled.
+ *
  * @param leastReplicas the minimum number of replicas that a topic should have
  * @param mayDrain false while disks may still hold files that the last drain has deleted
  */
@@ -49,11 +50,11 @@ public record PlanSelector(
    * The maximum number of moves in a plan, chosen so that they use at most an eighth of the
    * partitions' heap share.
    */
-  private static final int MOST_MOVES =
+  private static final int MAX_MOVES =
       Math.clamp(
           ControlDeclarations.PARTITIONS.bytes() / 8 / ManagedMove.HEAP_BYTES,
           1,
-          ApplyBalancerRequest.MOST_TARGETS);
+          ApplyBalancerRequest.MAX_TARGETS);
 
   /**
    * The approximate number of partitions that a forecast plans at a time. It is limited because any
@@ -63,13 +64,14 @@ public record PlanSelector(
 
   /**
    * The plan that the balancer should queue next.
+   *
    * @param obstacle the reason why some necessary work is not in the plan, if any
    */
   record Verdict(QueuePlan plan, Optional<Cause> obstacle) {}
 
   Verdict verdict() {
     Map<TopicPartition, Long> sizes = loads.sizes();
-    List<Set<Goal>> stages = stages();
+    List<Set<Goal>> stages = goalStages();
     boolean isUnplaced = false;
     for (Set<Goal> goals : stages) {
       BalancePlan plan = plan(image.topics().values(), brokers(goals, Set.of()), sizes, goals);
@@ -80,11 +82,12 @@ public record PlanSelector(
         plan = plan(image.topics().values(), brokers(goals, conditions.silent()), sizes, goals);
       }
       if (!plan.moves().isEmpty()) {
-        return carryOut(plan);
+        return verdictFor(plan);
       }
       isUnplaced |= goals.contains(Goal.REPLACE) && !plan.unplaced().isEmpty();
     }
-    List<Integer> filled = stages.contains(Set.of(Goal.LEADERS)) ? with(Status.NEW) : List.of();
+    List<Integer> filled =
+        stages.contains(Set.of(Goal.LEADERS)) ? brokersWithStatus(Status.NEW) : List.of();
     return new Verdict(
         new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced).or(() -> lackOfSpace(stages)));
   }
@@ -131,7 +134,7 @@ public record PlanSelector(
    * Returns whether the replacement of lost replicas has moved any partition away from the brokers
    * to which an operator pinned it.
    */
-  public boolean hasDisplaced() {
+  public boolean hasPartitionsAwayFromPins() {
     return image.balancer().pinned().values().stream().anyMatch(replicas -> !replicas.isEmpty());
   }
 
@@ -139,10 +142,10 @@ public record PlanSelector(
    * Returns the sets of goals that may be pursued now, in order of priority. A set is used only if
    * the earlier ones produce no moves.
    */
-  private List<Set<Goal>> stages() {
+  private List<Set<Goal>> goalStages() {
     List<Set<Goal>> stages = new ArrayList<>();
     boolean isCalm = conditions.awaited().isEmpty();
-    if (!with(Status.LEAVING).isEmpty() || !conditions.lostDirectories().isEmpty()) {
+    if (!brokersWithStatus(Status.LEAVING).isEmpty() || !conditions.lostDirectories().isEmpty()) {
       stages.add(Set.of(Goal.REPLACE));
     }
     boolean isStill = isCalm && conditions.isStill();
@@ -150,18 +153,18 @@ public record PlanSelector(
       stages.add(
           isStill ? Set.of(Goal.REPLICATION_FACTOR, Goal.RACKS) : Set.of(Goal.REPLICATION_FACTOR));
     }
-    if (isStill && hasDisplaced()) {
+    if (isStill && hasPartitionsAwayFromPins()) {
       stages.add(Set.of(Goal.PINS));
     }
-    if (!loads.overfull().isEmpty()) {
+    if (!loads.overfullBrokers().isEmpty()) {
       if (!mayDrain) {
         return stages;
       }
       stages.add(Set.of(Goal.DISKS));
     }
-    if (isStill && !with(Status.NEW).isEmpty() && knowsAllNewBrokers()) {
+    if (isStill && !brokersWithStatus(Status.NEW).isEmpty() && knowsAllNewBrokers()) {
       stages.add(Set.of(Goal.FILL));
-      if (isAtRest()) {
+      if (hasNoRunningMoves()) {
         stages.add(Set.of(Goal.LEADERS));
       }
     }
@@ -173,7 +176,7 @@ public record PlanSelector(
    * reported its disks, and no new broker has done so only at the latest check.
    */
   private boolean knowsAllNewBrokers() {
-    List<Integer> others = with(Status.ACTIVE);
+    List<Integer> others = brokersWithStatus(Status.ACTIVE);
     return image.balancer().marked(Mark.Kind.FILLING).stream().noneMatch(others::contains)
         && image.brokers().values().stream()
             .filter(BrokerImage::isActive)
@@ -184,25 +187,25 @@ public record PlanSelector(
    * Returns whether no move is running. A move of a partition without a leader does not count,
    * because it may wait forever.
    */
-  private boolean isAtRest() {
+  private boolean hasNoRunningMoves() {
     return image.balancer().running().keySet().stream()
         .map(id -> image.partition(id.topicId(), id.partition()).orElseThrow())
         .allMatch(partition -> partition.leader() == PartitionImage.NO_LEADER);
   }
 
-  private Verdict carryOut(BalancePlan plan) {
+  private Verdict verdictFor(BalancePlan plan) {
     if (conditions.settings().mode() != BalancerSettings.Mode.ON) {
       return new Verdict(QueuePlan.NOTHING, Optional.of(Cause.of(Cause.Type.ONLY_PROPOSED)));
     }
     return conditions.hold().isPresent()
         ? new Verdict(QueuePlan.NOTHING, conditions.hold())
-        : new Verdict(new QueuePlan(managed(plan), List.of()), Optional.empty());
+        : new Verdict(new QueuePlan(toManagedMoves(plan), List.of()), Optional.empty());
   }
 
   private Optional<Cause> obstacle(boolean isUnplaced) {
     if (isUnplaced) {
       int broker =
-          with(Status.LEAVING).stream()
+          brokersWithStatus(Status.LEAVING).stream()
               .findFirst()
               .or(() ->
                   conditions.lostDirectories().stream()
@@ -214,9 +217,9 @@ public record PlanSelector(
     Optional<Cause> awaited =
         conditions
             .awaited()
-            .filter(_ -> !with(Status.NEW).isEmpty())
+            .filter(_ -> !brokersWithStatus(Status.NEW).isEmpty())
             .map(broker -> Cause.of(Cause.Type.BROKER_AWAITED, broker));
-    return loads.overfull().stream()
+    return loads.overfullBrokers().stream()
         .filter(_ -> mayDrain)
         .findFirst()
         .map(broker -> Cause.of(Cause.Type.NO_DISK_SPACE, broker))
@@ -238,7 +241,7 @@ public record PlanSelector(
         .map(_ -> Cause.of(Cause.Type.NO_DISK_SPACE));
   }
 
-  public List<Integer> with(Status status) {
+  public List<Integer> brokersWithStatus(Status status) {
     return conditions.brokers().keySet().stream()
         .filter(id -> conditions.brokers().get(id) == status)
         .toList();
@@ -272,7 +275,7 @@ public record PlanSelector(
                 .withReplicationFactor(Math.max(least, partition.replicas().size())));
       }
     }
-    return BalancePlan.of(brokers, partitions, pins, goals, MOST_MOVES);
+    return BalancePlan.of(brokers, partitions, pins, goals, MAX_MOVES);
   }
 
   /**
@@ -305,10 +308,11 @@ public record PlanSelector(
 
   /**
    * Builds the planner's input for all brokers, for one set of goals.
+   *
    * @param trusted the brokers that may get replicas although they have not reported their disks
    */
   private List<BalancePlan.Broker> brokers(Set<Goal> goals, Set<Integer> trusted) {
-    Map<Integer, Set<TopicPartition>> lost = onLostDirectories();
+    Map<Integer, Set<TopicPartition>> lost = partitionsOnLostDirectories();
     List<BalancePlan.Broker> brokers = new ArrayList<>();
     conditions
         .brokers()
@@ -346,7 +350,7 @@ public record PlanSelector(
         : status;
   }
 
-  private Map<Integer, Set<TopicPartition>> onLostDirectories() {
+  private Map<Integer, Set<TopicPartition>> partitionsOnLostDirectories() {
     Map<Integer, Set<TopicPartition>> lost = new HashMap<>();
     for (AbsenceTracker.Directory directory : conditions.lostDirectories()) {
       Set<TopicPartition> its = lost.computeIfAbsent(directory.broker(), _ -> new HashSet<>());
@@ -363,7 +367,7 @@ public record PlanSelector(
     return lost;
   }
 
-  private SortedMap<PartitionId, ManagedMove> managed(BalancePlan plan) {
+  private SortedMap<PartitionId, ManagedMove> toManagedMoves(BalancePlan plan) {
     ManagedMove.Pace pace = new ManagedMove.Pace(conditions.settings().bytesPerSecond(), 0);
     SortedMap<PartitionId, ManagedMove> moves = new TreeMap<>();
     for (BalancePlan.Move move : plan.moves()) {

@@ -16,12 +16,13 @@ import java.util.stream.Stream;
 
 /**
  * The state of the brokers on which a plan is based. When it changes, the balancer plans again.
+ *
  * @param brokers the status of each registered broker, and of unregistered ones that have replicas
  * @param silent the brokers that count as away only because they have not reported their disks
  * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
- * are not urgent wait for it
+ *     are not urgent wait for it
  * @param isStill whether no broker and no operator has changed anything for a while, and no
- * election after a crash is under way
+ *     election after a crash is under way
  * @param pins the number of pinned partitions, so that releasing a pin triggers a plan
  */
 public record PlanningConditions(
@@ -35,9 +36,10 @@ public record PlanningConditions(
     int pins) {
   /**
    * Derives the planning conditions from a metadata image and the balancer's observations.
+   *
    * @param responding the brokers that have reported their disks
    * @param settled the brokers that had also reported at the previous check. Waiting for this lets
-   * one plan fill all new brokers that start together
+   *     one plan fill all new brokers that start together
    */
   public static PlanningConditions of(
       ClusterImage image,
@@ -50,7 +52,7 @@ public record PlanningConditions(
     Map<Integer, Status> brokers = new TreeMap<>();
     Set<Integer> absent = HoldReasons.absentWithReplicas(image);
     absent.forEach(id -> brokers.put(id, Status.AWAY));
-    Set<Integer> emptied = beingEmptied(image);
+    Set<Integer> emptied = brokersBeingRemoved(image);
     Set<Integer> silent = new HashSet<>();
     for (BrokerImage broker : image.brokers().values()) {
       int id = broker.id();
@@ -78,7 +80,7 @@ public record PlanningConditions(
         lostDirectories,
         awaited,
         HoldReasons.of(image),
-        isStill && !comparesLogs(image),
+        isStill && !isLogComparisonPending(image),
         image.balancer().pinned().size());
   }
 
@@ -86,7 +88,7 @@ public record PlanningConditions(
    * Whether a partition is about to get a leader, once the logs of its crashed replicas are
    * compared. It cannot move until then, so a plan would leave it out and count as complete.
    */
-  private static boolean comparesLogs(ClusterImage image) {
+  private static boolean isLogComparisonPending(ClusterImage image) {
     return image.topics().values().stream()
         .flatMap(topic -> topic.partitions().values().stream())
         .filter(partition ->
@@ -98,7 +100,7 @@ public record PlanningConditions(
   }
 
   /** The brokers that an operator is removing. */
-  private static Set<Integer> beingEmptied(ClusterImage image) {
+  private static Set<Integer> brokersBeingRemoved(ClusterImage image) {
     Set<Integer> brokers = new HashSet<>();
     Stream.of(image.balancer().queued(), image.balancer().running())
         .flatMap(moves -> moves.values().stream())

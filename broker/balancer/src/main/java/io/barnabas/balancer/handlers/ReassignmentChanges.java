@@ -26,25 +26,27 @@ public final class ReassignmentChanges implements Auditor {
   public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
     var asked = (AlterPartitionReassignmentsRequestData) request;
     var result = (AlterPartitionReassignmentsResponseData) response;
-    return Stream.concat(directed(asked, result), moved(asked, result));
+    return Stream.concat(balancerRequestChange(asked, result), reassignmentChange(asked, result));
   }
 
   /**
    * Returns the audit entry for a request to the balancer, such as a pause. A request that queues
    * moves has none, because its moves are audited like other reassignments.
    */
-  private static Stream<Change> directed(
+  private static Stream<Change> balancerRequestChange(
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response) {
     Errors error = Errors.forCode(response.errorCode());
     try {
-      return BalancerRequest.in(request).flatMap(asked -> directed(asked, error)).stream();
+      return BalancerRequest.in(request)
+          .flatMap(asked -> balancerRequestChange(asked, error))
+          .stream();
     } catch (InvalidRequestException e) {
       return Stream.of(new Change(Deed.CONFIGURE, "balancer", ": an unreadable request", error));
     }
   }
 
-  private static Optional<Change> directed(BalancerRequest asked, Errors error) {
+  private static Optional<Change> balancerRequestChange(BalancerRequest asked, Errors error) {
     return switch (asked) {
       case BalancerRequest.Queue _ -> Optional.empty();
       case BalancerRequest.Pause() ->
@@ -68,7 +70,7 @@ public final class ReassignmentChanges implements Auditor {
     };
   }
 
-  private static Stream<Change> moved(
+  private static Stream<Change> reassignmentChange(
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response) {
     Map<String, Map<Integer, ReassignablePartition>> asked = new HashMap<>();
@@ -81,7 +83,7 @@ public final class ReassignmentChanges implements Auditor {
           var wishes = asked.getOrDefault(topic.name(), Map.of());
           return topic.partitions().stream()
               .map(each ->
-                  moved(
+                  reassignmentChange(
                       Change.partition(topic.name(), each.partitionIndex()),
                       wishes.get(each.partitionIndex()),
                       Errors.forCode(
@@ -89,7 +91,8 @@ public final class ReassignmentChanges implements Auditor {
         });
   }
 
-  private static Change moved(String what, @Nullable ReassignablePartition asked, Errors error) {
+  private static Change reassignmentChange(
+      String what, @Nullable ReassignablePartition asked, Errors error) {
     return asked == null || asked.replicas() == null
         ? new Change(Deed.CANCEL_MOVE, what, "", error)
         : new Change(

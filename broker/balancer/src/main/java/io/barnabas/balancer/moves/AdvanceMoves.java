@@ -21,6 +21,7 @@ import org.apache.kafka.common.Uuid;
  * The controller command that executes all managed moves, both the balancer's own and those
  * requested by operators. It ends the moves that are complete or cannot succeed, and starts the
  * next queued ones. The response is the number of remaining moves.
+ *
  * @param lost the brokers that have been away for too long to wait for
  * @param perBroker how many of the balancer's own large copies a broker sends or receives at once
  * @param obstacle the reason why the last plan left necessary work out, if any
@@ -31,9 +32,9 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
    * The maximum number of moves that one decision starts, so that not all clients have to find new
    * leaders at once.
    */
-  private static final int MOST_STARTS = 500;
+  private static final int MAX_STARTS = 500;
 
-  private static final Comparator<Map.Entry<PartitionId, ManagedMove>> IN_TURN =
+  private static final Comparator<Map.Entry<PartitionId, ManagedMove>> BY_PRIORITY =
       Comparator.comparing(
               (Map.Entry<PartitionId, ManagedMove> each) -> !each.getValue().isHealing())
           .thenComparing(each -> !each.getValue().isRequested())
@@ -46,30 +47,33 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
   @Override
   public Decision<Integer> decide(ClusterImage image, long nowMs) {
     MoveSteps steps = new MoveSteps(image);
-    image.balancer().running().forEach((id, move) -> follow(steps, id, move));
-    Optional<Cause> stall = begin(steps, nowMs);
-    steps.stall(stall.or(() -> steps.image().balancer().hasMoves() ? Optional.empty() : obstacle));
+    image.balancer().running().forEach((id, move) -> finishOrAbandonMove(steps, id, move));
+    Optional<Cause> stall = startQueuedMoves(steps, nowMs);
+    steps.setStallCause(
+        stall.or(() -> steps.image().balancer().hasMoves() ? Optional.empty() : obstacle));
     int left = steps.image().balancer().queued().size() + steps.image().balancer().running().size();
     return new Decision<>(steps.records(), left);
   }
 
-  private void follow(MoveSteps steps, PartitionId id, ManagedMove move) {
+  private void finishOrAbandonMove(MoveSteps steps, PartitionId id, ManagedMove move) {
     PartitionImage partition = steps.partition(id);
     if (!partition.isReassigning()) {
       steps.finish(id, move);
       return;
     }
     List<Integer> hopeless =
-        dispensable(partition).stream()
-            .filter(broker -> isHopeless(steps.image(), broker, partition.directoryOf(broker)))
+        abandonableCopies(partition).stream()
+            .filter(broker ->
+                cannotReceiveReplica(steps.image(), broker, partition.directoryOf(broker)))
             .toList();
     if (!hopeless.isEmpty()) {
-      steps.giveUp(id, move, hopeless, Cause.of(Cause.Type.TARGET_LOST, hopeless.getFirst()));
+      steps.abandonCopies(
+          id, move, hopeless, Cause.of(Cause.Type.TARGET_LOST, hopeless.getFirst()));
     }
   }
 
   /** The new replicas that are not in the ISR yet. */
-  private static List<Integer> copying(PartitionImage partition) {
+  private static List<Integer> addingReplicasOutsideIsr(PartitionImage partition) {
     return partition.addingReplicas().stream().filter(id -> !partition.isr().contains(id)).toList();
   }
 
@@ -78,17 +82,17 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
    * none while the partition has no leader, or while a new replica is in the ELR, since that may be
    * the last one with all acknowledged records.
    */
-  static List<Integer> dispensable(PartitionImage partition) {
-    return mayTurn(partition) ? copying(partition) : List.of();
+  static List<Integer> abandonableCopies(PartitionImage partition) {
+    return mayChangeTarget(partition) ? addingReplicasOutsideIsr(partition) : List.of();
   }
 
   /** Whether a running move may get another target, which drops its copies outside the ISR. */
-  static boolean mayTurn(PartitionImage partition) {
+  static boolean mayChangeTarget(PartitionImage partition) {
     return partition.leader() != PartitionImage.NO_LEADER
         && partition.addingReplicas().stream().noneMatch(partition.elr()::contains);
   }
 
-  private boolean isHopeless(ClusterImage image, int id, Uuid directory) {
+  private boolean cannotReceiveReplica(ClusterImage image, int id, Uuid directory) {
     BrokerImage broker = image.brokers().get(id);
     return broker == null
         || lost.contains(id)
@@ -101,18 +105,19 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
 
   /**
    * Starts queued moves in order of priority, as far as the limits allow, and drops outdated ones.
+   *
    * @return the reason why the moves wait, if none makes progress
    */
-  private Optional<Cause> begin(MoveSteps steps, long nowMs) {
+  private Optional<Cause> startQueuedMoves(MoveSteps steps, long nowMs) {
     ClusterImage image = steps.image();
     MoveSlots slots = new MoveSlots(perBroker);
     Optional<Cause> awaited = Optional.empty();
     boolean isMoving = false;
     for (var running : image.balancer().running().entrySet()) {
       PartitionImage partition = steps.partition(running.getKey());
-      Optional<Cause> waits = waitsFor(image, partition, copying(partition));
+      Optional<Cause> waits = reasonToWait(image, partition, addingReplicasOutsideIsr(partition));
       if (waits.isEmpty()) {
-        slots.take(running.getValue(), partition.leader());
+        slots.occupy(running.getValue(), partition.leader());
         isMoving = true;
       }
       awaited = awaited.isPresent() ? awaited : waits;
@@ -120,19 +125,19 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     Optional<Cause> hold =
         image.balancer().queued().isEmpty() ? Optional.empty() : HoldReasons.of(image);
     int started = 0;
-    for (var queued : image.balancer().queued().entrySet().stream().sorted(IN_TURN).toList()) {
+    for (var queued : image.balancer().queued().entrySet().stream().sorted(BY_PRIORITY).toList()) {
       ManagedMove move = queued.getValue();
       PartitionImage partition = steps.partition(queued.getKey());
       Optional<Cause> waits =
           hold.filter(_ -> !move.isRequested() || image.balancer().isPaused())
-              .or(() -> waitsFor(image, partition, move.added()));
+              .or(() -> reasonToWait(image, partition, move.added()));
       if (isOutdated(image, partition, move)) {
         steps.drop(queued.getKey());
       } else if (waits.isPresent()) {
         awaited = awaited.isPresent() ? awaited : waits;
-      } else if (started < MOST_STARTS && slots.fits(move, partition.leader())) {
+      } else if (started < MAX_STARTS && slots.fits(move, partition.leader())) {
         start(steps, queued.getKey(), move, nowMs);
-        slots.take(move, partition.leader());
+        slots.occupy(move, partition.leader());
         started++;
       }
     }
@@ -162,10 +167,11 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     return isBack
         || partition.isReassigning()
         || !partition.replicas().equals(move.from())
-        || move.added().stream().anyMatch(id -> isHopeless(image, id, PartitionImage.UNASSIGNED));
+        || move.added().stream()
+            .anyMatch(id -> cannotReceiveReplica(image, id, PartitionImage.UNASSIGNED));
   }
 
-  private static Optional<Cause> waitsFor(
+  private static Optional<Cause> reasonToWait(
       ClusterImage image, PartitionImage partition, List<Integer> targets) {
     if (partition.leader() == PartitionImage.NO_LEADER) {
       return Optional.of(Cause.of(Cause.Type.LEADER_AWAITED));

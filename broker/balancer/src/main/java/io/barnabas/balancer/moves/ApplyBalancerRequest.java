@@ -40,13 +40,13 @@ import org.apache.kafka.common.protocol.Errors;
 public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets)
     implements Command<List<Result>> {
   /** The maximum number of reassignments in one request. */
-  public static final int MOST_TARGETS = 10_000;
+  public static final int MAX_TARGETS = 10_000;
 
   /**
    * The maximum number of queued moves in the cluster. One decision must be able to drop them all,
    * as a cancellation does.
    */
-  static final int MOST_QUEUED = 100_000;
+  static final int MAX_QUEUED = 100_000;
 
   public ApplyBalancerRequest {
     targets = List.copyOf(targets);
@@ -54,6 +54,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
 
   /**
    * Applies the request, and responds with one result for each target, in the order of the targets.
+   *
    * @throws ApiException with a sentence for the operator, if the whole request is refused
    */
   @Override
@@ -72,7 +73,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
       case BalancerRequest.Cancel() -> cancel(steps);
       case BalancerRequest.Pins pins -> pin(steps, pins);
       case BalancerRequest.Maintenance(int broker, boolean isOn) -> {
-        return new Decision<>(maintain(image, broker, isOn), results);
+        return new Decision<>(setMaintenance(image, broker, isOn), results);
       }
     }
     return new Decision<>(steps.records(), results);
@@ -84,15 +85,15 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
           "The balancer needs level %s of %s.".formatted(ReleaseLevels.BALANCER, Features.RELEASE));
     }
     int expected = request instanceof BalancerRequest.Queue queue ? queue.bytes().size() : 0;
-    if (targets.size() != expected || expected > MOST_TARGETS) {
+    if (targets.size() != expected || expected > MAX_TARGETS) {
       throw new InvalidRequestException(
           "The request has %s partitions, for %s sizes; the limit is %s."
-              .formatted(targets.size(), expected, MOST_TARGETS));
+              .formatted(targets.size(), expected, MAX_TARGETS));
     }
-    if (expected > 0 && image.balancer().queued().size() + expected > MOST_QUEUED) {
+    if (expected > 0 && image.balancer().queued().size() + expected > MAX_QUEUED) {
       throw new PolicyViolationException(
           "At most %s moves can be queued. Ask again when the queued ones are made."
-              .formatted(MOST_QUEUED));
+              .formatted(MAX_QUEUED));
     }
   }
 
@@ -104,7 +105,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
       List<Integer> to = target.replicas().orElse(List.of());
       ManualAssignment.check(steps.image(), to, partition.replicas(), -1);
       boolean isRunning = steps.image().balancer().running().containsKey(id);
-      if (partition.isReassigning() && !(isRunning && AdvanceMoves.mayTurn(partition))) {
+      if (partition.isReassigning() && !(isRunning && AdvanceMoves.mayChangeTarget(partition))) {
         throw new ReassignmentInProgressException("The partition is already being reassigned.");
       }
       List<Integer> from = Reassignment.original(partition);
@@ -116,7 +117,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
       } else {
         steps.put(id, move);
       }
-      keepFromUndoing(steps, id, move);
+      keepBalancerFromUndoing(steps, id, move);
       return new Result(target.partition(), Errors.NONE, Optional.empty());
     } catch (ApiException e) {
       return new Result(
@@ -129,7 +130,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
    * reduced, and stops filling a broker that is being removed. A requested balance instead unpins
    * the partition.
    */
-  private static void keepFromUndoing(MoveSteps steps, PartitionId id, ManagedMove move) {
+  private static void keepBalancerFromUndoing(MoveSteps steps, PartitionId id, ManagedMove move) {
     BalancerImage balancer = steps.image().balancer();
     if (move.to().size() < move.from().size()) {
       balancer.pinning(id, true).forEach(steps::add);
@@ -193,14 +194,14 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     balancer
         .running()
         .forEach((id, move) -> {
-          List<Integer> copying = AdvanceMoves.dispensable(steps.partition(id));
+          List<Integer> copying = AdvanceMoves.abandonableCopies(steps.partition(id));
           if (!copying.isEmpty()) {
-            steps.giveUp(id, move, copying, Cause.of(Cause.Type.MOVES_CANCELLED));
+            steps.abandonCopies(id, move, copying, Cause.of(Cause.Type.MOVES_CANCELLED));
           }
         });
   }
 
-  private static List<MetadataRecord> maintain(ClusterImage image, int broker, boolean isOn) {
+  private static List<MetadataRecord> setMaintenance(ClusterImage image, int broker, boolean isOn) {
     boolean isBroker = image.broker(broker).isPresent();
     if (!isBroker && !image.controllers().containsKey(broker)) {
       throw new BrokerIdNotRegisteredException(

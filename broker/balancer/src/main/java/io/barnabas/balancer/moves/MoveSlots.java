@@ -21,7 +21,7 @@ final class MoveSlots {
    * The upper limit on running moves requested by operators, whatever they ask for, so that one
    * decision can undo them all.
    */
-  private static final int MOST_REQUESTED = 5_000;
+  private static final int MAX_REQUESTED = 5_000;
 
   private final long capacity;
   private final Map<Integer, Integer> taken = new HashMap<>();
@@ -29,6 +29,7 @@ final class MoveSlots {
 
   /**
    * Creates a counter with all slots free.
+   *
    * @param perBroker how many of the balancer's own large copies a broker sends or receives at once
    */
   MoveSlots(int perBroker) {
@@ -37,22 +38,23 @@ final class MoveSlots {
 
   boolean fits(ManagedMove move, int leader) {
     if (move.isRequested()) {
-      return requested < Math.min(move.pace().atOnce(), MOST_REQUESTED);
+      return requested < Math.min(move.pace().atOnce(), MAX_REQUESTED);
     }
-    return busy(move, leader).stream()
+    return involvedBrokers(move, leader).stream()
         .allMatch(broker -> taken.getOrDefault(broker, 0) + weight(move) <= capacity);
   }
 
-  void take(ManagedMove move, int leader) {
+  void occupy(ManagedMove move, int leader) {
     requested += move.isRequested() ? 1 : 0;
-    busy(move, leader).forEach(broker -> taken.merge(broker, weight(move), Integer::sum));
+    involvedBrokers(move, leader)
+        .forEach(broker -> taken.merge(broker, weight(move), Integer::sum));
   }
 
   private static int weight(ManagedMove move) {
     return move.bytes() < SMALL_BYTES ? 1 : SMALL_PER_LARGE;
   }
 
-  private static List<Integer> busy(ManagedMove move, int leader) {
+  private static List<Integer> involvedBrokers(ManagedMove move, int leader) {
     List<Integer> brokers = new ArrayList<>(move.added());
     if (!brokers.isEmpty()) {
       brokers.add(leader);

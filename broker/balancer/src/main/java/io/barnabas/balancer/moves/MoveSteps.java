@@ -68,7 +68,7 @@ final class MoveSteps {
     add(BalancerChange.dropped(id).record());
   }
 
-  void stall(Optional<Cause> cause) {
+  void setStallCause(Optional<Cause> cause) {
     if (!image.balancer().stall().equals(cause)) {
       add(new BalancerChange.Stalled(cause).record());
     }
@@ -131,7 +131,7 @@ final class MoveSteps {
    * that was to be removed stays. If no copy remains, the partition returns to its original
    * replicas.
    */
-  void giveUp(PartitionId id, ManagedMove move, List<Integer> brokers, Cause cause) {
+  void abandonCopies(PartitionId id, ManagedMove move, List<Integer> brokers, Cause cause) {
     PartitionImage partition = partition(id);
     Iterator<Integer> staying =
         partition.removingReplicas().stream()

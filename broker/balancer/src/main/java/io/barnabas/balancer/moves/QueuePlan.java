@@ -45,7 +45,7 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
       if (isAllowed(image, move.getKey(), move.getValue())) {
         steps.put(move.getKey(), move.getValue());
         queued++;
-      } else if (mendsRunning(image, move.getKey(), move.getValue())) {
+      } else if (redirectsRunningMove(image, move.getKey(), move.getValue())) {
         steps.start(move.getKey(), move.getValue(), nowMs);
       }
     }
@@ -57,13 +57,14 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
    * Returns whether a planned healing move should redirect the partition's running move at once,
    * since the running move may be waiting for a lost replica.
    */
-  private static boolean mendsRunning(ClusterImage image, PartitionId id, ManagedMove move) {
+  private static boolean redirectsRunningMove(
+      ClusterImage image, PartitionId id, ManagedMove move) {
     return move.isHealing()
         && !image.balancer().isPaused()
         && image.balancer().running().containsKey(id)
         && image
             .partition(id.topicId(), id.partition())
-            .filter(AdvanceMoves::mayTurn)
+            .filter(AdvanceMoves::mayChangeTarget)
             .filter(each -> Reassignment.wanted(each).equals(move.from()))
             .isPresent();
   }

@@ -59,9 +59,14 @@ final class BalancePlanner {
     this.goals = goals;
     isAsked = goals.contains(Goal.REPLICAS);
     overfull =
-        placement.active().stream().filter(each -> Disk.isOverfull(each.fullnessWith(0))).toList();
+        placement.activeBrokers().stream()
+            .filter(each -> Disk.isOverfull(each.fullnessWith(0)))
+            .toList();
     double emptiest =
-        placement.active().stream().mapToDouble(each -> each.fullnessWith(0)).min().orElse(0);
+        placement.activeBrokers().stream()
+            .mapToDouble(each -> each.fullnessWith(0))
+            .min()
+            .orElse(0);
     fillLimit =
         emptiest < FILLED_UP_TO ? FILLED_UP_TO : Math.min(emptiest + TOLERANCE, NEVER_FILLED_ABOVE);
   }
@@ -71,17 +76,19 @@ final class BalancePlanner {
     for (Goal goal : goals.stream().sorted().toList()) {
       switch (goal) {
         case REPLACE -> mostEndangeredFirst().forEach(this::replaceLeaving);
-        case REPLICATION_FACTOR -> placement.movable().forEach(this::resize);
+        case REPLICATION_FACTOR -> placement.movablePartitions().forEach(this::adjustReplicaCount);
         case PINS ->
             placement
-                .movable()
-                .forEach(each -> goBack(each, pins.getOrDefault(each.given().id(), List.of())));
+                .movablePartitions()
+                .forEach(
+                    each -> returnToPin(each, pins.getOrDefault(each.given().id(), List.of())));
         case RACKS ->
-            placement.movable().stream()
+            placement.movablePartitions().stream()
                 .filter(_ -> placement.knowsRacks())
                 .forEach(this::spreadOverRacks);
-        case DISKS -> placement.active().forEach(this::drain);
-        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, this::hasSpace, toDrain()).run();
+        case DISKS -> placement.activeBrokers().forEach(this::drain);
+        case FILL, REPLICAS ->
+            new ReplicaSpread(placement, goal, this::hasSpace, brokersToDrain()).run();
         case LEADERS -> new LeaderSpread(placement).run();
         case TRAFFIC -> new TrafficSpread(placement).run();
       }
@@ -95,7 +102,7 @@ final class BalancePlanner {
   }
 
   private List<PlannedPartition> mostEndangeredFirst() {
-    return placement.movable().stream()
+    return placement.movablePartitions().stream()
         .filter(each -> each.replicas().stream().anyMatch(on -> on.hasLost(each.given().id())))
         .sorted(
             Comparator.comparingLong(
@@ -107,13 +114,14 @@ final class BalancePlanner {
     for (PlannedBroker from : partition.replicas()) {
       if (from.hasLost(partition.given().id())) {
         Optional<PlannedBroker> to =
-            best(partition, partition.replicas(), on -> partition.inRackOf(on, from));
+            bestTargetBroker(
+                partition, partition.replicas(), on -> partition.countReplicasInRackOf(on, from));
         if (to.isEmpty()) {
           unplaced.add(partition.given().id());
         } else if (placement.mayChange(List.of(partition))) {
           placement.change(
               partition,
-              partition.replacing(from, to.get()),
+              partition.replicasAfterReplacing(from, to.get()),
               Goal.REPLACE,
               from.id(),
               whyLost(from));
@@ -124,10 +132,10 @@ final class BalancePlanner {
 
   private String whyLost(PlannedBroker broker) {
     if (!placement.isMember(broker)) {
-      return "broker %s is no member of the cluster".formatted(broker.id());
+      return "broker %s is not a member of the cluster".formatted(broker.id());
     }
     return broker.status() == Status.LEAVING
-        ? "broker %s is to go".formatted(broker.id())
+        ? "broker %s is lost or being removed".formatted(broker.id())
         : "broker %s has lost a disk".formatted(broker.id());
   }
 
@@ -135,7 +143,7 @@ final class BalancePlanner {
    * Adds or removes replicas until a partition has its replication factor. Replicas on absent
    * brokers are removed first, because the move would wait for them.
    */
-  private void resize(PlannedPartition partition) {
+  private void adjustReplicaCount(PlannedPartition partition) {
     int wanted = partition.given().replicationFactor();
     if (partition.replicas().size() == wanted) {
       return;
@@ -145,7 +153,8 @@ final class BalancePlanner {
         to.stream().sorted(Comparator.comparing(on -> !on.isActive())).limit(wanted).toList());
     while (to.size() < wanted) {
       Optional<PlannedBroker> next =
-          best(partition, to, on -> (int) to.stream().filter(on::sharesRackWith).count());
+          bestTargetBroker(
+              partition, to, on -> (int) to.stream().filter(on::sharesRackWith).count());
       if (next.isEmpty()) {
         unplaced.add(partition.given().id());
         return;
@@ -160,14 +169,14 @@ final class BalancePlanner {
 
   /** Returns whether a broker has enough disk space to get a replica by an optional move. */
   private boolean hasSpace(PlannedBroker broker, PlannedPartition partition) {
-    double fullness = broker.fullnessOnTaking(partition.sizeBytes());
+    double fullness = broker.fullnessWithNewReplica(partition.sizeBytes());
     boolean fillsNothing = partition.sizeBytes() == 0;
     return (isAsked || fillsNothing)
         ? fullness <= fillLimit
         : fullness <= FILLED_UP_TO && !overfull.contains(broker);
   }
 
-  private void goBack(PlannedPartition partition, List<Integer> pin) {
+  private void returnToPin(PlannedPartition partition, List<Integer> pin) {
     List<PlannedBroker> to = pin.stream().map(placement::broker).toList();
     boolean isPossible =
         to.stream()
@@ -194,12 +203,14 @@ final class BalancePlanner {
         Comparator.comparing((PlannedBroker on) -> !overfull.contains(on))
             .thenComparing(on -> on.status() == Status.NEW));
     for (PlannedBroker from : replicas) {
-      int others = partition.inRackOf(from, from);
+      int others = partition.countReplicasInRackOf(from, from);
       if (others == 0) {
         continue;
       }
       List<PlannedBroker> inEmptierRacks =
-          placement.active().stream().filter(on -> partition.inRackOf(on, from) < others).toList();
+          placement.activeBrokers().stream()
+              .filter(on -> partition.countReplicasInRackOf(on, from) < others)
+              .toList();
       if (!isAsked && wouldOverload(inEmptierRacks, partition)) {
         unplaced.add(partition.given().id());
         continue;
@@ -207,7 +218,7 @@ final class BalancePlanner {
       Optional<PlannedBroker> to =
           inEmptierRacks.stream()
               .filter(on -> !partition.replicas().contains(on) && hasSpace(on, partition))
-              .min(bestFirst(partition, on -> partition.inRackOf(on, from)));
+              .min(bestFirst(partition, on -> partition.countReplicasInRackOf(on, from)));
       if (to.isPresent() && placement.mayChange(List.of(partition))) {
         String reason =
             "rack %s has %s of its replicas, rack %s only %s"
@@ -215,8 +226,9 @@ final class BalancePlanner {
                     from.rackName(),
                     others + 1,
                     to.get().rackName(),
-                    partition.inRackOf(to.get(), from));
-        placement.change(partition, partition.replacing(from, to.get()), Goal.RACKS, -1, reason);
+                    partition.countReplicasInRackOf(to.get(), from));
+        placement.change(
+            partition, partition.replicasAfterReplacing(from, to.get()), Goal.RACKS, -1, reason);
       }
     }
   }
@@ -227,10 +239,10 @@ final class BalancePlanner {
    */
   private boolean wouldOverload(List<PlannedBroker> takers, PlannedPartition partition) {
     return !partition.replicas().containsAll(takers)
-        && placement.active().size() >= 2 * takers.size() * partition.replicas().size();
+        && placement.activeBrokers().size() >= 2 * takers.size() * partition.replicas().size();
   }
 
-  private List<PlannedBroker> toDrain() {
+  private List<PlannedBroker> brokersToDrain() {
     return overfull.stream().filter(this::needsDrain).toList();
   }
 
@@ -253,9 +265,9 @@ final class BalancePlanner {
     String reason =
         "a disk of broker %s is %s %% full".formatted(from.id(), Math.round(100 * fullness));
     List<PlannedPartition> largestFirst =
-        placement.movable().stream()
+        placement.movablePartitions().stream()
             .filter(each -> each.sizeBytes() > 0 && each.replicas().contains(from))
-            .filter(each -> from.isOnDisk(each.given().id()))
+            .filter(each -> from.isOnFullestDisk(each.given().id()))
             .sorted(Comparator.comparingLong(PlannedPartition::sizeBytes).reversed())
             .toList();
     for (PlannedPartition partition : largestFirst) {
@@ -272,33 +284,40 @@ final class BalancePlanner {
 
   private void moveToEmptiest(PlannedPartition partition, PlannedBroker from, String reason) {
     Optional<PlannedBroker> to =
-        placement.active().stream()
-            .filter(on -> on.fullnessOnTaking(partition.sizeBytes()) <= FILLED_UP_TO)
+        placement.activeBrokers().stream()
+            .filter(on -> on.fullnessWithNewReplica(partition.sizeBytes()) <= FILLED_UP_TO)
             .filter(on -> !overfull.contains(on))
             .filter(on -> partition.canMove(from, on))
-            .min(Comparator.comparingDouble(on -> on.fullnessOnTaking(partition.sizeBytes())));
+            .min(
+                Comparator.comparingDouble(on -> on.fullnessWithNewReplica(partition.sizeBytes())));
     if (to.isPresent() && placement.mayChange(List.of(partition))) {
       placement.change(
-          partition, partition.replacing(from, to.get()), Goal.DISKS, from.id(), reason);
+          partition,
+          partition.replicasAfterReplacing(from, to.get()),
+          Goal.DISKS,
+          from.id(),
+          reason);
     }
   }
 
   /**
    * Chooses the broker for a replica that must be placed, among all with enough space. Returns
    * empty if there is none.
+   *
    * @param inRack how many of the partition's other replicas are in a broker's rack
    */
-  private Optional<PlannedBroker> best(
+  private Optional<PlannedBroker> bestTargetBroker(
       PlannedPartition partition, List<PlannedBroker> taken, ToIntFunction<PlannedBroker> inRack) {
-    return placement.active().stream()
-        .filter(on -> !taken.contains(on) && on.fullnessOnTaking(partition.sizeBytes()) < FULL)
+    return placement.activeBrokers().stream()
+        .filter(
+            on -> !taken.contains(on) && on.fullnessWithNewReplica(partition.sizeBytes()) < FULL)
         .min(bestFirst(partition, inRack));
   }
 
   private Comparator<PlannedBroker> bestFirst(
       PlannedPartition partition, ToIntFunction<PlannedBroker> inRack) {
     return Comparator.comparingInt(inRack)
-        .thenComparing(on -> on.fullnessOnTaking(partition.sizeBytes()) > fillLimit)
+        .thenComparing(on -> on.fullnessWithNewReplica(partition.sizeBytes()) > fillLimit)
         .thenComparingInt(partition.topic()::replicasOn)
         .thenComparingInt(PlannedBroker::replicas);
   }

@@ -13,9 +13,10 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The disk usage that brokers report for their working data directories, as the input of a plan.
+ *
  * @param byBroker the directories of each broker that has responded
  * @param copyBytes the bytes that new replicas of tiered partitions copy, as far as leaders have
- * reported them
+ *     reported them
  */
 public record BrokerLoads(
     Map<Integer, List<Directory>> byBroker, Map<TopicPartition, Long> copyBytes) {
@@ -71,7 +72,7 @@ public record BrokerLoads(
   }
 
   /** The brokers with a disk that is to be drained, by id. */
-  public Set<Integer> overfull() {
+  public Set<Integer> overfullBrokers() {
     Set<Integer> brokers = new TreeSet<>(byBroker.keySet());
     brokers.removeIf(id -> disk(id).filter(its -> Disk.isOverfull(its.fullness())).isEmpty());
     return brokers;

@@ -26,7 +26,7 @@ final class LeaderSpread {
 
   LeaderSpread(PlannedCluster placement) {
     this.placement = placement;
-    isFill = placement.active().stream().anyMatch(PlannedBroker::isNew);
+    isFill = placement.activeBrokers().stream().anyMatch(PlannedBroker::isNew);
   }
 
   void run() {
@@ -38,7 +38,8 @@ final class LeaderSpread {
             topic.mayBeUneven()
                 && new Round(topic.partitions(), topic::leadersOn, Optional.of(topic)).run();
       }
-      hasChanged |= new Round(placement.movable(), PlannedBroker::leaders, Optional.empty()).run();
+      hasChanged |=
+          new Round(placement.movablePartitions(), PlannedBroker::leaders, Optional.empty()).run();
     }
   }
 
@@ -59,8 +60,8 @@ final class LeaderSpread {
       this.count = count;
       this.topic = topic;
       share =
-          placement.active().stream().mapToInt(count).sum()
-              / Math.max(1, placement.active().size());
+          placement.activeBrokers().stream().mapToInt(count).sum()
+              / Math.max(1, placement.activeBrokers().size());
       // Partitions that move anyway come first, so that few others have to change.
       partitions.stream().filter(PlannedPartition::isChanged).forEach(this::offer);
       partitions.forEach(this::offer);
@@ -82,7 +83,7 @@ final class LeaderSpread {
       boolean hasChanged = false;
       while (!givers.isEmpty()) {
         PlannedBroker from = givers.stream().max(byLeaders).orElseThrow();
-        int least = placement.active().stream().mapToInt(count).min().orElseThrow();
+        int least = placement.activeBrokers().stream().mapToInt(count).min().orElseThrow();
         if (count.applyAsInt(from) - least < 2) {
           break;
         }
@@ -106,6 +107,7 @@ final class LeaderSpread {
      * Searches breadth first for a broker that leads at least two partitions fewer, and to which
      * leadership can be passed through shared partitions. Among those reached from one broker, it
      * chooses the one that leads the fewest.
+     *
      * @param least the lowest number of partitions that any broker leads
      */
     private Optional<PlannedBroker> search(
@@ -176,7 +178,8 @@ final class LeaderSpread {
                   count.applyAsInt(to));
       chain.forEach((partition, leader) -> {
         ledBy(partition.replicas().getFirst()).remove(partition);
-        placement.change(partition, partition.ledBy(leader), Goal.LEADERS, to.id(), reason);
+        placement.change(
+            partition, partition.replicasWithLeader(leader), Goal.LEADERS, to.id(), reason);
         offer(partition);
       });
       return true;

@@ -17,6 +17,7 @@ final class PlannedBroker {
 
   /**
    * Creates a planned broker without replicas.
+   *
    * @param index its position among the plan's brokers
    * @param rackIndex a number that is equal for brokers of the same rack
    */
@@ -52,7 +53,7 @@ final class PlannedBroker {
   }
 
   /** Whether its replica of a partition is on its fullest disk. */
-  boolean isOnDisk(TopicPartition partition) {
+  boolean isOnFullestDisk(TopicPartition partition) {
     return !broker.lost().contains(partition) && disks.isOnFullest(partition);
   }
 
@@ -82,20 +83,20 @@ final class PlannedBroker {
   }
 
   /** The used part of the disk that would get a new replica of this size, with that replica. */
-  double fullnessOnTaking(long bytes) {
-    return disks.fullnessOnTaking(bytes);
+  double fullnessWithNewReplica(long bytes) {
+    return disks.fullnessWithNewReplica(bytes);
   }
 
-  void count(int moreReplicas, int moreLeaders) {
+  void adjustCounts(int moreReplicas, int moreLeaders) {
     replicas += moreReplicas;
     leaders += moreLeaders;
   }
 
-  void store(Partition partition) {
+  void addReplicaBytes(Partition partition) {
     disks.add(partition.id(), partition.sizeBytes());
   }
 
-  void free(Partition partition) {
+  void freeReplicaBytes(Partition partition) {
     if (!broker.lost().contains(partition.id())) {
       disks.remove(partition.id(), partition.sizeBytes());
     }

@@ -25,9 +25,9 @@ final class PlannedCluster {
   private final List<PlannedBroker> members = new ArrayList<>();
   private final List<PlannedTopic> topics = new ArrayList<>();
   private final List<PlannedPartition> all = new ArrayList<>();
-  private final List<PlannedPartition> movable = new ArrayList<>();
+  private final List<PlannedPartition> movablePartitions = new ArrayList<>();
   private final Map<PlannedPartition, Change> changes = new LinkedHashMap<>();
-  private final List<PlannedBroker> active;
+  private final List<PlannedBroker> activeBrokers;
   private final boolean knowsRacks;
   private final int maxMoves;
   private boolean isWhole = true;
@@ -45,7 +45,7 @@ final class PlannedCluster {
       members.add(new PlannedBroker(broker, members.size(), rack));
       byId.put(broker.id(), members.getLast());
     }
-    active = members.stream().filter(PlannedBroker::isActive).toList();
+    activeBrokers = members.stream().filter(PlannedBroker::isActive).toList();
     partitions.stream()
         .sorted(
             Comparator.comparing((Partition each) -> each.id().topic())
@@ -60,12 +60,12 @@ final class PlannedCluster {
     PlannedPartition planned =
         new PlannedPartition(
             partition, topics.getLast(), partition.replicas().stream().map(this::broker).toList());
-    partition.adding().forEach(id -> broker(id).store(partition));
-    partition.removing().forEach(id -> broker(id).free(partition));
+    partition.adding().forEach(id -> broker(id).addReplicaBytes(partition));
+    partition.removing().forEach(id -> broker(id).freeReplicaBytes(partition));
     all.add(planned);
     if (!partition.isFixed()) {
       topics.getLast().add(planned);
-      movable.add(planned);
+      movablePartitions.add(planned);
     }
   }
 
@@ -95,7 +95,8 @@ final class PlannedCluster {
   /** The bytes of all replicas on a broker's fullest disk, whether they may move or not. */
   long replicaBytesOn(PlannedBroker broker) {
     return all.stream()
-        .filter(each -> each.replicas().contains(broker) && broker.isOnDisk(each.given().id()))
+        .filter(
+            each -> each.replicas().contains(broker) && broker.isOnFullestDisk(each.given().id()))
         .mapToLong(PlannedPartition::sizeBytes)
         .sum();
   }
@@ -105,8 +106,8 @@ final class PlannedCluster {
   }
 
   /** Returns the brokers that may get replicas, sorted by ID. */
-  List<PlannedBroker> active() {
-    return active;
+  List<PlannedBroker> activeBrokers() {
+    return activeBrokers;
   }
 
   /** Returns the topics sorted by name, each with those of its partitions that may move. */
@@ -115,8 +116,8 @@ final class PlannedCluster {
   }
 
   /** Returns the partitions that the plan may move, sorted by topic and number. */
-  List<PlannedPartition> movable() {
-    return movable;
+  List<PlannedPartition> movablePartitions() {
+    return movablePartitions;
   }
 
   /**

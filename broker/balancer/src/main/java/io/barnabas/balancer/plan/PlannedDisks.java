@@ -64,11 +64,11 @@ final class PlannedDisks {
    * Returns the used fraction that the disk chosen for a new replica of this size would have with
    * that replica.
    */
-  double fullnessOnTaking(long bytes) {
-    return next().fullnessWith(bytes);
+  double fullnessWithNewReplica(long bytes) {
+    return diskForNewReplica().fullnessWith(bytes);
   }
 
-  private Space next() {
+  private Space diskForNewReplica() {
     Space next = open.getFirst();
     for (Space other : open) {
       next = other.replicas < next.replicas ? other : next;
@@ -81,7 +81,7 @@ final class PlannedDisks {
   }
 
   void add(TopicPartition partition, long bytes) {
-    Space space = next();
+    Space space = diskForNewReplica();
     space.usedBytes += bytes;
     space.replicas++;
     if (!space.equals(fullest)) {

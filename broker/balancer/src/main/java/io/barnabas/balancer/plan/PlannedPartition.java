@@ -16,7 +16,7 @@ final class PlannedPartition {
     this.topic = topic;
     this.original = replicas;
     this.replicas = replicas;
-    topic.count(replicas, 1);
+    topic.adjustCounts(replicas, 1);
   }
 
   Partition given() {
@@ -52,7 +52,7 @@ final class PlannedPartition {
    * Returns how many of the partition's replicas are in a broker's rack, not counting the leaving
    * one.
    */
-  int inRackOf(PlannedBroker broker, PlannedBroker leaving) {
+  int countReplicasInRackOf(PlannedBroker broker, PlannedBroker leaving) {
     int count = 0;
     for (PlannedBroker replica : replicas) {
       count += !replica.equals(leaving) && replica.sharesRackWith(broker) ? 1 : 0;
@@ -67,8 +67,8 @@ final class PlannedPartition {
   boolean canMove(PlannedBroker from, PlannedBroker to) {
     return !replicas.contains(to)
         && !to.hasLost(given.id())
-        && (!to.isNew() || keepsProvenCopy(from))
-        && inRackOf(to, from) <= inRackOf(from, from)
+        && (!to.isNew() || keepsReplicaOnOldBroker(from))
+        && countReplicasInRackOf(to, from) <= countReplicasInRackOf(from, from)
         && (to.sharesRackWith(from) || mayChangeRack(from, to));
   }
 
@@ -77,7 +77,7 @@ final class PlannedPartition {
    * may only be on trial, so it gets neither the only copy nor the last old one. That copy may be
    * on a broker that counts as new because it has returned after being lost.
    */
-  private boolean keepsProvenCopy(PlannedBroker from) {
+  private boolean keepsReplicaOnOldBroker(PlannedBroker from) {
     for (PlannedBroker replica : replicas) {
       if (!replica.equals(from) && !replica.isNew()) {
         return true;
@@ -105,22 +105,22 @@ final class PlannedPartition {
    * Spreading over racks would then bring back a replica that left this rack.
    */
   private boolean hasFullerRackThan(PlannedBroker broker) {
-    int own = inRackOf(broker, broker) + 1;
+    int own = countReplicasInRackOf(broker, broker) + 1;
     for (PlannedBroker replica : replicas) {
-      if (inRackOf(replica, broker) > own) {
+      if (countReplicasInRackOf(replica, broker) > own) {
         return true;
       }
     }
     return false;
   }
 
-  List<PlannedBroker> replacing(PlannedBroker from, PlannedBroker to) {
+  List<PlannedBroker> replicasAfterReplacing(PlannedBroker from, PlannedBroker to) {
     List<PlannedBroker> others = new ArrayList<>(replicas);
     others.set(others.indexOf(from), to);
     return others;
   }
 
-  List<PlannedBroker> ledBy(PlannedBroker leader) {
+  List<PlannedBroker> replicasWithLeader(PlannedBroker leader) {
     List<PlannedBroker> others = new ArrayList<>(replicas);
     others.remove(leader);
     others.addFirst(leader);
@@ -129,10 +129,10 @@ final class PlannedPartition {
 
   /** Changes the replicas, and with them the counts and the disk use of their brokers. */
   void assign(List<PlannedBroker> others) {
-    topic.count(replicas, -1);
-    replicas.stream().filter(on -> !others.contains(on)).forEach(on -> on.free(given));
-    others.stream().filter(on -> !replicas.contains(on)).forEach(on -> on.store(given));
+    topic.adjustCounts(replicas, -1);
+    replicas.stream().filter(on -> !others.contains(on)).forEach(on -> on.freeReplicaBytes(given));
+    others.stream().filter(on -> !replicas.contains(on)).forEach(on -> on.addReplicaBytes(given));
     replicas = List.copyOf(others);
-    topic.count(replicas, 1);
+    topic.adjustCounts(replicas, 1);
   }
 }

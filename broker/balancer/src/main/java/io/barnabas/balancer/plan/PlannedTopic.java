@@ -42,13 +42,13 @@ final class PlannedTopic {
    * Adds a partition's replicas and preferred leader to the counts of this topic and of their
    * brokers (sign 1), or subtracts them (sign -1).
    */
-  void count(List<PlannedBroker> brokers, int sign) {
+  void adjustCounts(List<PlannedBroker> brokers, int sign) {
     for (PlannedBroker broker : brokers) {
       replicas.merge(broker, sign, Integer::sum);
-      broker.count(sign, 0);
+      broker.adjustCounts(sign, 0);
     }
     leaders.merge(brokers.getFirst(), sign, Integer::sum);
-    brokers.getFirst().count(0, sign);
+    brokers.getFirst().adjustCounts(0, sign);
   }
 
   /**

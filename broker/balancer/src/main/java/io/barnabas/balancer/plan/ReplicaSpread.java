@@ -26,6 +26,7 @@ final class ReplicaSpread {
 
   /**
    * Prepares the balancing of replica counts, without planning anything yet.
+   *
    * @param hasSpace whether a broker has the disk space for a replica
    * @param toDrain the brokers whose disks still have to be drained
    */
@@ -37,7 +38,7 @@ final class ReplicaSpread {
     this.placement = placement;
     this.goal = goal;
     takers =
-        placement.active().stream()
+        placement.activeBrokers().stream()
             .filter(each -> goal != Goal.FILL || each.status() == Status.NEW)
             .toList();
     this.hasSpace = hasSpace;
@@ -53,7 +54,7 @@ final class ReplicaSpread {
             topic.mayBeUneven()
                 && new Round(topic::replicasOn, " of " + topic.name()).run(topic.partitions());
       }
-      hasMoved |= new Round(PlannedBroker::replicas, "").run(placement.movable());
+      hasMoved |= new Round(PlannedBroker::replicas, "").run(placement.movablePartitions());
     }
   }
 
@@ -63,7 +64,8 @@ final class ReplicaSpread {
    * they have beyond it, or a later plan of the same fill would bring it back.
    */
   private int share(ToIntFunction<PlannedBroker> count) {
-    return placement.active().stream().mapToInt(count).sum() / placement.active().size();
+    return placement.activeBrokers().stream().mapToInt(count).sum()
+        / placement.activeBrokers().size();
   }
 
   /**
@@ -79,7 +81,7 @@ final class ReplicaSpread {
     List<PlannedBroker> old = partition.replicas().stream().filter(on -> !on.isNew()).toList();
     return old.size() != 1
         || !toDrain.contains(old.getFirst())
-        || !old.getFirst().isOnDisk(partition.given().id());
+        || !old.getFirst().isOnFullestDisk(partition.given().id());
   }
 
   /**
@@ -118,7 +120,9 @@ final class ReplicaSpread {
     Round(ToIntFunction<PlannedBroker> count, String scope) {
       this.scope = scope;
       share = share(count);
-      placement.active().forEach(broker -> counts[broker.index()] = count.applyAsInt(broker));
+      placement
+          .activeBrokers()
+          .forEach(broker -> counts[broker.index()] = count.applyAsInt(broker));
       receivers.sort(emptiestFirst);
     }
 
@@ -202,7 +206,8 @@ final class ReplicaSpread {
       String reason =
           "broker %s has %s replicas%s, broker %s has %s"
               .formatted(from.id(), count(from), scope, to.id(), count(to));
-      placement.change(partition, partition.replacing(from, to), goal, to.id(), reason);
+      placement.change(
+          partition, partition.replicasAfterReplacing(from, to), goal, to.id(), reason);
       counts[from.index()]--;
       counts[to.index()]++;
       receivers.sort(emptiestFirst);

@@ -23,14 +23,16 @@ final class TrafficSpread {
    * The minimum traffic that a swap of leaders must shift. Smaller gains are noise, and not worth a
    * change of leaders.
    */
-  private static final long LEAST_GAIN_BYTES_PER_SECOND = 1 << 20;
+  private static final long MIN_GAIN_BYTES_PER_SECOND = 1 << 20;
 
   private final PlannedCluster placement;
   private final Map<PlannedBroker, Long> traffic = new HashMap<>();
 
   TrafficSpread(PlannedCluster placement) {
     this.placement = placement;
-    placement.movable().forEach(each -> traffic.merge(leader(each), rate(each), Long::sum));
+    placement
+        .movablePartitions()
+        .forEach(each -> traffic.merge(leader(each), rate(each), Long::sum));
   }
 
   /**
@@ -38,14 +40,16 @@ final class TrafficSpread {
    * by topic, the busiest first.
    */
   void run() {
-    double limit = TOLERANCE * placement.active().stream().mapToLong(this::of).average().orElse(0);
+    double limit =
+        TOLERANCE
+            * placement.activeBrokers().stream().mapToLong(this::trafficLedBy).average().orElse(0);
     for (PlannedTopic topic : placement.topics()) {
       List<PlannedPartition> idlestFirst = new ArrayList<>(topic.partitions());
       idlestFirst.sort(Comparator.comparingLong(TrafficSpread::rate));
       for (PlannedPartition busy : idlestFirst.reversed()) {
-        if (rate(busy) >= LEAST_GAIN_BYTES_PER_SECOND
+        if (rate(busy) >= MIN_GAIN_BYTES_PER_SECOND
             && leader(busy).isActive()
-            && of(leader(busy)) > limit) {
+            && trafficLedBy(leader(busy)) > limit) {
           relieve(busy, idlestFirst);
         }
       }
@@ -56,20 +60,20 @@ final class TrafficSpread {
     PlannedBroker from = leader(busy);
     for (PlannedPartition idle : idlestFirst) {
       long gain = rate(busy) - rate(idle);
-      if (gain < LEAST_GAIN_BYTES_PER_SECOND) {
+      if (gain < MIN_GAIN_BYTES_PER_SECOND) {
         return;
       }
       PlannedBroker to = leader(idle);
       if (to.isActive()
-          && of(to) + gain + LEAST_GAIN_BYTES_PER_SECOND <= of(from)
+          && trafficLedBy(to) + gain + MIN_GAIN_BYTES_PER_SECOND <= trafficLedBy(from)
           && busy.replicas().contains(to)
           && idle.replicas().contains(from)
           && placement.mayChange(List.of(busy, idle))) {
         String reason =
             "broker %s leads %s MiB/s of traffic, broker %s leads %s"
-                .formatted(from.id(), of(from) >> 20, to.id(), of(to) >> 20);
-        placement.change(busy, busy.ledBy(to), Goal.TRAFFIC, from.id(), reason);
-        placement.change(idle, idle.ledBy(from), Goal.TRAFFIC, from.id(), reason);
+                .formatted(from.id(), trafficLedBy(from) >> 20, to.id(), trafficLedBy(to) >> 20);
+        placement.change(busy, busy.replicasWithLeader(to), Goal.TRAFFIC, from.id(), reason);
+        placement.change(idle, idle.replicasWithLeader(from), Goal.TRAFFIC, from.id(), reason);
         traffic.merge(from, -gain, Long::sum);
         traffic.merge(to, gain, Long::sum);
         return;
@@ -77,7 +81,7 @@ final class TrafficSpread {
     }
   }
 
-  private long of(PlannedBroker broker) {
+  private long trafficLedBy(PlannedBroker broker) {
     return traffic.getOrDefault(broker, 0L);
   }
 

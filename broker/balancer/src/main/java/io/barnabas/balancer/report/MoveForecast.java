@@ -43,14 +43,16 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
             && (AbsenceTracker.isBeingReplaced(image, broker)
                 || (HoldReasons.of(image).isEmpty()
                     && selector(Set.of(broker)).wouldMove(Goal.REPLACE)));
-    return heals ? OptionalLong.of(atCheck(deadlines.lostAtMs(broker))) : OptionalLong.empty();
+    return heals
+        ? OptionalLong.of(plusCheckInterval(deadlines.lostAtMs(broker)))
+        : OptionalLong.empty();
   }
 
   /**
    * Returns the work that the balancer is postponing and the reason, unless a pause or a stall
    * already explains it.
    */
-  Optional<Wait> waiting() {
+  Optional<Wait> postponedWork() {
     ClusterImage image = deadlines.image();
     if (!isOn() || image.balancer().isPaused()) {
       return Optional.empty();
@@ -68,14 +70,16 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     }
     return now.conditions().awaited().isPresent()
         ? Optional.empty()
-        : forStillness(now).or(() -> forRacks(now));
+        : waitForSettling(now).or(() -> waitForRacks(now));
   }
 
-  private Optional<Wait> forStillness(PlanSelector now) {
-    OptionalLong stillAtMs = deadlines.stillAtMs();
+  private Optional<Wait> waitForSettling(PlanSelector now) {
+    OptionalLong stillAtMs = deadlines.settledAtMs();
     if (stillAtMs.isEmpty()) {
-      return work(now)
-          .map(it -> endless(it, "OPERATOR_REASSIGNS", "an operator's reassignment is running"));
+      return describePendingWork(now)
+          .map(it ->
+              waitWithoutDeadline(
+                  it, "OPERATOR_REASSIGNS", "an operator's reassignment is running"));
     }
     Reason reason =
         new Reason(
@@ -84,27 +88,28 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
             "the cluster has changed too recently (balancer.settle.ms)");
     return stillAtMs.getAsLong() <= nowMs
         ? Optional.empty()
-        : work(now)
-            .map(it -> new Wait(it, reason, OptionalLong.of(atCheck(stillAtMs.getAsLong()))));
+        : describePendingWork(now)
+            .map(it ->
+                new Wait(it, reason, OptionalLong.of(plusCheckInterval(stillAtMs.getAsLong()))));
   }
 
-  private Optional<String> work(PlanSelector now) {
+  private Optional<String> describePendingWork(PlanSelector now) {
     List<String> work = new ArrayList<>();
-    if (now.hasDisplaced() && now.wouldMove(Goal.PINS)) {
+    if (now.hasPartitionsAwayFromPins() && now.wouldMove(Goal.PINS)) {
       work.add("take healed partitions back to their pins");
     }
-    if (racks() > 1 && now.wouldMove(Goal.RACKS)) {
+    if (rackCount() > 1 && now.wouldMove(Goal.RACKS)) {
       work.add(RACKS);
     }
-    List<Integer> added = now.with(Status.NEW);
+    List<Integer> added = now.brokersWithStatus(Status.NEW);
     if (!added.isEmpty() && (now.wouldMove(Goal.FILL) || now.wouldMove(Goal.LEADERS))) {
       work.add(added.size() == 1 ? "fill broker " + added.getFirst() : "fill the new brokers");
     }
     return Optional.of(String.join(", and to ", work)).filter(_ -> !work.isEmpty());
   }
 
-  private Optional<Wait> forRacks(PlanSelector now) {
-    if (racks() < 2) {
+  private Optional<Wait> waitForRacks(PlanSelector now) {
+    if (rackCount() < 2) {
       return Optional.empty();
     }
     OptionalInt without =
@@ -121,18 +126,18 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
         .filter(plan -> !plan.unplaced().isEmpty())
         .findFirst()
         .map(_ ->
-            endless(
+            waitWithoutDeadline(
                 RACKS,
                 "RACK_TOO_SMALL",
                 "a rack has too few brokers for a replica of each partition"));
   }
 
-  private static Wait endless(String work, String cause, String text) {
+  private static Wait waitWithoutDeadline(String work, String cause, String text) {
     return new Wait(work, new Reason(cause, OptionalInt.empty(), text), OptionalLong.empty());
   }
 
   /** Returns the number of distinct racks of the brokers, counting "no rack" as one. */
-  private long racks() {
+  private long rackCount() {
     return deadlines.image().brokers().values().stream().map(BrokerImage::rack).distinct().count();
   }
 
@@ -144,7 +149,7 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
    * Returns the latest time at which the balancer notices a deadline, which is one check interval
    * after it.
    */
-  private long atCheck(long dueMs) {
+  private long plusCheckInterval(long dueMs) {
     return dueMs + deadlines.settings().checkIntervalMs();
   }
 

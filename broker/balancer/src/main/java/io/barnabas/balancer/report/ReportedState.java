@@ -34,7 +34,7 @@ public record ReportedState(
         settings.mode().name().toLowerCase(Locale.ROOT),
         balancer.isPaused(),
         balancer.stall().map(ReportedState::reason),
-        forecast().waiting(),
+        forecast().postponedWork(),
         balancer.marked(Mark.Kind.MAINTENANCE).stream()
             .map(id -> maintenance(id, showsTopic))
             .toList(),

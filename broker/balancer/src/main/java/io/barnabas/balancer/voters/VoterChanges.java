@@ -42,7 +42,7 @@ public final class VoterChanges {
   }
 
   /** Returns the sorted IDs of the nodes that have a mark of this kind. */
-  List<Integer> marked(Mark.Kind kind) {
+  List<Integer> markedNodes(Mark.Kind kind) {
     return Stream.concat(controller.image().balancer().marks().stream(), unstored.stream())
         .filter(mark -> mark.kind() == kind)
         .map(Mark::node)
@@ -59,14 +59,14 @@ public final class VoterChanges {
    * Stores changes of the marks about voters in one controller decision. Returns false if they may
    * not have been stored.
    */
-  boolean note(List<BalancerChange> changes) {
+  boolean storeMarks(List<BalancerChange> changes) {
     boolean hasMemory = ReleaseLevels.hasBalancerMemory(controller.image());
     List<MetadataRecord> records =
         changes.stream()
             .filter(change -> hasMemory || !change.needsMemory())
             .map(BalancerChange::record)
             .toList();
-    if (!submitter.make(
+    if (!submitter.submitAndWait(
         "note a change of the voters", (_, _) -> new Decision<>(records, records.size()))) {
       return false;
     }

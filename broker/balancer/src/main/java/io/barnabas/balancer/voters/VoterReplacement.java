@@ -43,21 +43,22 @@ public final class VoterReplacement {
   /** Takes the next step in replacing a lost voter, if a step is due. */
   public void check(VotersAndSpares now, BalancerSettings settings) {
     List<Integer> silent =
-        now.silent().stream()
+        now.unresponsiveVoters().stream()
             .filter(id -> !now.isInMaintenance(id) && !now.status().conflicting().contains(id))
             .toList();
     silentSinceNanos.keySet().retainAll(silent);
     silent.forEach(id -> silentSinceNanos.putIfAbsent(id, clock.nanoTime()));
-    noteSilences(now, silent);
+    storeUnresponsiveVoters(now, silent);
     List<Integer> marked = now.image().balancer().marked(Mark.Kind.VOTER_LOST);
-    boolean mayRemove = now.mayChange(settings);
+    boolean mayRemove = now.mayChangeVoters(settings);
     if (!marked.isEmpty()) {
-      goOn(now, marked.getFirst(), mayRemove && silent.contains(marked.getFirst()));
+      continueReplacement(now, marked.getFirst(), mayRemove && silent.contains(marked.getFirst()));
     } else if (mayRemove) {
       silent.stream()
           .filter(id -> isLost(now, id, settings))
           .findFirst()
-          .ifPresent(lost -> spare(now, lost).ifPresent(spare -> begin(lost, spare.nodeId())));
+          .ifPresent(lost ->
+              chooseSpare(now, lost).ifPresent(spare -> beginReplacement(lost, spare.nodeId())));
     }
   }
 
@@ -65,7 +66,7 @@ public final class VoterReplacement {
    * Stores in the metadata since when each voter has been unresponsive, so that the next active
    * controller continues the count.
    */
-  private void noteSilences(VotersAndSpares now, List<Integer> silent) {
+  private void storeUnresponsiveVoters(VotersAndSpares now, List<Integer> silent) {
     List<BalancerChange> noted = new ArrayList<>();
     for (int id : silent) {
       MetadataRecord.ControllerImage registered = now.image().controllers().get(id);
@@ -80,7 +81,7 @@ public final class VoterReplacement {
           .filter(id -> !silent.contains(id))
           .forEach(id -> noted.add(new BalancerChange.VoterSilent(id, Optional.empty())));
     }
-    boolean _ = changes.note(noted);
+    boolean _ = changes.storeMarks(noted);
   }
 
   private static Optional<Long> storedSinceMs(VotersAndSpares now, int voter) {
@@ -100,9 +101,9 @@ public final class VoterReplacement {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - nanos);
   }
 
-  private void begin(int lost, int chosen) {
+  private void beginReplacement(int lost, int chosen) {
     boolean _ =
-        changes.note(
+        changes.storeMarks(
             List.of(
                 mark(Mark.Kind.VOTER_LOST, lost, true),
                 mark(Mark.Kind.VOTER_CHOSEN, chosen, true)));
@@ -112,17 +113,17 @@ public final class VoterReplacement {
    * Takes the next step of a replacement that has begun: removes the lost voter, adds the spare, or
    * ends it. Until the old voter is removed, the replacement can be called off.
    */
-  private void goOn(VotersAndSpares now, int lost, boolean mayRemove) {
+  private void continueReplacement(VotersAndSpares now, int lost, boolean mayRemove) {
     int chosen = now.image().balancer().marked(Mark.Kind.VOTER_CHOSEN).getFirst();
     Optional<QuorumMember> old = now.voter(lost);
-    Optional<QuorumMember> spare = spare(now, lost);
+    Optional<QuorumMember> spare = chooseSpare(now, lost);
     if (now.voter(chosen).isPresent() || (old.isPresent() && (!mayRemove || spare.isEmpty()))) {
-      end(lost, chosen, old.isEmpty());
+      endReplacement(lost, chosen, old.isEmpty());
     } else if (old.isPresent()) {
       boolean _ = changes.remove(old.get());
     } else if (spare.isPresent() && spare.get().nodeId() != chosen) {
       boolean _ =
-          changes.note(
+          changes.storeMarks(
               List.of(
                   mark(Mark.Kind.VOTER_CHOSEN, chosen, false),
                   mark(Mark.Kind.VOTER_CHOSEN, spare.get().nodeId(), true)));
@@ -136,34 +137,34 @@ public final class VoterReplacement {
    * and its replacement as interim. A lost interim voter has no place to return to, and a
    * replacement that was itself due to return stays for good.
    */
-  private void end(int lost, int chosen, boolean isReplaced) {
+  private void endReplacement(int lost, int chosen, boolean isReplaced) {
     List<BalancerChange> marks = new ArrayList<>();
     marks.add(mark(Mark.Kind.VOTER_LOST, lost, false));
     marks.add(mark(Mark.Kind.VOTER_CHOSEN, chosen, false));
     if (isReplaced) {
       marks.add(
-          changes.marked(Mark.Kind.VOTER_INTERIM).contains(lost)
+          changes.markedNodes(Mark.Kind.VOTER_INTERIM).contains(lost)
               ? mark(Mark.Kind.VOTER_INTERIM, lost, false)
               : mark(Mark.Kind.VOTER_DUE, lost, true));
       marks.add(
-          changes.marked(Mark.Kind.VOTER_DUE).contains(chosen)
+          changes.markedNodes(Mark.Kind.VOTER_DUE).contains(chosen)
               ? mark(Mark.Kind.VOTER_DUE, chosen, false)
               : mark(Mark.Kind.VOTER_INTERIM, chosen, true));
     }
-    boolean _ = changes.note(marks);
+    boolean _ = changes.storeMarks(marks);
   }
 
   /**
    * Picks the controller that replaces a lost voter: the one already chosen, or else the best for
    * the spread over racks, or else the one with the lowest ID.
    */
-  private Optional<QuorumMember> spare(VotersAndSpares now, int lost) {
+  private Optional<QuorumMember> chooseSpare(VotersAndSpares now, int lost) {
     Comparator<Integer> bestFirst =
         Comparator.comparing(
                 (Integer id) -> !now.image().balancer().has(Mark.Kind.VOTER_CHOSEN, id))
-            .thenComparingLong(id -> now.mostInOneRack(id, lost))
+            .thenComparingLong(id -> now.maxVotersInOneRack(id, lost))
             .thenComparing(id -> !now.rack(id).equals(now.rack(lost)))
-            .thenComparing(id -> !changes.marked(Mark.Kind.VOTER_DUE).contains(id))
+            .thenComparing(id -> !changes.markedNodes(Mark.Kind.VOTER_DUE).contains(id))
             .thenComparingInt(id -> id);
     return now.spares().stream().min(Comparator.comparing(QuorumMember::nodeId, bestFirst));
   }

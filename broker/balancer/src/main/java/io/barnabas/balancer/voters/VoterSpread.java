@@ -32,7 +32,7 @@ public final class VoterSpread {
 
   private record Exchange(QuorumMember joining, QuorumMember leaving) {
     long mostInOneRack(VotersAndSpares now) {
-      return now.mostInOneRack(joining.nodeId(), leaving.nodeId());
+      return now.maxVotersInOneRack(joining.nodeId(), leaving.nodeId());
     }
 
     List<BalancerChange> marks(boolean isSet) {
@@ -61,25 +61,28 @@ public final class VoterSpread {
 
   /**
    * Exchanges a voter for a spare controller, if an exchange is due.
+   *
    * @param isStill whether the brokers have been unchanged for balancer.settle.ms
    */
   public void check(VotersAndSpares now, BalancerSettings settings, boolean isStill) {
-    Members seen = new Members(Set.copyOf(now.voters()), now.silent(), now.spares());
+    Members seen = new Members(Set.copyOf(now.voters()), now.unresponsiveVoters(), now.spares());
     if (!seen.equals(members)) {
-      if (!forgetsRemoved(now)) {
+      if (!unmarkRemovedVoters(now)) {
         return;
       }
       members = seen;
       changedNanos = clock.nanoTime();
     }
-    if (!changes.marked(Mark.Kind.VOTER_LOST).isEmpty() || endsLeftovers(now)) {
+    if (!changes.markedNodes(Mark.Kind.VOTER_LOST).isEmpty() || endUnfinishedExchange(now)) {
       return;
     }
     if (isStill
         && clock.nanoTime() - changedNanos >= TimeUnit.MILLISECONDS.toNanos(settings.settleMs())
         && seen.silent().isEmpty()
-        && now.mayChange(settings)) {
-      givingBack(now).or(() -> spreading(now)).ifPresent(exchange -> make(now, exchange));
+        && now.mayChangeVoters(settings)) {
+      exchangeForReturnedVoter(now)
+          .or(() -> exchangeForRackSpread(now))
+          .ifPresent(exchange -> performExchange(now, exchange));
     }
   }
 
@@ -88,9 +91,9 @@ public final class VoterSpread {
    * operator has since removed, so that it stays out. Returns false if that may not have been
    * stored.
    */
-  private boolean forgetsRemoved(VotersAndSpares now) {
-    return changes.note(
-        changes.marked(Mark.Kind.VOTER_DUE).stream()
+  private boolean unmarkRemovedVoters(VotersAndSpares now) {
+    return changes.storeMarks(
+        changes.markedNodes(Mark.Kind.VOTER_DUE).stream()
             .filter(id -> members.voters().stream().anyMatch(voter -> voter.nodeId() == id))
             .filter(id -> now.voter(id).isEmpty())
             .filter(id -> !now.image().balancer().has(Mark.Kind.VOTER_LOST, id))
@@ -102,9 +105,9 @@ public final class VoterSpread {
    * Completes or clears an exchange of voters that an earlier controller or an operator has left
    * unfinished. Returns false if there is none.
    */
-  private boolean endsLeftovers(VotersAndSpares now) {
-    List<Integer> due = changes.marked(Mark.Kind.VOTER_DUE);
-    List<Integer> interim = changes.marked(Mark.Kind.VOTER_INTERIM);
+  private boolean endUnfinishedExchange(VotersAndSpares now) {
+    List<Integer> due = changes.markedNodes(Mark.Kind.VOTER_DUE);
+    List<Integer> interim = changes.markedNodes(Mark.Kind.VOTER_INTERIM);
     List<BalancerChange> ended = new ArrayList<>();
     due.stream()
         .filter(id -> interim.isEmpty() || !now.image().controllers().containsKey(id))
@@ -115,7 +118,7 @@ public final class VoterSpread {
       }
     }
     if (interim.stream().anyMatch(id -> now.voter(id).isEmpty())) {
-      Optional<QuorumMember> joining = returned(now).findFirst();
+      Optional<QuorumMember> joining = returnedControllers(now).findFirst();
       boolean isHalfMade =
           joining.filter(now.voters()::contains).isEmpty()
               && due.stream().anyMatch(now.image().controllers()::containsKey)
@@ -126,7 +129,7 @@ public final class VoterSpread {
       }
       joining.ifPresent(it -> ended.add(mark(Mark.Kind.VOTER_DUE, it.nodeId(), false)));
     }
-    boolean _ = changes.note(ended);
+    boolean _ = changes.storeMarks(ended);
     return !ended.isEmpty();
   }
 
@@ -134,37 +137,37 @@ public final class VoterSpread {
    * Returns the controllers that were replaced as voters and are due to get their place back: first
    * those that are voters again, then the running spares.
    */
-  private Stream<QuorumMember> returned(VotersAndSpares now) {
-    List<Integer> due = changes.marked(Mark.Kind.VOTER_DUE);
+  private Stream<QuorumMember> returnedControllers(VotersAndSpares now) {
+    List<Integer> due = changes.markedNodes(Mark.Kind.VOTER_DUE);
     return Stream.concat(now.voters().stream(), now.spares().stream())
         .filter(member -> due.contains(member.nodeId()));
   }
 
-  private Optional<Exchange> givingBack(VotersAndSpares now) {
-    List<Integer> interim = changes.marked(Mark.Kind.VOTER_INTERIM);
-    return returned(now)
-        .flatMap(joining -> best(now, Stream.of(joining), interim::contains).stream())
-        .filter(exchange -> exchange.mostInOneRack(now) <= now.mostInOneRack())
+  private Optional<Exchange> exchangeForReturnedVoter(VotersAndSpares now) {
+    List<Integer> interim = changes.markedNodes(Mark.Kind.VOTER_INTERIM);
+    return returnedControllers(now)
+        .flatMap(joining -> bestExchange(now, Stream.of(joining), interim::contains).stream())
+        .filter(exchange -> exchange.mostInOneRack(now) <= now.maxVotersInOneRack())
         .findFirst();
   }
 
-  private Optional<Exchange> spreading(VotersAndSpares now) {
+  private Optional<Exchange> exchangeForRackSpread(VotersAndSpares now) {
     List<QuorumMember> voters = now.voters();
     if (voters.size() < FEWEST_TO_SPREAD
-        || 2 * now.mostInOneRack() < voters.size()
+        || 2 * now.maxVotersInOneRack() < voters.size()
         || voters.stream().anyMatch(voter -> now.rack(voter.nodeId()).isEmpty())) {
       return Optional.empty();
     }
-    return best(
+    return bestExchange(
             now, now.spares().stream().filter(it -> now.rack(it.nodeId()).isPresent()), _ -> true)
-        .filter(exchange -> exchange.mostInOneRack(now) < now.mostInOneRack());
+        .filter(exchange -> exchange.mostInOneRack(now) < now.maxVotersInOneRack());
   }
 
   /**
    * Returns the exchange that spreads the voters best over the racks. In a tie it keeps the active
    * controller, which avoids an election.
    */
-  private static Optional<Exchange> best(
+  private static Optional<Exchange> bestExchange(
       VotersAndSpares now, Stream<QuorumMember> joining, Predicate<Integer> mayLeave) {
     List<QuorumMember> leaving =
         now.voters().stream()
@@ -179,11 +182,11 @@ public final class VoterSpread {
                 .thenComparingInt(each -> -each.leaving().nodeId()));
   }
 
-  private void make(VotersAndSpares now, Exchange exchange) {
+  private void performExchange(VotersAndSpares now, Exchange exchange) {
     boolean hasJoined = now.voters().contains(exchange.joining());
     if (hasJoined && now.voters().size() != ONE_TOO_MANY) {
       // An operator has chosen these voters, and fewer would tolerate less.
-      boolean _ = changes.note(exchange.marks(false));
+      boolean _ = changes.storeMarks(exchange.marks(false));
       return;
     }
     boolean removesFirst = !hasJoined && now.voters().size() == Quorum.MAX_VOTERS;
@@ -192,11 +195,11 @@ public final class VoterSpread {
       return;
     }
     boolean _ =
-        changes.note(exchange.marks(true))
+        changes.storeMarks(exchange.marks(true))
             && (removesFirst
                 ? changes.remove(exchange.leaving()) && changes.add(exchange.joining())
                 : (hasJoined || changes.add(exchange.joining()))
                     && changes.remove(exchange.leaving()))
-            && changes.note(exchange.marks(false));
+            && changes.storeMarks(exchange.marks(false));
   }
 }

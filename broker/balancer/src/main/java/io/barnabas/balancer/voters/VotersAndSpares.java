@@ -30,9 +30,9 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
   }
 
   /** The voters that do not respond. */
-  List<Integer> silent() {
+  List<Integer> unresponsiveVoters() {
     return status.voters().stream()
-        .filter(voter -> !isThere(voter))
+        .filter(voter -> !isResponsive(voter))
         .map(voter -> voter.member().nodeId())
         .filter(id -> id != image.activeController().id())
         .toList();
@@ -41,7 +41,7 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
   /** The running controllers that are no voters and not in maintenance, by id. */
   List<QuorumMember> spares() {
     return status.listeners().stream()
-        .filter(this::isThere)
+        .filter(this::isResponsive)
         .map(Progress::member)
         .filter(member -> isController(member.nodeId()) && !isInMaintenance(member.nodeId()))
         .filter(member -> voter(member.nodeId()).isEmpty())
@@ -70,7 +70,7 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
    * Returns whether the balancer may change the voters: it is on, is not paused, and no rolling
    * upgrade is under way. Absent brokers do not matter, because nothing is copied.
    */
-  boolean mayChange(BalancerSettings settings) {
+  boolean mayChangeVoters(BalancerSettings settings) {
     return settings.mode() == BalancerSettings.Mode.ON
         && !image.balancer().isPaused()
         && !HoldReasons.runsSeveralReleases(image);
@@ -85,29 +85,29 @@ public record VotersAndSpares(ClusterImage image, QuorumStatus status, long nowM
   }
 
   /** The most voters that are known to be in one rack. */
-  long mostInOneRack() {
-    return mostInOneRack(voters().stream().map(QuorumMember::nodeId));
+  long maxVotersInOneRack() {
+    return maxVotersInOneRack(voters().stream().map(QuorumMember::nodeId));
   }
 
   /**
    * Returns the largest number of voters that would be in one rack after one node joined the voters
    * and another left.
    */
-  long mostInOneRack(int joining, int leaving) {
-    return mostInOneRack(
+  long maxVotersInOneRack(int joining, int leaving) {
+    return maxVotersInOneRack(
         Stream.concat(voters().stream().map(QuorumMember::nodeId), Stream.of(joining))
             .distinct()
             .filter(id -> id != leaving));
   }
 
-  private long mostInOneRack(Stream<Integer> ids) {
+  private long maxVotersInOneRack(Stream<Integer> ids) {
     Map<String, Long> counts =
         ids.flatMap(id -> rack(id).stream())
             .collect(Collectors.groupingBy(rack -> rack, Collectors.counting()));
     return counts.values().stream().max(Long::compare).orElse(1L);
   }
 
-  private boolean isThere(Progress member) {
+  private boolean isResponsive(Progress member) {
     return member.lastContactMs() >= 0 && nowMs - member.lastContactMs() < RECENT_MS;
   }
 }

@@ -230,7 +230,7 @@ class BalancePlanTest {
   }
 
   @Test
-  void whatIsEvenStays() {
+  void aBalancedClusterGetsNoMoves() {
     List<Partition> partitions =
         List.of(partition("t", 0, 1, 2), partition("t", 1, 2, 3), partition("u", 0, 3, 1));
     BalancePlan plan = plan(brokers(3), partitions, NO_LIMIT);
@@ -325,7 +325,7 @@ class BalancePlanTest {
                 List.of(2, 1),
                 Goal.REPLACE,
                 9,
-                List.of("broker 9 is no member of the cluster"),
+                List.of("broker 9 is not a member of the cluster"),
                 0));
   }
 
@@ -348,7 +348,7 @@ class BalancePlanTest {
   }
 
   @Test
-  void whatIsOnItsWayIsCountedAndLeftAlone() {
+  void runningReassignmentsAreCountedAndLeftAlone() {
     List<Partition> partitions = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       partitions.add(partition("t", i, 1).fixed(true));

@@ -20,6 +20,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * The controller command that moves mirror topics to another phase of their promotion, all or none.
  * It returns false and changes nothing if a topic, its settings or one of its leader epochs has
  * changed since the step was planned.
+ *
  * @param seen the image on which the step was planned
  * @param next the new state of each topic
  */
@@ -35,7 +36,8 @@ public record AdvancePromotion(ClusterImage seen, Map<Uuid, MirrorTopic> next)
       records.add(SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
     }
     new TreeMap<>(next)
-        .forEach((id, topic) -> records.addAll(MirrorEpochs.change(image, id, topic)));
+        .forEach(
+            (id, topic) -> records.addAll(MirrorEpochs.changeAndRaiseEpochs(image, id, topic)));
     image
         .topicByName(SchemasProtection.TOPIC)
         .filter(it -> next.containsKey(it.id()) && next.get(it.id()).phase() == Phase.PROMOTED)

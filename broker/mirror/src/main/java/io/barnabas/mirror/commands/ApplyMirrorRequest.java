@@ -46,8 +46,10 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     List<MetadataRecord> records =
         switch (request) {
           case MirrorRequest.Create(Mirror mirror) -> create(image, mirror, nowMs);
-          case MirrorRequest.Update update -> List.of(define(updated(existing(image), update)));
-          case MirrorRequest.Pause _ -> List.of(define(existing(image).paused(true)));
+          case MirrorRequest.Update update ->
+              List.of(definitionRecord(updated(existingMirror(image), update)));
+          case MirrorRequest.Pause _ ->
+              List.of(definitionRecord(existingMirror(image).paused(true)));
           case MirrorRequest.Resume _ -> resume(image);
           case MirrorRequest.Delete _ ->
               image.mirrors().mirror(request.name()).isEmpty() ? List.of() : delete(image);
@@ -57,7 +59,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     return new Decision<>(records, !records.isEmpty());
   }
 
-  private Mirror existing(ClusterImage image) {
+  private Mirror existingMirror(ClusterImage image) {
     return image
         .mirrors()
         .mirror(request.name())
@@ -66,7 +68,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
   }
 
   private Map<Uuid, MirrorTopic> topics(ClusterImage image) {
-    return image.mirrors().topicsOf(existing(image).name());
+    return image.mirrors().topicsOf(existingMirror(image).name());
   }
 
   private static List<MetadataRecord> create(ClusterImage image, Mirror mirror, long nowMs) {
@@ -79,7 +81,8 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     require(
         image.mirrors().byName().size() < MAX_MIRRORS,
         "A cluster may have %s mirrors. Delete one first.".formatted(MAX_MIRRORS));
-    return List.of(define(mirror), SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
+    return List.of(
+        definitionRecord(mirror), SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
   }
 
   private static Mirror updated(Mirror old, MirrorRequest.Update update) {
@@ -99,7 +102,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
         old.isPaused());
   }
 
-  private static MetadataRecord define(Mirror mirror) {
+  private static MetadataRecord definitionRecord(Mirror mirror) {
     require(mirror.bytesPerSecond() >= 0, "A rate limit is 0, for none, or more.");
     RecordOutput out = new RecordOutput();
     MirrorChange.writeMirror(out, mirror);
@@ -111,12 +114,13 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
 
   private List<MetadataRecord> resume(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(define(existing(image).paused(false)));
+    records.add(definitionRecord(existingMirror(image).paused(false)));
     topics(image)
         .forEach((id, topic) -> {
           Map<Integer, MirrorStop> stopped = new TreeMap<>(topic.stopped());
           if (stopped.values().removeIf(stop -> isRetried(stop.reason()))) {
-            records.addAll(MirrorEpochs.change(image, id, topic.withStopped(stopped)));
+            records.addAll(
+                MirrorEpochs.changeAndRaiseEpochs(image, id, topic.withStopped(stopped)));
           }
         });
     return records;
@@ -142,7 +146,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
                   + " delete them.");
           records.add(new MirrorChange.TopicChanged(id, Optional.empty()).record());
         });
-    records.addAll(FollowAcls.release(image, request.name()));
+    records.addAll(FollowAcls.detachCopiedAcls(image, request.name()));
     records.add(new MirrorChange.Observed(request.name(), Optional.empty()).record());
     records.add(new MirrorChange.Defined(request.name(), Optional.empty()).record());
     return records;
@@ -165,9 +169,10 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
       if (topic == null) {
         throw new InvalidRequestException("The mirror has no topic %s.".formatted(name));
       }
-      MirrorTopic next = topic.isReadOnly() ? promoting(image, topic, promote) : topic;
+      MirrorTopic next =
+          topic.isReadOnly() ? stateAfterPromoteRequest(image, topic, promote) : topic;
       if (next.isForced() && !topic.isForced()) {
-        records.addAll(MirrorEpochs.change(image, id, next));
+        records.addAll(MirrorEpochs.changeAndRaiseEpochs(image, id, next));
       } else if (!next.equals(topic)) {
         records.add(MirrorChange.of(id, next).record());
       }
@@ -179,7 +184,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
    * Returns a topic's state after a request to promote it, or throws if the request is not allowed.
    * Repeating the request without an option leaves that option as it is.
    */
-  private MirrorTopic promoting(
+  private MirrorTopic stateAfterPromoteRequest(
       ClusterImage image, MirrorTopic topic, MirrorRequest.Promote promote) {
     MirrorTopic chosen =
         promote.offsetChoice() == OffsetChoice.DEFAULT
@@ -197,7 +202,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
     } else if (topic.promotion() == Promotion.PLANNED) {
       return promote.ignoresMissedTombstones() ? chosen.ignoringMissedTombstones(true) : chosen;
     }
-    require(!existing(image).isPaused(), "The mirror is paused. Resume it, or use --force.");
+    require(!existingMirror(image).isPaused(), "The mirror is paused. Resume it, or use --force.");
     require(
         topic.stopped().isEmpty(),
         "The topic %s has stopped partitions, so only --force promotes it."
@@ -219,7 +224,7 @@ public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boole
           if (topic.isReadOnly() && topic.promotion() == Promotion.PLANNED) {
             MirrorTopic copying =
                 topic.in(Phase.COPYING, Promotion.NONE).withOffsetChoice(OffsetChoice.DEFAULT);
-            records.addAll(MirrorEpochs.change(image, id, copying));
+            records.addAll(MirrorEpochs.changeAndRaiseEpochs(image, id, copying));
           }
         });
     return records;

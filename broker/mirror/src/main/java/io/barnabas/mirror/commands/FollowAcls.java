@@ -23,6 +23,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * The controller command that adds a source cluster's ACLs, and removes the copies of those that
  * the source no longer has. A copy is recognized by its ID, whose first half is a hash of the
  * mirror's name and source. Other ACLs are never removed.
+ *
  * @param scope selects the resource patterns whose ACLs are still copied
  */
 public record FollowAcls(
@@ -34,7 +35,7 @@ public record FollowAcls(
 
   @Override
   public Decision<List<Note>> decide(ClusterImage image, long nowMs) {
-    long mark = mark(image, mirror);
+    long mark = aclIdPrefix(image, mirror);
     List<Note> notes = new ArrayList<>();
     List<AclBinding> wanted = new ArrayList<>();
     for (AclBinding acl : acls) {
@@ -65,8 +66,8 @@ public record FollowAcls(
    * Returns the records that give a mirror's copied ACLs new IDs, so that a later mirror of the
    * same name does not remove them.
    */
-  static List<MetadataRecord> release(ClusterImage image, String mirror) {
-    long mark = mark(image, mirror);
+  static List<MetadataRecord> detachCopiedAcls(ClusterImage image, String mirror) {
+    long mark = aclIdPrefix(image, mirror);
     List<MetadataRecord> records = new ArrayList<>();
     new TreeMap<>(image.security().acls())
         .forEach((id, acl) -> {
@@ -79,7 +80,7 @@ public record FollowAcls(
     return records;
   }
 
-  private static long mark(ClusterImage image, String mirror) {
+  private static long aclIdPrefix(ClusterImage image, String mirror) {
     RecordOutput owner = new RecordOutput();
     owner.string(mirror);
     owner.string(image.mirrors().status(mirror).sourceClusterId().orElse(""));

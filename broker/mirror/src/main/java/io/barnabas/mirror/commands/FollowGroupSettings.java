@@ -27,6 +27,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * set in this cluster stays, and so do all settings of a group that is used in this cluster, which
  * may belong to another application. Returns a note for each group whose settings then differ from
  * the source's.
+ *
  * @param groups the settings that each group has of its own at the source
  * @param usedHere the groups that have had members in this cluster, and its share groups
  */
@@ -44,7 +45,7 @@ public record FollowGroupSettings(
     List<MetadataRecord> records = new ArrayList<>();
     List<Note> notes = new ArrayList<>();
     groups.forEach((group, there) ->
-        follow(image, group, there, records)
+        copyGroupSettings(image, group, there, records)
             .ifPresent(why -> notes.add(new Note(Kind.GROUP, group, NOT_COPIED + ". " + why))));
     return new Decision<>(records, notes);
   }
@@ -53,7 +54,7 @@ public record FollowGroupSettings(
    * Adds the records that copy one group's settings from the source. Returns the reason if some
    * settings still differ afterwards.
    */
-  private Optional<String> follow(
+  private Optional<String> copyGroupSettings(
       ClusterImage image, String group, Map<String, String> there, List<MetadataRecord> records) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
     MirroredGroup remembered = image.mirrors().group(mirror, group);
@@ -68,9 +69,10 @@ public record FollowGroupSettings(
     setHere.removeIf(name ->
         !here.containsKey(name) || Objects.equals(here.get(name), remembered.settings().get(name)));
     differing.removeAll(setHere);
-    Map<String, String> wanted = with(here, differing, there);
-    Optional<String> refusal = differing.isEmpty() ? Optional.empty() : refusal(wanted);
-    Map<String, String> after = refusal.isEmpty() ? wanted : nearest(here, differing, there);
+    Map<String, String> wanted = withValuesFrom(here, differing, there);
+    Optional<String> refusal = differing.isEmpty() ? Optional.empty() : validationError(wanted);
+    Map<String, String> after =
+        refusal.isEmpty() ? wanted : applyValidValues(here, differing, there);
     for (String name : differing) {
       if (!Objects.equals(here.get(name), after.get(name))) {
         records.add(
@@ -99,26 +101,26 @@ public record FollowGroupSettings(
    * Returns the local settings with as many of the source's values as possible. Each value is
    * applied only if it is valid together with those applied before it.
    */
-  private Map<String, String> nearest(
+  private Map<String, String> applyValidValues(
       Map<String, String> here, Set<String> names, Map<String, String> there) {
     Map<String, String> taken = here;
     for (String name : names) {
-      Map<String, String> next = with(taken, Set.of(name), there);
-      if (refusal(next).isEmpty()) {
+      Map<String, String> next = withValuesFrom(taken, Set.of(name), there);
+      if (validationError(next).isEmpty()) {
         taken = next;
       }
     }
     return taken;
   }
 
-  private static Map<String, String> with(
+  private static Map<String, String> withValuesFrom(
       Map<String, String> settings, Set<String> names, Map<String, String> from) {
     Map<String, String> changed = new TreeMap<>(settings);
     names.forEach(name -> changed.compute(name, (_, _) -> from.get(name)));
     return changed;
   }
 
-  private Optional<String> refusal(Map<String, String> settings) {
+  private Optional<String> validationError(Map<String, String> settings) {
     try {
       GroupSettings.validate(settings, bounds);
       return Optional.empty();

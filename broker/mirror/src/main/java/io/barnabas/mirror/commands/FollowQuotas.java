@@ -35,7 +35,7 @@ public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Dou
     List<Note> notes = new ArrayList<>();
     List<Alteration> alterations = new ArrayList<>();
     for (ClientQuotaEntity entity : entities(image)) {
-      Map<String, Double> here = of(image, entity);
+      Map<String, Double> here = quotasOf(image, entity);
       Map<String, Double> there = quotas.getOrDefault(entity, Map.of());
       if (here.isEmpty() || copied.contains(hash(entity, here))) {
         alterations.add(
@@ -60,7 +60,7 @@ public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Dou
         alterations.stream()
             .map(Alteration::entity)
             .filter(after.security().quotas()::containsKey)
-            .map(entity -> hash(entity, of(after, entity)))
+            .map(entity -> hash(entity, quotasOf(after, entity)))
             .toList();
     if (!hashes.equals(status.copiedQuotas())) {
       records.add(MirrorChange.of(mirror, status.withCopiedQuotas(hashes)).record());
@@ -75,7 +75,7 @@ public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Dou
         .toList();
   }
 
-  private static Map<String, Double> of(ClusterImage image, ClientQuotaEntity entity) {
+  private static Map<String, Double> quotasOf(ClusterImage image, ClientQuotaEntity entity) {
     Map<String, Double> found = image.security().quotas().get(entity);
     return found == null ? Map.of() : found;
   }

@@ -33,6 +33,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 /**
  * The controller command that creates a mirror's topics, and updates their partitions, leader
  * epochs and settings to match the source's. Returns a note for each topic where that fails.
+ *
  * @param tiersNewTopics whether a new topic is tiered if its settings allow it
  * @param newIds supplies IDs for topics that cannot have the source's ID
  */
@@ -59,6 +60,7 @@ public record FollowTopics(
 
   /**
    * A topic of the source cluster that is to be copied.
+   *
    * @param leaderEpochs the highest known leader epoch of each partition
    * @param settings the settings to copy. If they are not known, a new topic keeps all its records
    */
@@ -82,7 +84,7 @@ public record FollowTopics(
       try {
         Optional<TopicImage> here = image.topicByName(source.name());
         if (here.isPresent()) {
-          follow(image, here.get(), source, more);
+          updateCopy(image, here.get(), source, more);
         } else {
           create(image, source, more);
         }
@@ -133,14 +135,14 @@ public record FollowTopics(
       ClusterImage image, String topic, Map<String, String> copied) {
     Map<String, String> tiered = new TreeMap<>(copied);
     tiered.put(TieredTopicSettings.ENABLE, "true");
-    return refusal(image, topic, Map.of(), tiered).isEmpty() ? tiered : copied;
+    return validationError(image, topic, Map.of(), tiered).isEmpty() ? tiered : copied;
   }
 
   /**
    * Adds the records that update an existing copy's epochs, partitions and settings. If a later
    * step throws, the records of the earlier steps stay in the list.
    */
-  private void follow(
+  private void updateCopy(
       ClusterImage image, TopicImage here, SourceTopic source, List<MetadataRecord> records) {
     MirrorTopic topic =
         image
@@ -154,33 +156,36 @@ public record FollowTopics(
       throw new TopicExistsException("The source has another topic of this name now.");
     }
     if (topic.phase() == MirrorTopic.Phase.COPYING) {
-      records.addAll(MirrorEpochs.keepAbove(here, source.leaderEpochs()));
+      records.addAll(MirrorEpochs.raiseEpochsAboveSource(here, source.leaderEpochs()));
       if (source.leaderEpochs().size() > here.partitions().size()) {
         records.addAll(preset(here.id(), source).grow(image));
       }
     }
-    source.settings().ifPresent(copied -> configure(image, here.name(), copied, records));
+    source.settings().ifPresent(copied -> copySettings(image, here.name(), copied, records));
   }
 
   private static PresetTopic preset(Uuid id, SourceTopic source) {
     return new PresetTopic(
-        source.name(), id, source.leaderEpochs().stream().map(MirrorEpochs::above).toList());
+        source.name(),
+        id,
+        source.leaderEpochs().stream().map(MirrorEpochs::firstEpochOfNextEra).toList());
   }
 
-  private void configure(
+  private void copySettings(
       ClusterImage image, String topic, Map<String, String> copied, List<MetadataRecord> records) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     Map<String, String> before = RemoteSegmentsTopic.visible(image.configsOf(resource));
     Map<String, String> wanted = new TreeMap<>(before);
-    wanted.keySet().removeIf(name -> !MirrorRules.isLocal(name));
+    wanted.keySet().removeIf(name -> !MirrorRules.isClusterSpecific(name));
     wanted.putAll(copied);
     ReleaseLevels.removeNewer(image, wanted);
     if (wanted.equals(before)) {
       return;
     }
-    Optional<ApiException> refusal = refusal(image, topic, before, wanted);
-    Map<String, String> after = refusal.isEmpty() ? wanted : nearest(image, topic, before, wanted);
-    for (String name : differing(before, after)) {
+    Optional<ApiException> refusal = validationError(image, topic, before, wanted);
+    Map<String, String> after =
+        refusal.isEmpty() ? wanted : applyValidValues(image, topic, before, wanted);
+    for (String name : differingNames(before, after)) {
       records.add(
           new MetadataRecord.ConfigChanged(resource, name, Optional.ofNullable(after.get(name))));
     }
@@ -193,32 +198,32 @@ public record FollowTopics(
    * Returns the topic's settings with as many of the wanted values as possible. Each value is
    * applied only if it is valid together with those applied before it.
    */
-  private Map<String, String> nearest(
+  private Map<String, String> applyValidValues(
       ClusterImage image, String topic, Map<String, String> before, Map<String, String> wanted) {
     Map<String, String> goal = new TreeMap<>(wanted);
-    if (refusal(image, topic, before, with(before, POLICY, wanted)).isPresent()) {
+    if (validationError(image, topic, before, withValueFrom(before, POLICY, wanted)).isPresent()) {
       // The source's retention is meant for its cleanup policy, which may ignore it, and that
       // policy is refused in this cluster.
       goal.putAll(MirrorRules.KEEPS_ALL);
     }
     Map<String, String> taken = before;
-    for (String name : differing(before, goal)) {
-      Map<String, String> next = with(taken, name, goal);
-      if (refusal(image, topic, before, next).isEmpty()) {
+    for (String name : differingNames(before, goal)) {
+      Map<String, String> next = withValueFrom(taken, name, goal);
+      if (validationError(image, topic, before, next).isEmpty()) {
         taken = next;
       }
     }
     return taken;
   }
 
-  private static Map<String, String> with(
+  private static Map<String, String> withValueFrom(
       Map<String, String> settings, String name, Map<String, String> from) {
     Map<String, String> changed = new TreeMap<>(settings);
     changed.compute(name, (_, _) -> from.get(name));
     return changed;
   }
 
-  private static List<String> differing(Map<String, String> one, Map<String, String> other) {
+  private static List<String> differingNames(Map<String, String> one, Map<String, String> other) {
     return Stream.concat(one.keySet().stream(), other.keySet().stream())
         .distinct()
         .sorted()
@@ -226,7 +231,7 @@ public record FollowTopics(
         .toList();
   }
 
-  private Optional<ApiException> refusal(
+  private Optional<ApiException> validationError(
       ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
     try {
       TopicSettings.validate(topic, after, defaults.settings());

@@ -27,22 +27,23 @@ final class MirrorEpochs {
    * Returns the first leader epoch of the era after that of a source's epoch. Batches of the last
    * possible era cannot be copied.
    */
-  static int above(int sourceEpoch) {
+  static int firstEpochOfNextEra(int sourceEpoch) {
     return (Math.clamp(sourceEpoch, 0, Integer.MAX_VALUE - ERA) / ERA + 1) * ERA;
   }
 
   /** Raises the epochs of the partitions whose era the source has reached. */
-  static List<MetadataRecord> keepAbove(TopicImage topic, List<Integer> sourceEpochs) {
+  static List<MetadataRecord> raiseEpochsAboveSource(TopicImage topic, List<Integer> sourceEpochs) {
     return topic.raisingEpochs(
         Cause.Type.MIRROR,
-        (number, epoch) -> number < sourceEpochs.size() ? above(sourceEpochs.get(number)) : epoch);
+        (number, epoch) ->
+            number < sourceEpochs.size() ? firstEpochOfNextEra(sourceEpochs.get(number)) : epoch);
   }
 
   /**
    * Returns the records that change a mirror topic's state and raise all its leader epochs, which
    * fences whatever its leaders began before.
    */
-  static List<MetadataRecord> change(ClusterImage image, Uuid id, MirrorTopic next) {
+  static List<MetadataRecord> changeAndRaiseEpochs(ClusterImage image, Uuid id, MirrorTopic next) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(MirrorChange.of(id, next).record());
     records.addAll(

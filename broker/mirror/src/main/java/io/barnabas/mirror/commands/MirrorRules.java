@@ -58,7 +58,7 @@ public final class MirrorRules {
   }
 
   /** Whether a mirror leaves a setting of its topics to the operator of this cluster. */
-  static boolean isLocal(String setting) {
+  static boolean isClusterSpecific(String setting) {
     return OF_CLUSTER.contains(setting) || TieredTopicSettings.includes(setting);
   }
 
@@ -66,13 +66,13 @@ public final class MirrorRules {
    * Returns whether a setting is copied even if the source's topic only inherits it as a default,
    * provided that this cluster's default differs.
    */
-  public static boolean followsDefault(String setting) {
+  public static boolean isCopiedEvenIfDefault(String setting) {
     return OF_RETENTION.contains(setting) || OF_RECORDS.contains(setting);
   }
 
   /** Why a topic's setting is not copied, as a sentence. */
   public static Optional<String> whyLeftOut(String setting, String value) {
-    return isLocal(setting)
+    return isClusterSpecific(setting)
         ? Optional.of(setting + " is not copied: this cluster's own value applies.")
         : TopicSettings.refusal(setting, value);
   }

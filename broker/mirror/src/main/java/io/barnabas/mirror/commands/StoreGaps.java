@@ -17,6 +17,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * The controller command that stores the ranges of offsets that the source deleted before they were
  * copied, which allows the leaders to skip them. Returns whether anything changed.
+ *
  * @param found the gaps by topic ID and partition
  */
 public record StoreGaps(Map<Uuid, Map<Integer, Gap>> found) implements Command<Boolean> {
@@ -27,12 +28,13 @@ public record StoreGaps(Map<Uuid, Map<Integer, Gap>> found) implements Command<B
         image
             .mirrors()
             .topic(id)
-            .filter(topic -> !with(topic, gaps).equals(topic))
-            .ifPresent(topic -> records.add(MirrorChange.of(id, with(topic, gaps)).record())));
+            .filter(topic -> !withGapsAdded(topic, gaps).equals(topic))
+            .ifPresent(
+                topic -> records.add(MirrorChange.of(id, withGapsAdded(topic, gaps)).record())));
     return new Decision<>(records, !records.isEmpty());
   }
 
-  private static MirrorTopic with(MirrorTopic topic, Map<Integer, Gap> gaps) {
+  private static MirrorTopic withGapsAdded(MirrorTopic topic, Map<Integer, Gap> gaps) {
     Map<Integer, MirrorGap> all = new TreeMap<>(topic.gaps());
     gaps.forEach((partition, gap) ->
         all.put(partition, topic.gap(partition).followedBy(gap.startOffset(), gap.endOffset())));

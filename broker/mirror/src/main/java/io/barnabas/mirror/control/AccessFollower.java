@@ -47,8 +47,8 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
   private static final int QUOTAS_VERSION = 1;
   private static final int USERS_VERSION = 0;
 
-  void followAcls(Consumer<Note> notes) throws IOException {
-    boolean followsAll = follows();
+  void copyAcls(Consumer<Note> notes) throws IOException {
+    boolean followsAll = copiesAllAclsAndQuotas();
     if (!followsAll) {
       if (!target.mirror().copiesAccess() || readOnlyTopics().isEmpty()) {
         return;
@@ -90,13 +90,13 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
     List<AclBinding> wanted =
         new ArrayList<>(acls.stream().filter(acl -> isWanted(acl.pattern())).toList());
     if (followsAll) {
-      removeOverreaching(wanted, notes);
+      removeOverlyBroadAcls(wanted, notes);
     }
     Set<String> readOnly = readOnlyTopics();
     Predicate<ResourcePattern> scope =
         pattern -> followsAll || (namesOneTopic(pattern) && readOnly.contains(pattern.name()));
     target
-        .decide(new FollowAcls(target.mirror().name(), wanted, scope, target::newId))
+        .submitAndWait(new FollowAcls(target.mirror().name(), wanted, scope, target::newId))
         .forEach(notes);
   }
 
@@ -104,7 +104,7 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
    * Leaves out each new ACL whose prefix or wildcard would grant access to a topic that the mirror
    * does not select. An ACL that this cluster already has stays, so that its users keep working.
    */
-  private void removeOverreaching(List<AclBinding> acls, Consumer<Note> notes) {
+  private void removeOverlyBroadAcls(List<AclBinding> acls, Consumer<Note> notes) {
     ClusterImage image = target.image();
     Set<AclBinding> present = new HashSet<>(image.security().acls().values());
     Set<Uuid> copies = target.topics().keySet();
@@ -116,7 +116,8 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
             others.add(name);
           }
         });
-    Predicate<AclBinding> overreaches = acl -> !present.contains(acl) && opensAny(acl, others);
+    Predicate<AclBinding> overreaches =
+        acl -> !present.contains(acl) && wildcardGrantsAccessToAny(acl, others);
     acls.stream()
         .filter(overreaches)
         .forEach(acl ->
@@ -128,7 +129,7 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
     acls.removeIf(overreaches);
   }
 
-  private static boolean opensAny(AclBinding acl, NavigableSet<String> topics) {
+  private static boolean wildcardGrantsAccessToAny(AclBinding acl, NavigableSet<String> topics) {
     ResourcePattern pattern = acl.pattern();
     if (acl.entry().permissionType() != AclPermissionType.ALLOW
         || pattern.resourceType() != ResourceType.TOPIC
@@ -151,7 +152,7 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
    * Returns whether all ACLs and quotas are still copied. That ends with the first promotion, so
    * that dismantling the source cannot lock out this cluster's producers.
    */
-  private boolean follows() {
+  private boolean copiesAllAclsAndQuotas() {
     return target.mirror().copiesAccess()
         && target.topics().values().stream().allMatch(MirrorTopic::isReadOnly);
   }
@@ -181,8 +182,8 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
         && !pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
   }
 
-  void followQuotas(Consumer<Note> notes) throws IOException {
-    if (!follows()) {
+  void copyQuotas(Consumer<Note> notes) throws IOException {
+    if (!copiesAllAclsAndQuotas()) {
       return;
     }
     var response =
@@ -206,10 +207,10 @@ record AccessFollower(TargetCluster target, SourceCluster source) {
       entry.values().forEach(each -> values.put(each.key(), each.value()));
       quotas.put(new ClientQuotaEntity(entity), values);
     }
-    target.decide(new FollowQuotas(target.mirror().name(), quotas)).forEach(notes);
+    target.submitAndWait(new FollowQuotas(target.mirror().name(), quotas)).forEach(notes);
   }
 
-  void tellMissingUsers(Consumer<Note> notes) throws IOException {
+  void reportMissingUsers(Consumer<Note> notes) throws IOException {
     var response =
         source
             .client()

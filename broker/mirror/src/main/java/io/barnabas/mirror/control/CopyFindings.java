@@ -71,7 +71,7 @@ final class CopyFindings {
               gaps.computeIfAbsent(each.topicId(), _ -> new TreeMap<>())
                   .put(each.partition(), gap));
     }
-    boolean _ = target.decide(new StoreGaps(gaps));
+    boolean _ = target.submitAndWait(new StoreGaps(gaps));
   }
 
   void storeEmptyPartitions(LeaderReports leaders) throws IOException {
@@ -81,6 +81,6 @@ final class CopyFindings {
         empty.computeIfAbsent(each.topicId(), _ -> new TreeSet<>()).add(each.partition());
       }
     }
-    boolean _ = target.decide(new MarkEmptyAtSource(empty));
+    boolean _ = target.submitAndWait(new MarkEmptyAtSource(empty));
   }
 }

@@ -77,10 +77,10 @@ final class ForcedOffsets {
    * Rewinds the groups' offsets in the topics whose forced promotion waits for nothing else. Safe
    * to repeat. Returns the reason if these topics must stay read-only for now.
    */
-  Optional<String> moveBack(LeaderReports leaders) {
+  Optional<String> rewindGroupOffsets(LeaderReports leaders) {
     Map<Uuid, MirrorTopic> topics = leaders.image().mirrors().topicsOf(target.mirror().name());
     topics.values().removeIf(topic -> !topic.isForced());
-    List<Checkpoint> checkpoints = history.since(topics.keySet());
+    List<Checkpoint> checkpoints = history.checkpointsFromLastReached(topics.keySet());
     boolean isComplete =
         !checkpoints.isEmpty() && checkpoints.getFirst().isCompleteFor(topics.keySet());
     topics
@@ -106,7 +106,7 @@ final class ForcedOffsets {
       checkpoints.forEach(each -> groups.addAll(each.groups().keySet()));
       for (String group : groups) {
         try {
-          moveBack(group, checkpoints, isComplete, topics, leaders);
+          rewindGroupOffsets(group, checkpoints, isComplete, topics, leaders);
         } catch (LocalGroups.RefusedException e) {
           note(group, " could not move it back. " + e.getMessage() + ADVICE);
         }
@@ -145,7 +145,7 @@ final class ForcedOffsets {
    * Rewinds one group to its offsets in the first checkpoint. An offset that this checkpoint lacks
    * comes from the earliest one that has it.
    */
-  private void moveBack(
+  private void rewindGroupOffsets(
       String group,
       List<Checkpoint> checkpoints,
       boolean isComplete,
@@ -167,7 +167,7 @@ final class ForcedOffsets {
     if (earlier.isEmpty()) {
       return;
     }
-    switch (local.moveBack(group, earlier, leaders.restoring())) {
+    switch (local.rewindOffsets(group, earlier, leaders.partitionsRestoringOffsets())) {
       case MOVED -> {
         if (!ofFirst.isEmpty()) {
           note("", " has moved groups back to their offsets of %s.".formatted(timeOf(first)));
@@ -184,11 +184,12 @@ final class ForcedOffsets {
     for (Offset each : offsets) {
       Optional<MirrorPartition> log =
           Optional.ofNullable(topics.get(each.topicId()))
-              .flatMap(topic -> leaders.of(new TopicPartition(topic.name(), each.partition())));
+              .flatMap(
+                  topic -> leaders.reportOf(new TopicPartition(topic.name(), each.partition())));
       log.ifPresent(here ->
           positions.put(
               new TopicPartition(here.topic(), here.partition()),
-              new Position(each.offset(), each.leaderEpoch(), each.metadata()).within(here)));
+              new Position(each.offset(), each.leaderEpoch(), each.metadata()).clampedTo(here)));
     }
     return positions;
   }
@@ -215,7 +216,7 @@ final class ForcedOffsets {
     Map<Uuid, MirrorTopic> topics = target.topics();
     topics.values().removeIf(topic -> !topic.isReadOnly() && !topic.isForced());
     long nowMs = target.node().world().clock().wallTimeMillis();
-    history.since(topics.keySet()).stream()
+    history.checkpointsFromLastReached(topics.keySet()).stream()
         .findFirst()
         .filter(it -> !it.groups().isEmpty() && nowMs - it.timeMs() > NOTABLE_AGE_MS)
         .filter(_ -> topics.values().stream().anyMatch(topic -> !topic.isForced()))

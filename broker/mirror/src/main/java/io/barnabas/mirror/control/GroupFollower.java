@@ -66,27 +66,30 @@ final class GroupFollower {
 
   /**
    * Copies the offsets of as many of the source's groups as possible.
+   *
    * @param isFinal whether a transaction's pending offsets of a sealed topic count as a failure
    * @throws IOException if a group may be missing or outdated in this cluster
    */
-  void follow(SourceMetadata metadata, LeaderReports leaders, boolean isFinal, Consumer<Note> notes)
+  void copyGroupOffsets(
+      SourceMetadata metadata, LeaderReports leaders, boolean isFinal, Consumer<Note> notes)
       throws IOException {
     if (leaders.partitions().isEmpty()) {
       return;
     }
-    Map<String, Integer> listed = list(metadata, notes);
+    Map<String, Integer> listed = listSourceGroups(metadata, notes);
     Set<String> groups = new TreeSet<>(known);
     groups.addAll(listed.keySet());
-    own.prune(groups, topic -> target.readOnly(topic).isPresent());
+    own.prune(groups, topic -> target.readOnlyTopic(topic).isPresent());
     OffsetReading reading =
         new OffsetReading(target.node().world().clock().wallTimeMillis(), target.nowNanos());
     Optional<IOException> failure = Optional.empty();
     for (String group : groups) {
       Integer coordinator = listed.get(group);
-      var offsets = fetch(group, coordinator == null ? find(group) : coordinator, isFinal);
-      read(group, offsets, metadata, leaders.image(), reading);
+      var offsets =
+          fetchOffsets(group, coordinator == null ? findCoordinator(group) : coordinator, isFinal);
+      addToReading(group, offsets, metadata, leaders.image(), reading);
       try {
-        copy(group, offsets, metadata, leaders)
+        copyOffsetsOfGroup(group, offsets, metadata, leaders)
             .ifPresent(why -> notes.accept(new Note(Kind.GROUP, group, why)));
       } catch (IOException e) {
         notes.accept(new Note(Kind.GROUP, group, String.valueOf(e.getMessage())));
@@ -95,7 +98,7 @@ final class GroupFollower {
     }
     boolean hasCoordinators = hasCoordinators(metadata);
     if (hasCoordinators) {
-      checkpoints.take(reading, metadata);
+      checkpoints.addCheckpoint(reading, metadata);
     }
     if (failure.isPresent()) {
       throw new IOException("The offsets of some groups are not copied yet.", failure.get());
@@ -105,7 +108,7 @@ final class GroupFollower {
       throw new IOException("Some groups of the source have no coordinator.");
     }
     checkSealedAreListed(metadata, leaders);
-    own.sawAll();
+    own.markAllGroupsSeen();
   }
 
   private static boolean hasCoordinators(SourceMetadata metadata) {
@@ -116,7 +119,7 @@ final class GroupFollower {
   }
 
   /** Adds a group's offsets in the partitions that are still copied to the round's checkpoint. */
-  private void read(
+  private void addToReading(
       String group,
       OffsetFetchResponseData response,
       SourceMetadata metadata,
@@ -133,7 +136,7 @@ final class GroupFollower {
               .mirrors()
               .topic(id)
               .filter(it -> it.mirror().equals(target.mirror().name()))
-              .filter(it -> SourceCluster.original(metadata, it).isPresent());
+              .filter(it -> SourceCluster.sourceTopicOf(metadata, it).isPresent());
       for (var each : topic.partitions()) {
         int partition = each.partitionIndex();
         if (partition < 0 || copy.filter(it -> !it.stopped().containsKey(partition)).isEmpty()) {
@@ -164,7 +167,7 @@ final class GroupFollower {
               .image()
               .mirrors()
               .topic(here.topicId())
-              .flatMap(topic -> SourceCluster.original(metadata, topic))
+              .flatMap(topic -> SourceCluster.sourceTopicOf(metadata, topic))
               .isEmpty()) {
         throw new IOException("The source did not list the topic %s.".formatted(here.topic()));
       }
@@ -175,12 +178,12 @@ final class GroupFollower {
    * Lists the source's groups that may have offsets, each with the broker ID of its coordinator.
    * Share groups are left out with a note.
    */
-  private Map<String, Integer> list(SourceMetadata metadata, Consumer<Note> notes)
+  private Map<String, Integer> listSourceGroups(SourceMetadata metadata, Consumer<Note> notes)
       throws IOException {
     Map<String, Integer> groups = new HashMap<>();
     long bytes = 0;
     for (int broker : metadata.brokers().keySet()) {
-      var listed = source.groups(broker);
+      var listed = source.listGroups(broker);
       if (listed.isEmpty()) {
         notes.accept(new Note(Kind.GROUP, "", "Offsets need Describe on the source's groups."));
       }
@@ -206,7 +209,7 @@ final class GroupFollower {
    * Returns the broker ID of a group's coordinator at the source, or -1 if the source's ACLs now
    * hide the group.
    */
-  private int find(String group) throws IOException {
+  private int findCoordinator(String group) throws IOException {
     var response =
         source
             .client()
@@ -220,7 +223,7 @@ final class GroupFollower {
         : -1;
   }
 
-  private OffsetFetchResponseData fetch(String group, int coordinator, boolean isStable)
+  private OffsetFetchResponseData fetchOffsets(String group, int coordinator, boolean isStable)
       throws IOException {
     return coordinator < 0
         ? new OffsetFetchResponseData()
@@ -241,7 +244,7 @@ final class GroupFollower {
   /**
    * Commits a group's source offsets in this cluster. Returns the reason if the group is left out.
    */
-  private Optional<String> copy(
+  private Optional<String> copyOffsetsOfGroup(
       String group, OffsetFetchResponseData offsets, SourceMetadata metadata, LeaderReports leaders)
       throws IOException {
     if (offsets.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()
@@ -253,12 +256,12 @@ final class GroupFollower {
       for (var each : topic.partitions()) {
         TopicPartition id = new TopicPartition(topic.name(), each.partitionIndex());
         Optional<MirrorPartition> log =
-            leaders.of(id).filter(here -> isSameLog(here, metadata, leaders.image()));
+            leaders.reportOf(id).filter(here -> isSameLog(here, metadata, leaders.image()));
         if (log.isPresent() && each.errorCode() == 0 && each.committedOffset() >= 0) {
           wanted.put(
               id,
               new LocalGroups.Wanted(
-                  each.committedOffset(), LocalGroups.Position.of(each).within(log.get())));
+                  each.committedOffset(), LocalGroups.Position.of(each).clampedTo(log.get())));
         } else if (each.errorCode() != 0
             && log.flatMap(MirrorPartition::sealedEndOffset).isPresent()) {
           throw new IOException(
@@ -269,18 +272,18 @@ final class GroupFollower {
     }
     // The group's local offsets are checked even while the leaders of its partitions do not report.
     boolean isOfMirror =
-        offsets.topics().stream().anyMatch(it -> target.readOnly(it.name()).isPresent());
+        offsets.topics().stream().anyMatch(it -> target.readOnlyTopic(it.name()).isPresent());
     Predicate<TopicPartition> isRestored =
         leaders
-            .restoring()
-            .and(id -> isSameLog(leaders.of(id).orElseThrow(), metadata, leaders.image()));
+            .partitionsRestoringOffsets()
+            .and(id -> isSameLog(leaders.reportOf(id).orElseThrow(), metadata, leaders.image()));
     if (!isOfMirror || local.commit(group, wanted, isRestored)) {
       return Optional.empty();
     }
     // The offsets of sealed partitions get no later chance.
     wanted
         .keySet()
-        .removeIf(id -> leaders.of(id).flatMap(MirrorPartition::sealedEndOffset).isEmpty());
+        .removeIf(id -> leaders.reportOf(id).flatMap(MirrorPartition::sealedEndOffset).isEmpty());
     if (!wanted.isEmpty() && !local.commit(group, wanted, isRestored)) {
       throw new IOException(
           "It has other offsets at the source. Stop its members here until the promotion is"
@@ -300,7 +303,7 @@ final class GroupFollower {
             .mirrors()
             .topic(here.topicId())
             .filter(topic -> !topic.stopped().containsKey(here.partition()))
-            .flatMap(topic -> SourceCluster.original(metadata, topic))
+            .flatMap(topic -> SourceCluster.sourceTopicOf(metadata, topic))
             .isPresent();
   }
 }

@@ -57,10 +57,11 @@ final class GroupSettingsFollower {
     this.local = local;
     this.target = target;
     this.source = source;
-    notes = target.storedNotes().stream().filter(GroupSettingsFollower::isOwn).toList();
+    notes =
+        target.storedNotes().stream().filter(GroupSettingsFollower::isAboutGroupSettings).toList();
   }
 
-  static boolean isOwn(Note note) {
+  static boolean isAboutGroupSettings(Note note) {
     return note.sentence().startsWith(FollowGroupSettings.NOT_COPIED) || note.equals(TOO_MANY);
   }
 
@@ -72,24 +73,24 @@ final class GroupSettingsFollower {
    * Copies the settings of the source's groups once, unless all of the mirror's topics are
    * promoted.
    */
-  void follow() throws IOException {
+  void copyGroupSettings() throws IOException {
     if (target.topics().values().stream().noneMatch(MirrorTopic::isReadOnly)) {
       return;
     }
     List<Note> found = new ArrayList<>();
-    Map<String, Map<String, String>> settings = read(candidates(found), found);
+    Map<String, Map<String, String>> settings = readSettings(groupsToCopy(found), found);
     if (!settings.isEmpty()) {
       Set<String> usedHere = local.list(/* hasHadMembers= */ true);
       GroupBounds bounds = target.node().live().atStart().part(GroupBounds.class);
       found.addAll(
-          target.decide(
+          target.submitAndWait(
               new FollowGroupSettings(target.mirror().name(), settings, usedHere, bounds)));
     }
     notes = found.stream().distinct().toList();
   }
 
   /** The groups that have settings at the source, or whose settings the mirror has set here. */
-  private Set<String> candidates(List<Note> found) throws IOException {
+  private Set<String> groupsToCopy(List<Note> found) throws IOException {
     Set<String> groups = new TreeSet<>();
     target
         .image()
@@ -101,7 +102,7 @@ final class GroupSettingsFollower {
           }
         });
     long bytes = 0;
-    for (String name : listed()) {
+    for (String name : listSourceGroups()) {
       bytes += HeapShare.bytesOf(name);
       if (bytes > MAX_BYTES) {
         found.add(TOO_MANY);
@@ -116,7 +117,7 @@ final class GroupSettingsFollower {
    * The groups with settings, if the source lists them, which includes groups that do not exist
    * yet. Otherwise all groups of the types on which settings have an effect.
    */
-  private List<String> listed() throws IOException {
+  private List<String> listSourceGroups() throws IOException {
     if (listsGroupsWithSettings()) {
       var request =
           new ListConfigResourcesRequestData()
@@ -145,7 +146,7 @@ final class GroupSettingsFollower {
     List<String> names = new ArrayList<>();
     long bytes = 0;
     for (int broker : source.metadata().brokers().keySet()) {
-      for (var group : source.groups(broker).orElse(List.of())) {
+      for (var group : source.listGroups(broker).orElse(List.of())) {
         boolean isClassic =
             group.groupType().isEmpty() || group.groupType().equalsIgnoreCase("classic");
         if (!isClassic && bytes <= MAX_BYTES) {
@@ -174,6 +175,7 @@ final class GroupSettingsFollower {
   /**
    * Returns whether a source's error code means success. A retriable error throws, and a permanent
    * one returns false, so that it cannot hold up a planned promotion.
+   *
    * @param what completes the message "The source did not list"
    */
   private static boolean isServed(short errorCode, String what) throws IOException {
@@ -188,12 +190,13 @@ final class GroupSettingsFollower {
    * Reads the settings that each group has of its own at the source. Omits the groups for which the
    * source refuses that.
    */
-  private Map<String, Map<String, String>> read(Set<String> groups, List<Note> found)
+  private Map<String, Map<String, String>> readSettings(Set<String> groups, List<Note> found)
       throws IOException {
     Map<String, Map<String, String>> settings = new TreeMap<>();
     long bytes = 0;
     for (var some : groups.stream().gather(Gatherers.windowFixed(GROUPS_AT_ONCE)).toList()) {
-      for (DescribeConfigsResult result : source.settings(ConfigResource.Type.GROUP, some)) {
+      for (DescribeConfigsResult result :
+          source.describeSettings(ConfigResource.Type.GROUP, some)) {
         String group = result.resourceName();
         // Before version 4.0, Kafka has the types of groups, but no settings for them.
         if (!some.contains(group) || result.errorCode() == Errors.INVALID_REQUEST.code()) {

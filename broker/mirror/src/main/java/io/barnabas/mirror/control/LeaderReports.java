@@ -34,7 +34,7 @@ record LeaderReports(
   private static final Logger LOG = LoggerFactory.getLogger(LeaderReports.class);
   private static final int VERSION = 0;
 
-  static LeaderReports ask(TargetCluster target) {
+  static LeaderReports queryLeaders(TargetCluster target) {
     LeaderReports leaders =
         new LeaderReports(target.image(), new LinkedHashMap<>(), new TreeSet<>());
     Set<Integer> brokers = new TreeSet<>();
@@ -56,7 +56,7 @@ record LeaderReports(
     brokers.remove(PartitionImage.NO_LEADER);
     for (int broker : brokers) {
       try {
-        leaders.add(target, broker);
+        leaders.addReportsOf(target, broker);
       } catch (IOException e) {
         // The steps that need these partitions say that they wait for a leader.
         LOG.debug("Broker {} did not report its mirror partitions", broker, e);
@@ -65,7 +65,7 @@ record LeaderReports(
     return leaders;
   }
 
-  private void add(TargetCluster target, int broker) throws IOException {
+  private void addReportsOf(TargetCluster target, int broker) throws IOException {
     int from = 0;
     MirrorPartitionsQuery.Page page;
     do {
@@ -98,17 +98,17 @@ record LeaderReports(
         .orElseThrow(() -> new IOException(response.errorMessage()));
   }
 
-  Optional<MirrorPartition> of(TopicPartition id) {
+  Optional<MirrorPartition> reportOf(TopicPartition id) {
     return Optional.ofNullable(partitions.get(id));
   }
 
   /** Returns all partitions of a topic in the image, in order. */
-  List<TopicPartition> ids(Uuid topicId) {
+  List<TopicPartition> partitionsOf(Uuid topicId) {
     TopicImage topic = image.topicById(topicId).orElseThrow();
-    return ids(topic.name(), topic.partitions().size());
+    return partitionsOf(topic.name(), topic.partitions().size());
   }
 
-  static List<TopicPartition> ids(String topic, int count) {
+  static List<TopicPartition> partitionsOf(String topic, int count) {
     return IntStream.range(0, count).mapToObj(number -> new TopicPartition(topic, number)).toList();
   }
 
@@ -116,9 +116,9 @@ record LeaderReports(
    * Returns a test for the sealed partitions whose promotion resets all groups to the source's
    * offsets (--restore-offsets).
    */
-  Predicate<TopicPartition> restoring() {
+  Predicate<TopicPartition> partitionsRestoringOffsets() {
     return id ->
-        of(id)
+        reportOf(id)
             .filter(here -> here.sealedEndOffset().isPresent())
             .flatMap(here -> image.mirrors().topic(here.topicId()))
             .filter(topic -> topic.offsetChoice() == OffsetChoice.RESTORE)
@@ -130,10 +130,10 @@ record LeaderReports(
    * all its partitions have stopped copying and replicated their ends.
    */
   Optional<List<Long>> sealedEnds(Uuid topicId) {
-    List<TopicPartition> ids = ids(topicId);
+    List<TopicPartition> ids = partitionsOf(topicId);
     return Optional.of(
             ids.stream()
-                .flatMap(id -> of(id).flatMap(MirrorPartition::sealedEndOffset).stream())
+                .flatMap(id -> reportOf(id).flatMap(MirrorPartition::sealedEndOffset).stream())
                 .toList())
         .filter(ends -> ends.size() == ids.size());
   }

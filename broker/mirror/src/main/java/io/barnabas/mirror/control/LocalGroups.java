@@ -68,7 +68,7 @@ final class LocalGroups {
      * Returns this position clamped to the offsets of a local log. Drops a leader epoch that a
      * consumer could not validate in that log.
      */
-    Position within(MirrorPartition log) {
+    Position clampedTo(MirrorPartition log) {
       long end = log.sealedEndOffset().orElse(log.highWatermark());
       long clamped = Math.max(log.logStartOffset(), Math.min(offset, end));
       boolean keepsEpoch =
@@ -83,7 +83,7 @@ final class LocalGroups {
    */
   record Wanted(long sourceOffset, Position position) {}
 
-  /** The outcome of rewinding a group's offsets with {@link #moveBack}. */
+  /** The outcome of rewinding a group's offsets with {@link #rewindOffsets}. */
   enum Move {
     UNCHANGED,
     MOVED,
@@ -112,19 +112,21 @@ final class LocalGroups {
   /**
    * Commits those of a group's source offsets that differ from its local ones. Returns false if the
    * group's members prevent that.
+   *
    * @param isRestored selects the partitions in which even a group that has committed in this
-   * cluster gets the source's offset, or loses its own if the source has none
+   *     cluster gets the source's offset, or loses its own if the source has none
    */
   boolean commit(
       String group, Map<TopicPartition, Wanted> wanted, Predicate<TopicPartition> isRestored)
       throws IOException {
     int coordinator = coordinator(group);
-    Map<TopicPartition, Position> present = present(coordinator, group);
+    Map<TopicPartition, Position> present = fetchCommittedOffsets(coordinator, group);
     Map<TopicPartition, Position> changed =
-        changed(coordinator, group, wanted, present, isRestored);
+        offsetsToCommit(coordinator, group, wanted, present, isRestored);
     List<TopicPartition> surplus =
         present.keySet().stream().filter(isRestored.and(id -> !wanted.containsKey(id))).toList();
-    if (!send(coordinator, group, changed, present) || !delete(coordinator, group, surplus)) {
+    if (!commitOffsets(coordinator, group, changed, present)
+        || !deleteOffsets(coordinator, group, surplus)) {
       return false;
     }
     noteRestored(group, present, changed, isRestored);
@@ -136,11 +138,11 @@ final class LocalGroups {
    * group that has committed in this cluster is lowered only in the partitions that are selected as
    * restored.
    */
-  Move moveBack(
+  Move rewindOffsets(
       String group, Map<TopicPartition, Position> earlier, Predicate<TopicPartition> isRestored)
       throws IOException {
     int coordinator = coordinator(group);
-    Map<TopicPartition, Position> present = present(coordinator, group);
+    Map<TopicPartition, Position> present = fetchCommittedOffsets(coordinator, group);
     List<Origin> origins =
         present.entrySet().stream()
             .map(each -> own.originOf(group, each.getKey(), each.getValue().offset()))
@@ -160,7 +162,7 @@ final class LocalGroups {
         changed.put(id, position);
       }
     });
-    if (!send(coordinator, group, changed, present)) {
+    if (!commitOffsets(coordinator, group, changed, present)) {
       return Move.HAS_MEMBERS;
     }
     noteRestored(group, present, changed, isRestored.and(earlier::containsKey));
@@ -176,8 +178,9 @@ final class LocalGroups {
       Map<TopicPartition, Position> changed,
       Predicate<TopicPartition> isRestored) {
     if (before.keySet().stream().allMatch(isRestored)) {
-      before.forEach((id, old) -> own.expect(group, id, changed.getOrDefault(id, old).offset()));
-      own.unmark(group);
+      before.forEach(
+          (id, old) -> own.recordExpectedOffset(group, id, changed.getOrDefault(id, old).offset()));
+      own.unmarkUsedHere(group);
     }
   }
 
@@ -185,7 +188,7 @@ final class LocalGroups {
    * Commits a group's changed offsets at its local coordinator. Returns false if that is refused
    * because the group has members.
    */
-  private boolean send(
+  private boolean commitOffsets(
       int coordinator,
       String group,
       Map<TopicPartition, Position> changed,
@@ -194,20 +197,21 @@ final class LocalGroups {
     for (var some :
         changed.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
       target.confirmCurrent();
-      some.forEach(
-          it -> own.expect(group, it.getKey(), offsetIn(present, it), it.getValue().offset()));
+      some.forEach(it ->
+          own.recordExpectedOffset(
+              group, it.getKey(), offsetIn(present, it), it.getValue().offset()));
       var response =
           target.call(
               coordinator, OffsetCommitResponseData.class, COMMIT_VERSION, request(group, some));
       for (var each :
           response.topics().stream().flatMap(topic -> topic.partitions().stream()).toList()) {
         if (each.errorCode() == Errors.UNKNOWN_MEMBER_ID.code()) {
-          some.forEach(it -> own.expect(group, it.getKey(), offsetIn(present, it)));
+          some.forEach(it -> own.recordExpectedOffset(group, it.getKey(), offsetIn(present, it)));
           return false;
         }
         check(each.errorCode());
       }
-      some.forEach(it -> own.expect(group, it.getKey(), it.getValue().offset()));
+      some.forEach(it -> own.recordExpectedOffset(group, it.getKey(), it.getValue().offset()));
     }
     return true;
   }
@@ -216,7 +220,7 @@ final class LocalGroups {
    * Deletes a group's offsets in the given partitions. Returns false if that is refused because the
    * group's members consume them.
    */
-  private boolean delete(int coordinator, String group, List<TopicPartition> ids)
+  private boolean deleteOffsets(int coordinator, String group, List<TopicPartition> ids)
       throws IOException {
     for (var some : ids.stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
       var request = new OffsetDeleteRequestData().setGroupId(group);
@@ -251,7 +255,8 @@ final class LocalGroups {
   }
 
   /** The group's offsets in the mirror's read-only topics. */
-  private Map<TopicPartition, Position> present(int coordinator, String group) throws IOException {
+  private Map<TopicPartition, Position> fetchCommittedOffsets(int coordinator, String group)
+      throws IOException {
     var response =
         target.call(
             coordinator,
@@ -260,11 +265,11 @@ final class LocalGroups {
             new OffsetFetchRequestData().setGroupId(group).setTopics(null));
     check(response.errorCode());
     if (response.topics().isEmpty()) {
-      own.unmark(group);
+      own.unmarkUsedHere(group);
     }
     Map<TopicPartition, Position> present = new LinkedHashMap<>();
     for (var topic : response.topics()) {
-      if (target.readOnly(topic.name()).isPresent()) {
+      if (target.readOnlyTopic(topic.name()).isPresent()) {
         for (var each : topic.partitions()) {
           present.put(new TopicPartition(topic.name(), each.partitionIndex()), Position.of(each));
         }
@@ -273,22 +278,23 @@ final class LocalGroups {
     return present;
   }
 
-  private Map<TopicPartition, Position> changed(
+  private Map<TopicPartition, Position> offsetsToCommit(
       int coordinator,
       String group,
       Map<TopicPartition, Wanted> wanted,
       Map<TopicPartition, Position> present,
       Predicate<TopicPartition> isRestored)
       throws IOException {
-    boolean isUsedHere = own.isUsedHere(group) || hasCommitted(coordinator, group, wanted, present);
+    boolean isUsedHere =
+        own.isUsedHere(group) || hasClientCommitted(coordinator, group, wanted, present);
     if (isUsedHere) {
       own.markUsedHere(group);
     } else {
       present.forEach((id, here) -> {
         if (wanted.containsKey(id)) {
-          own.expect(group, id, here.offset());
+          own.recordExpectedOffset(group, id, here.offset());
         } else {
-          own.postpone(group, id, here.offset());
+          own.recordUnknownOrigin(group, id, here.offset());
         }
       });
     }
@@ -311,7 +317,7 @@ final class LocalGroups {
    * group's offsets. An offset of unknown origin counts as a client's if it is ahead of the
    * source's, or if it differs and the group has had members.
    */
-  private boolean hasCommitted(
+  private boolean hasClientCommitted(
       int coordinator,
       String group,
       Map<TopicPartition, Wanted> wanted,
@@ -351,13 +357,14 @@ final class LocalGroups {
 
   /** The partitions of the mirror's read-only topics in which a group has offsets. */
   Set<TopicPartition> partitionsOf(String group) throws IOException {
-    return present(coordinator(group), group).keySet();
+    return fetchCommittedOffsets(coordinator(group), group).keySet();
   }
 
   /**
    * Lists either this cluster's groups that have had members, or those that have not.
+   *
    * @param hasHadMembers false for the groups that consist only of offsets, as the mirror creates
-   * them
+   *     them
    */
   Set<String> list(boolean hasHadMembers) throws IOException {
     Set<Integer> coordinators = new TreeSet<>();

@@ -31,7 +31,7 @@ final class MirrorLoop {
    * The minimum pause between rounds, which lets the partition leaders act on a change before they
    * are queried.
    */
-  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final TargetCluster target;
   private final SourceCluster source;
@@ -73,16 +73,16 @@ final class MirrorLoop {
 
   private static boolean isRenewedInEachRound(Note note) {
     return ForcedOffsets.isPreview(note)
-        || GroupSettingsFollower.isOwn(note)
+        || GroupSettingsFollower.isAboutGroupSettings(note)
         || note.sentence().startsWith(MirrorStatus.COMMITTED_HERE);
   }
 
   void run() {
     String name = target.mirror().name();
     TaskStatus status = target.node().world().tasks().of(MirrorDeclarations.MIRRORS);
-    while (target.signal().sleepUnlessClosed(LEAST_PAUSE_NANOS)) {
+    while (target.signal().sleepUnlessClosed(MIN_PAUSE_NANOS)) {
       try {
-        round();
+        runRound();
         notes.store();
         status.succeeded(name);
       } catch (IOException e) {
@@ -91,32 +91,33 @@ final class MirrorLoop {
           LOG.warn("Mirror {} could not store its status: {}", name, e.getMessage());
         }
       } catch (RuntimeException e) {
-        LOG.error("A defect in the loop of mirror {}; it goes on in 30 s", name, e);
+        LOG.error("A defect in the loop of mirror {}; it retries in 30 s", name, e);
         status.failed(name, e.toString());
         boolean _ = target.signal().sleepUnlessClosed(FULL_ROUND_NANOS);
       }
       target.signal().pause(promoter.hasWork() ? PROMOTING_ROUND_NANOS : ROUND_NANOS);
     }
     status.isNotDue(name);
-    notes.stepsAreNotDue();
+    notes.clearFailureReports();
   }
 
-  private void round() throws IOException {
-    LeaderReports leaders = LeaderReports.ask(target);
+  private void runRound() throws IOException {
+    LeaderReports leaders = LeaderReports.queryLeaders(target);
     isComplete = false;
     if (target.mirror().isPaused()) {
-      notes.stepsAreNotDue();
+      notes.clearFailureReports();
     } else if (target.nowNanos() - sourceDueNanos >= 0) {
-      isSourceUsable = notes.take(Kind.SOURCE, _ -> follow(source.metadata(), leaders));
+      isSourceUsable = notes.runStep(Kind.SOURCE, _ -> copyFromSource(source.metadata(), leaders));
       // The timeouts of a dead source must not hold up every round of a forced promotion.
       sourceDueNanos = target.nowNanos() + (isSourceUsable ? 0 : ROUND_NANOS);
     }
     List<Note> tombstones = findings.missedTombstones(leaders);
-    notes.keep(
-        Kind.TOPIC, Stream.concat(tombstones.stream(), topics.otherRetentions().stream()).toList());
-    checkpoints.advance(leaders);
-    Optional<String> offsetsObstacle = forcedOffsets.moveBack(leaders);
-    notes.keep(
+    notes.setLastingNotes(
+        Kind.TOPIC,
+        Stream.concat(tombstones.stream(), topics.retentionDifferenceNotes().stream()).toList());
+    checkpoints.markReachedCheckpoints(leaders);
+    Optional<String> offsetsObstacle = forcedOffsets.rewindGroupOffsets(leaders);
+    notes.setLastingNotes(
         Kind.GROUP,
         Stream.of(forcedOffsets.notes(), commits.notes(), groupSettings.notes())
             .flatMap(List::stream)
@@ -129,7 +130,7 @@ final class MirrorLoop {
             isComplete,
             tombstones,
             topics::obstacle);
-    notes.take(
+    notes.runStep(
         Kind.PROMOTION,
         waits -> {
           promoter.advanceForced(leaders, offsetsObstacle, waits);
@@ -140,34 +141,37 @@ final class MirrorLoop {
     checkpoints.store();
   }
 
-  private void follow(SourceMetadata metadata, LeaderReports leaders) throws IOException {
-    boolean isFinal = promoter.hasSealed(leaders);
+  private void copyFromSource(SourceMetadata metadata, LeaderReports leaders) throws IOException {
+    boolean isFinal = promoter.hasSealedTopic(leaders);
     boolean isFull = isFinal || target.nowNanos() - fullRoundDueNanos >= 0;
     Set<String> before = access.readOnlyTopics();
-    boolean hasAll = notes.take(Kind.TOPIC, each -> topics.follow(metadata, leaders, isFull, each));
+    boolean hasAll =
+        notes.runStep(Kind.TOPIC, each -> topics.copyTopics(metadata, leaders, isFull, each));
     if (isFull) {
       fullRoundDueNanos = target.nowNanos() + FULL_ROUND_NANOS;
       hasAll &=
-          notes.take(
+          notes.runStep(
               Kind.SETTING,
               each -> {
-                topics.tellLeftOutSettings(each);
-                groupSettings.follow();
+                topics.reportLeftOutSettings(each);
+                groupSettings.copyGroupSettings();
               });
-      hasAll &= notes.take(Kind.ACL, access::followAcls);
-      notes.take(Kind.QUOTA, access::followQuotas);
-      notes.take(Kind.USER, access::tellMissingUsers);
+      hasAll &= notes.runStep(Kind.ACL, access::copyAcls);
+      notes.runStep(Kind.QUOTA, access::copyQuotas);
+      notes.runStep(Kind.USER, access::reportMissingUsers);
     } else if (!before.containsAll(access.readOnlyTopics())) {
       // A new topic is readable at once, so its ACLs must not wait for the next full round.
-      notes.take(Kind.ACL, access::followAcls);
+      notes.runStep(Kind.ACL, access::copyAcls);
     }
     // After a failed step, the client knows no brokers until it has new metadata.
     hasAll &=
-        notes.take(
+        notes.runStep(
             Kind.GROUP,
-            each -> groups.follow(isFull ? source.metadata() : metadata, leaders, isFinal, each));
+            each ->
+                groups.copyGroupOffsets(
+                    isFull ? source.metadata() : metadata, leaders, isFinal, each));
     // Read outside the step, whose failure would look like a late write.
-    notes.take(Kind.LATE_WRITE, promoter.lateWrites(metadata)::forEach);
+    notes.runStep(Kind.LATE_WRITE, promoter.findLateWritesAtSource(metadata)::forEach);
     isComplete = isFinal && hasAll;
   }
 }

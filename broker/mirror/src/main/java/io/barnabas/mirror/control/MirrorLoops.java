@@ -35,7 +35,7 @@ public final class MirrorLoops implements AutoCloseable {
    * controller. Never blocks.
    */
   @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
-  public void look() {
+  public void reconcileLoops() {
     lock.lock();
     try {
       MirrorsImage mirrors = node.controller().image().mirrors();

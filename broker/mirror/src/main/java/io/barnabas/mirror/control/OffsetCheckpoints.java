@@ -47,7 +47,7 @@ final class OffsetCheckpoints {
   }
 
   /** Reads the source's end offsets, and adds a checkpoint of the offsets that were just read. */
-  void take(OffsetReading reading, SourceMetadata metadata) throws IOException {
+  void addCheckpoint(OffsetReading reading, SourceMetadata metadata) throws IOException {
     if (reading.hasFailed()) {
       return;
     }
@@ -55,14 +55,15 @@ final class OffsetCheckpoints {
     // A source without groups is spared the request for its end offsets.
     boolean hasGroups = !reading.groups().isEmpty() || history.hasGroups();
     topics.values().removeIf(topic -> !topic.isReadOnly() || !hasGroups);
-    Map<TopicPartition, Long> all = source.ends(metadata, topics.values());
+    Map<TopicPartition, Long> all = source.fetchEndOffsets(metadata, topics.values());
     Map<Uuid, Optional<List<Long>>> ends = new HashMap<>();
     topics.forEach((id, topic) -> {
       SourceMetadata.Topic there = metadata.topics().get(topic.name());
       // A topic that is deleted at the source gets no more output, so no group waits for it. If it
       // is created again, no end offsets are read for it, and its new output is never reached.
       if (there != null) {
-        List<TopicPartition> ids = LeaderReports.ids(topic.name(), there.partitions().size());
+        List<TopicPartition> ids =
+            LeaderReports.partitionsOf(topic.name(), there.partitions().size());
         ends.put(
             id,
             !ids.isEmpty() && all.keySet().containsAll(ids)
@@ -77,15 +78,15 @@ final class OffsetCheckpoints {
    * Updates the history with the checkpoints whose source end offsets the local copies have now
    * reached.
    */
-  void advance(LeaderReports leaders) {
-    history.advance(target.topics(), (id, ends) -> progress(leaders, id, ends));
+  void markReachedCheckpoints(LeaderReports leaders) {
+    history.markReachedCheckpoints(target.topics(), (id, ends) -> progress(leaders, id, ends));
   }
 
   private static Progress progress(LeaderReports leaders, Uuid topicId, List<Long> ends) {
     return leaders.image().mirrors().topic(topicId).stream()
         .flatMap(topic ->
-            LeaderReports.ids(topic.name(), ends.size()).stream()
-                .map(id -> progress(topic, leaders.of(id), ends.get(id.partition()))))
+            LeaderReports.partitionsOf(topic.name(), ends.size()).stream()
+                .map(id -> progress(topic, leaders.reportOf(id), ends.get(id.partition()))))
         .min(Comparator.naturalOrder())
         .orElse(Progress.BEHIND);
   }
@@ -149,6 +150,6 @@ final class OffsetCheckpoints {
         lastStoredGroup = name;
       }
     }
-    boolean _ = target.decide(new StoreGroupOffsets(mirror, changed));
+    boolean _ = target.submitAndWait(new StoreGroupOffsets(mirror, changed));
   }
 }

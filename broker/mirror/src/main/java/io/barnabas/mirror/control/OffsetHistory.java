@@ -142,13 +142,13 @@ final class OffsetHistory {
     long limitBytes = Math.min(MAX_BYTES, bytes + heap.freeBytes());
     while (checkpoints.size() > 3
         && (checkpoints.size() > MAX_CHECKPOINTS || neededBytes() > limitBytes)) {
-      checkpoints.remove(leastUseful());
+      checkpoints.remove(indexOfLeastUseful());
     }
     if (neededBytes() > limitBytes) {
       checkpoints.removeLast();
       heap.refused();
     }
-    account();
+    updateHeapUsage();
   }
 
   /**
@@ -170,7 +170,7 @@ final class OffsetHistory {
    * relative to its age, so that recent checkpoints stay close together. The two oldest always
    * stay, or a copy with a long lag would never reach one.
    */
-  private int leastUseful() {
+  private int indexOfLeastUseful() {
     long nowNanos = checkpoints.getLast().timeNanos();
     return IntStream.range(2, checkpoints.size() - 1)
         .boxed()
@@ -184,11 +184,13 @@ final class OffsetHistory {
   /**
    * Records which checkpoints the topics' copies have reached, and drops those older than the
    * newest one that all have reached.
+   *
    * @param topics the mirror's topics. One that a planned promotion has made writable has reached
-   * every checkpoint
+   *     every checkpoint
    * @param progress compares a topic's copy with end offsets of the source
    */
-  void advance(Map<Uuid, MirrorTopic> topics, BiFunction<Uuid, List<Long>, Progress> progress) {
+  void markReachedCheckpoints(
+      Map<Uuid, MirrorTopic> topics, BiFunction<Uuid, List<Long>, Progress> progress) {
     knownTopics.retainAll(topics.keySet());
     unmeasuredTopics.retainAll(topics.keySet());
     noteTopics(topics.keySet());
@@ -211,7 +213,7 @@ final class OffsetHistory {
       }
     }
     checkpoints.subList(0, newestCompleteFor(topics.keySet())).clear();
-    account();
+    updateHeapUsage();
   }
 
   /**
@@ -230,7 +232,7 @@ final class OffsetHistory {
     return checkpoints.stream().mapToLong(Checkpoint::bytes).sum();
   }
 
-  private void account() {
+  private void updateHeapUsage() {
     heap.add(neededBytes() - bytes);
     bytes = neededBytes();
   }
@@ -239,7 +241,7 @@ final class OffsetHistory {
    * Returns the newest checkpoint that the copies of these topics have reached, or else the oldest,
    * followed by all later ones.
    */
-  List<Checkpoint> since(Set<Uuid> topics) {
+  List<Checkpoint> checkpointsFromLastReached(Set<Uuid> topics) {
     return List.copyOf(checkpoints.subList(newestCompleteFor(topics), checkpoints.size()));
   }
 
@@ -260,6 +262,6 @@ final class OffsetHistory {
    */
   void close() {
     checkpoints.clear();
-    account();
+    updateHeapUsage();
   }
 }

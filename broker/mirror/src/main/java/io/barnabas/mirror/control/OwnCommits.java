@@ -34,7 +34,7 @@ final class OwnCommits {
   enum Origin {
     MIRROR,
     CLIENT,
-    /** The offset was committed before this controller's term, so it is not known by whom. */
+    /** The offset was committed before this controller's term, so its origin is not known. */
     UNKNOWN
   }
 
@@ -75,12 +75,12 @@ final class OwnCommits {
   }
 
   /** Notes that a group has this offset unless a client commits. */
-  void expect(String group, TopicPartition id, long offset) {
-    expect(group, id, offset, offset);
+  void recordExpectedOffset(String group, TopicPartition id, long offset) {
+    recordExpectedOffset(group, id, offset, offset);
   }
 
   /** Notes that a group has one of these two offsets unless a client commits. */
-  void expect(String group, TopicPartition id, long before, long sent) {
+  void recordExpectedOffset(String group, TopicPartition id, long before, long sent) {
     put(group, id, new Offsets(before, sent, Origin.MIRROR));
   }
 
@@ -88,7 +88,7 @@ final class OwnCommits {
    * Records an offset whose origin stays unknown, because it cannot be compared with the source's
    * yet.
    */
-  void postpone(String group, TopicPartition id, long offset) {
+  void recordUnknownOrigin(String group, TopicPartition id, long offset) {
     if (!known.containsKey(new Key(group, id))) {
       put(group, id, new Offsets(offset, offset, Origin.UNKNOWN));
     }
@@ -135,26 +135,26 @@ final class OwnCommits {
    * Records that a round has seen the offsets of all groups, so that any untracked offset from now
    * on is a client's.
    */
-  void sawAll() {
+  void markAllGroupsSeen() {
     hasSeenAll = true;
   }
 
   boolean isUsedHere(String group) {
-    return usedHere.contains(shown(group));
+    return usedHere.contains(printableName(group));
   }
 
   void markUsedHere(String group) {
-    if (usedHere.size() < MAX_USED_HERE && usedHere.add(shown(group))) {
-      LOG.warn("Mirror {}, group {}: {}", mirror, shown(group), USED_HERE);
+    if (usedHere.size() < MAX_USED_HERE && usedHere.add(printableName(group))) {
+      LOG.warn("Mirror {}, group {}: {}", mirror, printableName(group), USED_HERE);
     }
   }
 
-  void unmark(String group) {
-    usedHere.remove(shown(group));
+  void unmarkUsedHere(String group) {
+    usedHere.remove(printableName(group));
   }
 
   /** Returns a group's name as it appears in a note: printable, and limited in length. */
-  private static String shown(String group) {
+  private static String printableName(String group) {
     return Printable.line(group, StatusNotes.MAX_CHARACTERS);
   }
 

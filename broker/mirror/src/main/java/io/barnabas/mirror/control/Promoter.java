@@ -49,10 +49,11 @@ final class Promoter {
 
   /**
    * The results of one round of the mirror's loop on which a planned promotion depends.
+   *
    * @param isComplete whether offsets and settings were copied after the leaders' reports
    * @param doubts the notes on topics that may have missed tombstones
    * @param settings gives the reason why a topic's settings forbid its promotion; current if the
-   * round is complete
+   *     round is complete
    */
   record Round(
       boolean hasSource,
@@ -78,19 +79,20 @@ final class Promoter {
   }
 
   boolean hasWork() {
-    return !promoting(target.image(), _ -> true).isEmpty();
+    return !topicsBeingPromoted(target.image(), _ -> true).isEmpty();
   }
 
   /**
    * Returns whether a topic that is being promoted has finished copying records, so that it only
    * needs the final copy of the source's offsets and settings.
    */
-  boolean hasSealed(LeaderReports leaders) {
-    return promoting(leaders.image(), _ -> true).keySet().stream()
+  boolean hasSealedTopic(LeaderReports leaders) {
+    return topicsBeingPromoted(leaders.image(), _ -> true).keySet().stream()
         .anyMatch(id -> leaders.sealedEnds(id).isPresent());
   }
 
-  private Map<Uuid, MirrorTopic> promoting(ClusterImage image, Predicate<MirrorTopic> filter) {
+  private Map<Uuid, MirrorTopic> topicsBeingPromoted(
+      ClusterImage image, Predicate<MirrorTopic> filter) {
     Map<Uuid, MirrorTopic> topics = image.mirrors().topicsOf(target.mirror().name());
     topics
         .values()
@@ -102,18 +104,19 @@ final class Promoter {
   /**
    * Makes the topics of forced promotions writable once all their partitions have stopped copying
    * and replicated their ends.
+   *
    * @param offsetsObstacle the reason why the groups' offsets are not rewound yet, if any
    */
   void advanceForced(LeaderReports leaders, Optional<String> offsetsObstacle, Consumer<Note> waits)
       throws IOException {
     Map<Uuid, MirrorTopic> next = new TreeMap<>();
-    promoting(leaders.image(), MirrorTopic::isForced)
+    topicsBeingPromoted(leaders.image(), MirrorTopic::isForced)
         .forEach((id, topic) -> {
           Optional<List<Long>> sealedEnds = leaders.sealedEnds(id);
           if (sealedEnds.isEmpty()) {
-            waits.accept(waiting(topic.name(), NOT_REPLICATED));
+            waits.accept(waitingNote(topic.name(), NOT_REPLICATED));
           } else if (offsetsObstacle.isPresent() && topic.offsetChoice() != OffsetChoice.KEEP) {
-            waits.accept(waiting(topic.name(), offsetsObstacle.get()));
+            waits.accept(waitingNote(topic.name(), offsetsObstacle.get()));
           } else {
             next.put(id, topic.promotedAt(sealedEnds.get()));
           }
@@ -126,24 +129,25 @@ final class Promoter {
    * topics, promotes them, or resumes copying if the source has changed.
    */
   void advancePlanned(LeaderReports leaders, Round round, Consumer<Note> waits) throws IOException {
-    Map<Uuid, MirrorTopic> topics = promoting(leaders.image(), topic -> !topic.isForced());
+    Map<Uuid, MirrorTopic> topics =
+        topicsBeingPromoted(leaders.image(), topic -> !topic.isForced());
     ends.keySet().retainAll(topics.keySet());
     if (topics.isEmpty()) {
       return;
     } else if (!round.hasSource()) {
-      waits.accept(waiting("", "The mirror is paused, or its source fails."));
+      waits.accept(waitingNote("", "The mirror is paused, or its source fails."));
       return;
     }
     readEnds(topics);
     Map<Uuid, MirrorTopic> late = new TreeMap<>();
     List<Note> obstacles = new ArrayList<>();
     topics.forEach((id, topic) -> {
-      if (topic.phase() == Phase.SEALED && !isWhole(leaders, id)) {
+      if (topic.phase() == Phase.SEALED && !endsMatchSource(leaders, id)) {
         late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
       }
       obstacle(leaders, id, topic)
           .or(() -> round.obstacle(topic))
-          .ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
+          .ifPresent(why -> obstacles.add(waitingNote(topic.name(), why)));
     });
     obstacles.forEach(waits);
     if (!obstacles.isEmpty()) {
@@ -155,16 +159,16 @@ final class Promoter {
       topics.replaceAll((id, topic) -> topic.promotedAt(leaders.sealedEnds(id).orElseThrow()));
       advance(leaders, topics);
     } else {
-      waits.accept(waiting("", "The last copy of offsets, settings and ACLs is not complete."));
+      waits.accept(waitingNote("", "The last copy of offsets, settings and ACLs is not complete."));
     }
   }
 
   private void readEnds(Map<Uuid, MirrorTopic> topics) throws IOException {
     SourceMetadata metadata = source.metadata();
-    Map<TopicPartition, Long> all = source.ends(metadata, topics.values());
+    Map<TopicPartition, Long> all = source.fetchEndOffsets(metadata, topics.values());
     topics.forEach((id, topic) -> {
       int count = partitionsAtSource(metadata, topic);
-      List<TopicPartition> ids = LeaderReports.ids(topic.name(), count);
+      List<TopicPartition> ids = LeaderReports.partitionsOf(topic.name(), count);
       if (count == 0 || !all.keySet().containsAll(ids)) {
         ends.remove(id);
       } else {
@@ -175,7 +179,7 @@ final class Promoter {
   }
 
   private static int partitionsAtSource(SourceMetadata metadata, MirrorTopic topic) {
-    return SourceCluster.original(metadata, topic)
+    return SourceCluster.sourceTopicOf(metadata, topic)
         .map(there -> there.partitions().size())
         .orElse(0);
   }
@@ -184,10 +188,10 @@ final class Promoter {
    * Returns false if a topic's local logs are known to end at other offsets than the source's, or
    * within an open transaction.
    */
-  private boolean isWhole(LeaderReports leaders, Uuid id) {
+  private boolean endsMatchSource(LeaderReports leaders, Uuid id) {
     Ends there = ends.get(id);
     return there == null
-        || (there.offsets().size() == leaders.ids(id).size()
+        || (there.offsets().size() == leaders.partitionsOf(id).size()
             && reports(leaders, id)
                 .allMatch(here ->
                     !here.hasOpenTransaction()
@@ -195,7 +199,7 @@ final class Promoter {
   }
 
   private static Stream<MirrorPartition> reports(LeaderReports leaders, Uuid id) {
-    return leaders.ids(id).stream().flatMap(each -> leaders.of(each).stream());
+    return leaders.partitionsOf(id).stream().flatMap(each -> leaders.reportOf(each).stream());
   }
 
   private Optional<String> obstacle(LeaderReports leaders, Uuid id, MirrorTopic topic) {
@@ -203,12 +207,12 @@ final class Promoter {
     if (!topic.stopped().isEmpty()) {
       return Optional.of("It has stopped partitions, so only --force promotes it.");
     } else if (there == null) {
-      return Optional.of("The source does not tell the end offsets of all its partitions.");
+      return Optional.of("The source has not reported the end offsets of all its partitions.");
     } else if (target.nowNanos() - there.sinceNanos() < QUIET_NANOS) {
       return Optional.of("Producers at the source must have stopped for 3 seconds.");
     } else if (reports(leaders, id).anyMatch(MirrorPartition::hasOpenTransaction)) {
       return Optional.of("A transaction is open.");
-    } else if (!isWhole(leaders, id)) {
+    } else if (!endsMatchSource(leaders, id)) {
       return Optional.of("The copy has not reached the source's end offsets.");
     } else if (topic.phase() == Phase.SEALED) {
       return leaders.sealedEnds(id).isPresent() ? Optional.empty() : Optional.of(NOT_REPLICATED);
@@ -230,7 +234,7 @@ final class Promoter {
   }
 
   private void advance(LeaderReports leaders, Map<Uuid, MirrorTopic> next) throws IOException {
-    if (target.decide(new AdvancePromotion(leaders.image(), next))) {
+    if (target.submitAndWait(new AdvancePromotion(leaders.image(), next))) {
       for (MirrorTopic topic : next.values()) {
         LOG.info(
             "Topic {} of mirror {} {}",
@@ -245,7 +249,7 @@ final class Promoter {
     }
   }
 
-  private static Note waiting(String topic, String why) {
+  private static Note waitingNote(String topic, String why) {
     return new Note(Kind.PROMOTION, topic, why);
   }
 
@@ -254,16 +258,16 @@ final class Promoter {
    * producers were not moved or the promotion was forced. A note stays even if the source no longer
    * shows it.
    */
-  List<Note> lateWrites(SourceMetadata metadata) throws IOException {
+  List<Note> findLateWritesAtSource(SourceMetadata metadata) throws IOException {
     List<Note> notes = new ArrayList<>(target.storedNotes());
     notes.removeIf(note -> note.kind() != Kind.LATE_WRITE || note.subject().isEmpty());
     List<MirrorTopic> promoted =
         target.topics().values().stream().filter(topic -> !topic.isReadOnly()).toList();
-    Map<TopicPartition, Long> all = source.ends(metadata, promoted);
+    Map<TopicPartition, Long> all = source.fetchEndOffsets(metadata, promoted);
     for (MirrorTopic topic : promoted) {
       List<Long> copied = topic.endOffsets();
       for (TopicPartition id :
-          LeaderReports.ids(topic.name(), partitionsAtSource(metadata, topic))) {
+          LeaderReports.partitionsOf(topic.name(), partitionsAtSource(metadata, topic))) {
         long end = id.partition() < copied.size() ? copied.get(id.partition()) : 0;
         if (all.getOrDefault(id, end) > end) {
           notes.add(

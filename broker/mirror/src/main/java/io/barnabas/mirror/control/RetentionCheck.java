@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
  * round of the loop that reads settings fills it. Not thread-safe.
  */
 final class RetentionCheck {
-  private static final String NOT_READ = "The source has not told its settings.";
+  private static final String NOT_READ = "The source has not reported its settings.";
   private static final String NOT_GRANTED =
       "Its retention cannot be compared with the source's. Grant the mirror's user DescribeConfigs"
           + " on the topic there, or set cleanup.policy=delete, retention.ms=-1 and"

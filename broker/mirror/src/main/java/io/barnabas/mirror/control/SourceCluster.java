@@ -66,7 +66,7 @@ final class SourceCluster {
    */
   private SourceClient renewedClient() {
     SourceResources sources = target.node().sources();
-    MirrorSource now = sources.resolved(target.mirror().source());
+    MirrorSource now = sources.withSecretsResolved(target.mirror().source());
     SourceClient present = client;
     if (present == null || !now.equals(resolved)) {
       present = sources.open(now).client();
@@ -101,7 +101,7 @@ final class SourceCluster {
     }
     String first =
         target
-            .decide(
+            .submitAndWait(
                 new ChangeMirrorStatus(
                     target.mirror().name(),
                     status -> status.ofCluster(status.sourceClusterId().orElse(id))))
@@ -116,7 +116,7 @@ final class SourceCluster {
   }
 
   /** The source's topic that a mirror topic is a copy of, if it is still there. */
-  static Optional<SourceMetadata.Topic> original(SourceMetadata metadata, MirrorTopic topic) {
+  static Optional<SourceMetadata.Topic> sourceTopicOf(SourceMetadata metadata, MirrorTopic topic) {
     return Optional.ofNullable(metadata.topics().get(topic.name()))
         .filter(there -> there.error() == Errors.NONE && topic.isCopyOf(there.id()));
   }
@@ -125,13 +125,13 @@ final class SourceCluster {
    * Fetches the source's high watermarks of all partitions of these mirror topics. Omits partitions
    * without a leader.
    */
-  Map<TopicPartition, Long> ends(SourceMetadata metadata, Collection<MirrorTopic> topics)
+  Map<TopicPartition, Long> fetchEndOffsets(SourceMetadata metadata, Collection<MirrorTopic> topics)
       throws IOException {
     List<TopicPartition> ids = new ArrayList<>();
     for (MirrorTopic topic : topics) {
-      original(metadata, topic)
-          .ifPresent(
-              there -> ids.addAll(LeaderReports.ids(topic.name(), there.partitions().size())));
+      sourceTopicOf(metadata, topic)
+          .ifPresent(there ->
+              ids.addAll(LeaderReports.partitionsOf(topic.name(), there.partitions().size())));
     }
     return client()
         .offsets(
@@ -142,7 +142,7 @@ final class SourceCluster {
    * Lists the groups that a broker of the source coordinates. Returns empty if the mirror's
    * principal lacks an ACL.
    */
-  Optional<List<ListedGroup>> groups(int broker) throws IOException {
+  Optional<List<ListedGroup>> listGroups(int broker) throws IOException {
     var response =
         client()
             .call(
@@ -157,7 +157,7 @@ final class SourceCluster {
   }
 
   /** All settings of some topics or groups. */
-  List<DescribeConfigsResult> settings(ConfigResource.Type type, List<String> names)
+  List<DescribeConfigsResult> describeSettings(ConfigResource.Type type, List<String> names)
       throws IOException {
     if (names.isEmpty()) {
       return List.of();

@@ -51,8 +51,9 @@ final class StatusNotes {
   /**
    * Starts with the notes stored in the metadata, each of which stays until the step of its kind
    * has run.
-   * @param isKept selects the stored notes that {@link #keep} replaces, even if that step cannot
-   * run
+   *
+   * @param isKept selects the stored notes that {@link #setLastingNotes} replaces, even if that
+   *     step cannot run
    */
   StatusNotes(TargetCluster target, Predicate<Note> isKept) {
     this.target = target;
@@ -69,7 +70,7 @@ final class StatusNotes {
    *
    * @return whether it has succeeded
    */
-  boolean take(Kind kind, Step step) {
+  boolean runStep(Kind kind, Step step) {
     Set<Note> notes = new LinkedHashSet<>();
     boolean hasSucceeded = true;
     try {
@@ -81,7 +82,7 @@ final class StatusNotes {
         }
       });
     } catch (IOException | ApiException e) {
-      notes.add(failed(kind, String.valueOf(e.getMessage())));
+      notes.add(reportFailure(kind, String.valueOf(e.getMessage())));
       hasSucceeded = false;
     }
     if (hasSucceeded && failing.remove(kind)) {
@@ -91,7 +92,7 @@ final class StatusNotes {
     return hasSucceeded;
   }
 
-  private Note failed(Kind kind, String reason) {
+  private Note reportFailure(Kind kind, String reason) {
     // One failure is normal while a leader or a coordinator moves.
     boolean isRepeated = !failing.add(kind) && !target.signal().isClosed();
     if (isRepeated && warnings.isDue(kind.name())) {
@@ -107,7 +108,7 @@ final class StatusNotes {
   }
 
   /** Clears the task reports of failed steps, because this node no longer retries those steps. */
-  void stepsAreNotDue() {
+  void clearFailureReports() {
     failing.forEach(kind -> status.isNotDue(subject(kind)));
   }
 
@@ -119,7 +120,7 @@ final class StatusNotes {
    * Sets the lasting notes of a kind. They are kept apart from a step's own notes, so that neither
    * its failure nor its many other notes can displace them.
    */
-  void keep(Kind kind, List<Note> notes) {
+  void setLastingNotes(Kind kind, List<Note> notes) {
     List<Note> kept =
         new ArrayList<>(notes.stream().limit(MAX_OF_KIND).map(StatusNotes::printable).toList());
     if (notes.size() > MAX_OF_KIND) {
@@ -147,7 +148,8 @@ final class StatusNotes {
                     .thenComparing(Note::sentence))
             .toList();
     if (!target.signal().isClosed()) {
-      target.decide(new ChangeMirrorStatus(target.mirror().name(), old -> old.withNotes(all)));
+      target.submitAndWait(
+          new ChangeMirrorStatus(target.mirror().name(), old -> old.withNotes(all)));
     }
   }
 }

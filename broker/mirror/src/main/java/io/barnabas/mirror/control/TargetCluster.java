@@ -81,7 +81,7 @@ final class TargetCluster implements AutoCloseable {
   }
 
   /** The topic of this name, if it is one of this mirror's and not promoted. */
-  Optional<MirrorTopic> readOnly(String topic) {
+  Optional<MirrorTopic> readOnlyTopic(String topic) {
     ClusterImage image = image();
     return image
         .topicByName(topic)
@@ -117,7 +117,7 @@ final class TargetCluster implements AutoCloseable {
   void confirmCurrent() throws IOException {
     await(node.controller().readBarrier().thenApply(_ -> true));
     if (!isCurrent()) {
-      throw new IOException("Another loop follows the mirror now.");
+      throw new IOException("The mirror's definition or the active controller has changed.");
     }
   }
 
@@ -125,7 +125,7 @@ final class TargetCluster implements AutoCloseable {
    * Runs a controller command, audits it, and returns its response. The command is submitted only
    * if a trial on the current image changes something.
    */
-  <A> A decide(Command<A> command) throws IOException {
+  <A> A submitAndWait(Command<A> command) throws IOException {
     Decision<A> trial = command.decide(image(), node.world().clock().wallTimeMillis());
     if (trial.records().isEmpty()) {
       return trial.response();
@@ -135,7 +135,8 @@ final class TargetCluster implements AutoCloseable {
         node.controller()
             .submit((image, nowMs) -> {
               if (!isCurrentIn(image)) {
-                throw new NotControllerException("Another loop follows the mirror now.");
+                throw new NotControllerException(
+                    "The mirror's definition or the active controller has changed.");
               }
               Decision<A> decision = command.decide(image, nowMs);
               auditing.set(outcome -> audit.record(image, decision.records(), outcome));

@@ -77,9 +77,10 @@ final class TopicFollower {
   /**
    * Runs one round: creates and updates the mirror's topics to match the source, and stores stopped
    * partitions.
+   *
    * @param withSettings whether to copy the settings of existing topics too
    */
-  void follow(
+  void copyTopics(
       SourceMetadata metadata, LeaderReports leaders, boolean withSettings, Consumer<Note> notes)
       throws IOException {
     if (!leaders.refusing().isEmpty()) {
@@ -89,11 +90,13 @@ final class TopicFollower {
               "",
               "Brokers here refuse the active controller. Add all nodes to super.users."));
     }
-    stop(metadata, leaders);
+    storeStoppedPartitions(metadata, leaders);
     List<Note> found = new ArrayList<>();
     RetentionCheck check = new RetentionCheck();
     for (List<String> some :
-        names(metadata, notes).stream().gather(Gatherers.windowFixed(TOPICS_AT_ONCE)).toList()) {
+        topicsToCopy(metadata, notes).stream()
+            .gather(Gatherers.windowFixed(TOPICS_AT_ONCE))
+            .toList()) {
       ClusterImage image = target.image();
       Map<String, DescribeConfigsResult> described =
           describe(
@@ -122,7 +125,7 @@ final class TopicFollower {
       }
       boolean tiers = node.get(MirrorSettings.TIERS_NEW_TOPICS);
       found.addAll(
-          target.decide(
+          target.submitAndWait(
               new FollowTopics(target.mirror().name(), topics, defaults, tiers, target::newId)));
       described.values().stream()
           .filter(result -> isCopy(metadata, result.resourceName()))
@@ -144,8 +147,8 @@ final class TopicFollower {
 
   private boolean isCopy(SourceMetadata metadata, String name) {
     return target
-        .readOnly(name)
-        .flatMap(topic -> SourceCluster.original(metadata, topic))
+        .readOnlyTopic(name)
+        .flatMap(topic -> SourceCluster.sourceTopicOf(metadata, topic))
         .isPresent();
   }
 
@@ -155,7 +158,7 @@ final class TopicFollower {
   }
 
   /** The copies whose retention differs from the source's, as far as that is known. */
-  List<Note> otherRetentions() {
+  List<Note> retentionDifferenceNotes() {
     return retention.map(RetentionCheck::notes).orElseGet(target::storedNotes).stream()
         .filter(note -> note.kind() == Kind.TOPIC)
         .filter(note -> note.sentence().startsWith(MirrorStatus.KEEPS_OTHER_RECORDS))
@@ -167,7 +170,7 @@ final class TopicFollower {
    * Returns the names of the source's topics to copy. An existing copy continues even if the
    * pattern no longer selects it.
    */
-  private Set<String> names(SourceMetadata metadata, Consumer<Note> notes) {
+  private Set<String> topicsToCopy(SourceMetadata metadata, Consumer<Note> notes) {
     Set<String> names = new TreeSet<>();
     metadata
         .topics()
@@ -195,10 +198,10 @@ final class TopicFollower {
   private static List<Integer> epochs(
       String name, SourceMetadata.Topic there, LeaderReports leaders) {
     List<Integer> epochs = new ArrayList<>();
-    for (TopicPartition id : LeaderReports.ids(name, there.partitions().size())) {
+    for (TopicPartition id : LeaderReports.partitionsOf(name, there.partitions().size())) {
       int fetched =
           leaders
-              .of(id)
+              .reportOf(id)
               .flatMap(MirrorPartition::copy)
               .map(MirrorPartition.Copy::sourceEpoch)
               .orElse(-1);
@@ -210,7 +213,7 @@ final class TopicFollower {
   private Map<String, DescribeConfigsResult> describe(List<String> topics) throws IOException {
     Map<String, DescribeConfigsResult> results = new HashMap<>();
     source
-        .settings(ConfigResource.Type.TOPIC, topics)
+        .describeSettings(ConfigResource.Type.TOPIC, topics)
         .forEach(result -> results.put(result.resourceName(), result));
     return results;
   }
@@ -232,7 +235,7 @@ final class TopicFollower {
       String name = each.name();
       String value = Objects.requireNonNullElse(each.value(), "");
       if (each.configSource() == ConfigSource.TOPIC_CONFIG.id()
-          || (MirrorRules.followsDefault(name)
+          || (MirrorRules.isCopiedEvenIfDefault(name)
               && !value.equals(TopicSettings.valueOf(name, Map.of(), defaults.settings())))) {
         MirrorRules.whyLeftOut(name, value)
             .ifPresentOrElse(
@@ -251,16 +254,17 @@ final class TopicFollower {
     }
   }
 
-  void tellLeftOutSettings(Consumer<Note> notes) {
+  void reportLeftOutSettings(Consumer<Note> notes) {
     leftOut.forEach((setting, why) -> notes.accept(new Note(Kind.SETTING, setting, why)));
     leftOut.clear();
   }
 
-  private void stop(SourceMetadata metadata, LeaderReports leaders) throws IOException {
-    Set<Uuid> recreated = recreated(metadata);
+  private void storeStoppedPartitions(SourceMetadata metadata, LeaderReports leaders)
+      throws IOException {
+    Set<Uuid> recreated = topicsRecreatedAtSource(metadata);
     if (!recreated.isEmpty()) {
       // A second broker must confirm this, because a stop is permanent.
-      recreated.retainAll(recreated(source.metadata()));
+      recreated.retainAll(topicsRecreatedAtSource(source.metadata()));
     }
     List<Found> found = new ArrayList<>();
     for (MirrorPartition each : leaders.partitions().values()) {
@@ -268,10 +272,10 @@ final class TopicFollower {
       Optional<MirrorStop> stop =
           recreated.contains(each.topicId())
               ? Optional.of(new MirrorStop(MirrorStop.Reason.RECREATED, each.logEndOffset(), -1))
-              : each.copy().flatMap(MirrorPartition.Copy::stop).map(TopicFollower::stored);
+              : each.copy().flatMap(MirrorPartition.Copy::stop).map(TopicFollower::toMirrorStop);
       stop.ifPresent(cause -> found.add(new Found(id, each.leaderEpoch(), cause)));
     }
-    for (Found each : target.decide(new StopPartitions(found))) {
+    for (Found each : target.submitAndWait(new StopPartitions(found))) {
       LOG.warn(
           "Mirror {} has stopped {}. {}",
           target.mirror().name(),
@@ -280,7 +284,7 @@ final class TopicFollower {
     }
   }
 
-  private static MirrorStop stored(MirrorPartition.Stop stop) {
+  private static MirrorStop toMirrorStop(MirrorPartition.Stop stop) {
     return new MirrorStop(
         MirrorStop.Reason.valueOf(stop.reason()), stop.offset(), stop.sourceOffset());
   }
@@ -290,7 +294,7 @@ final class TopicFollower {
    * A source ID that an earlier copy had does not count: it is an old topic's, from a broker with
    * outdated metadata.
    */
-  private Set<Uuid> recreated(SourceMetadata metadata) {
+  private Set<Uuid> topicsRecreatedAtSource(SourceMetadata metadata) {
     Set<Uuid> used = target.image().mirrors().usedIds();
     Set<Uuid> ids = new HashSet<>();
     target

@@ -113,7 +113,7 @@ final class CopiedPartition {
    * Sets the last range of offsets that the metadata records as deleted at the source before it was
    * copied. If this is never called, any such gap stops the copy.
    */
-  void takeStoredGap(MirrorGap gap) {
+  void setStoredGap(MirrorGap gap) {
     storedGap = Optional.of(gap);
   }
 
@@ -154,8 +154,8 @@ final class CopiedPartition {
         < Math.max(progress.sourceEpoch(), replica.mirror().lastSourceEpoch().orElse(-1))) {
       // A deposed leader may lack records that are here, which would look like a truncation.
       noteNoRoute("The source's metadata has an outdated leader epoch");
-    } else if (present == null || !present.isLike(found)) {
-      progress.sawEpoch(found.epoch());
+    } else if (present == null || !present.equalsIgnoringRefresh(found)) {
+      progress.setSourceEpoch(found.epoch());
       route.set(found);
     }
   }
@@ -194,7 +194,7 @@ final class CopiedPartition {
    * Returns the position from which to fetch this partition from a source broker, or empty if it
    * should not be fetched from that broker now.
    */
-  Optional<FetchPosition> position(InetSocketAddress broker) {
+  Optional<FetchPosition> nextFetchPosition(InetSocketAddress broker) {
     SourceRoute present = route.get();
     if (present == null
         || !present.address().equals(broker)
@@ -251,7 +251,8 @@ final class CopiedPartition {
    * Handles this partition's part of a fetch response, and appends its records. If it returns a
    * ticket, the caller must start the flush and replication with it.
    */
-  Optional<AppendTicket> take(FetchPosition asked, FetchResponseData.PartitionData data) {
+  Optional<AppendTicket> handleFetchResponse(
+      FetchPosition asked, FetchResponseData.PartitionData data) {
     lock.lock();
     try {
       if (!isCurrent(asked)) {
@@ -263,9 +264,9 @@ final class CopiedPartition {
       } else if (FetchResponse.isPreferredReplica(data)) {
         fail(asked, "The source's leader refers consumers without a rack to a follower");
       } else if (data.divergingEpoch().endOffset() >= 0) {
-        stop(MirrorStop.Reason.TRUNCATED, commonEnd(data.divergingEpoch()));
+        stop(MirrorStop.Reason.TRUNCATED, divergenceOffset(data.divergingEpoch()));
       } else {
-        return takeRecords(data);
+        return handleFetchedRecords(data);
       }
     } catch (CorruptRecordException | InvalidRecordException | OffsetOutOfRangeException e) {
       retryLater(e);
@@ -280,30 +281,31 @@ final class CopiedPartition {
     return Optional.empty();
   }
 
-  private long commonEnd(FetchResponseData.EpochEndOffset atSource) {
+  private long divergenceOffset(FetchResponseData.EpochEndOffset atSource) {
     long here = replica.log().endOffsetForEpoch(atSource.epoch()).endOffset();
     return Math.min(atSource.endOffset(), here < 0 ? logEnd() : here);
   }
 
-  private Optional<AppendTicket> takeRecords(FetchResponseData.PartitionData data) {
-    progress.sawStart(data.logStartOffset());
-    progress.sawEnd(data.highWatermark());
-    MemoryRecords batches = SourceBatches.of((MemoryRecords) FetchResponse.recordsOrFail(data));
+  private Optional<AppendTicket> handleFetchedRecords(FetchResponseData.PartitionData data) {
+    progress.setSourceStart(data.logStartOffset());
+    progress.setSourceEnd(data.highWatermark());
+    MemoryRecords batches =
+        SourceBatches.appendableBatches((MemoryRecords) FetchResponse.recordsOrFail(data));
     if (batches.sizeInBytes() == 0) {
       return Optional.empty();
     }
     if (transactionInDoubt.isPresent()) {
-      resolveDoubt(transactionInDoubt.getAsLong(), batches.firstBatch());
+      checkTransactionAtSource(transactionInDoubt.getAsLong(), batches.firstBatch());
       return Optional.empty();
     }
-    transactionInDoubt = markers.inDoubt(batches, deleteRetentionMs);
+    transactionInDoubt = markers.transactionToVerify(batches, deleteRetentionMs);
     return transactionInDoubt.isPresent() ? Optional.empty() : Optional.of(append(batches));
   }
 
-  private void resolveDoubt(long firstOffset, RecordBatch atSource) {
+  private void checkTransactionAtSource(long firstOffset, RecordBatch atSource) {
     transactionInDoubt = OptionalLong.empty();
     if (atSource.baseOffset() == firstOffset) {
-      markers.found(firstOffset);
+      markers.markVerifiedUpTo(firstOffset);
     } else {
       stop(MirrorStop.Reason.MARKER_MISSED, firstOffset);
     }
@@ -312,8 +314,9 @@ final class CopiedPartition {
   private AppendTicket append(MemoryRecords batches) {
     checkTombstones(batches);
     AppendTicket ticket = replica.mirror().append(batches.buffer(), leaderEpoch);
-    progress.copied(batches.sizeInBytes(), batches.lastBatch().orElseThrow().maxTimestamp());
-    markers.forgetFound();
+    progress.recordCopiedBytes(
+        batches.sizeInBytes(), batches.lastBatch().orElseThrow().maxTimestamp());
+    markers.clearVerified();
     failedAppends = 0;
     invalidFetches = 0;
     return ticket;
@@ -336,17 +339,17 @@ final class CopiedPartition {
    * Handles OFFSET_OUT_OF_RANGE, given the bounds of the source's log: moves the copy to the
    * source's log start, stops it, or retries.
    */
-  void outOfRange(FetchPosition asked, long sourceStart, long sourceEnd) {
+  void handleOutOfRange(FetchPosition asked, long sourceStart, long sourceEnd) {
     lock.lock();
     try {
       if (!isCurrent(asked)) {
         return;
       }
-      progress.sawStart(sourceStart);
-      progress.sawEnd(sourceEnd);
+      progress.setSourceStart(sourceStart);
+      progress.setSourceEnd(sourceEnd);
       LogView view = replica.view();
       if (!progress.hasBegun() && sourceStart != asked.offset()) {
-        followStart();
+        raiseLogStartToSource();
       } else if (progress.hasBegun() && sourceStart > view.logEndOffset()) {
         skipTo(sourceStart);
       } else if (sourceStart > asked.offset()) {
@@ -392,17 +395,17 @@ final class CopiedPartition {
    * Updates the lag, the error and the log start after a fetch response. It is called even if the
    * response omits this partition, which in a fetch session means that nothing has changed.
    */
-  void confirm(FetchPosition asked, long nowNanos) {
+  void confirmFetch(FetchPosition asked, long nowNanos) {
     lock.lock();
     try {
       if (!isActive() || !asked.route().equals(route.get())) {
         return;
       }
-      progress.confirm(nowNanos);
+      progress.confirmSourceEnd(nowNanos);
       if (failedAppends == 0 || logEnd() >= progress.sourceEnd()) {
         error = Optional.empty();
       }
-      followStart();
+      raiseLogStartToSource();
     } catch (ApiException e) {
       retryLater(e);
     } finally {
@@ -410,7 +413,7 @@ final class CopiedPartition {
     }
   }
 
-  private void followStart() {
+  private void raiseLogStartToSource() {
     long start = progress.sourceStart();
     LogView view = replica.view();
     if (start <= view.logStartOffset()) {

@@ -106,7 +106,7 @@ public final class Copiers implements AutoCloseable {
   private void run() {
     while (signal.sleepUnlessClosed(RETRY_NANOS)) {
       mustRetry = false;
-      follow(newest);
+      reconcile(newest);
       if (!mustRetry) {
         signal.pause(RECHECK_NANOS);
       }
@@ -115,7 +115,7 @@ public final class Copiers implements AutoCloseable {
     routerThreads.forEach(WorldThread::join);
   }
 
-  private void follow(ClusterImage image) {
+  private void reconcile(ClusterImage image) {
     Map<PartitionId, CopiedPartition> all = new HashMap<>();
     Set<Link> used = new HashSet<>();
     for (Mirror mirror : image.mirrors().byName().values()) {
@@ -127,7 +127,7 @@ public final class Copiers implements AutoCloseable {
               image
                   .topicById(id)
                   .filter(_ -> topic.isReadOnly())
-                  .ifPresent(here -> led.addAll(follow(image, here, topic, mirror.isPaused()))));
+                  .ifPresent(here -> led.addAll(reconcile(image, here, topic, mirror.isPaused()))));
       led.forEach(each -> all.put(idOf(each.replica()), each));
       if (!led.isEmpty()) {
         route(image.mirrors(), mirror, led).ifPresent(used::add);
@@ -144,7 +144,7 @@ public final class Copiers implements AutoCloseable {
   }
 
   /** Returns the partitions of the topic that this node copies. */
-  private List<CopiedPartition> follow(
+  private List<CopiedPartition> reconcile(
       ClusterImage image, TopicImage here, MirrorTopic topic, boolean isPaused) {
     long deleteRetentionMs = deleteRetentionMs(image, here);
     List<CopiedPartition> led = new ArrayList<>();
@@ -163,7 +163,7 @@ public final class Copiers implements AutoCloseable {
           } else if (topic.phase() == MirrorTopic.Phase.COPYING) {
             CopiedPartition partition = copyOf(replica.get(), epoch, topic);
             if (ReleaseLevels.hasMirrorMemory(image)) {
-              partition.takeStoredGap(topic.gap(index));
+              partition.setStoredGap(topic.gap(index));
             }
             partition.configure(
                 !isPaused && !topic.stopped().containsKey(index), deleteRetentionMs);
@@ -220,7 +220,7 @@ public final class Copiers implements AutoCloseable {
       Link link =
           new Link(
               mirror.name(),
-              sources.resolved(mirror.source()),
+              sources.withSecretsResolved(mirror.source()),
               mirrors.status(mirror.name()).sourceClusterId());
       routers
           .computeIfAbsent(link, this::startRouter)

@@ -61,11 +61,11 @@ final class CopyProgress {
     return sourceEpoch;
   }
 
-  void sawStart(long offset) {
+  void setSourceStart(long offset) {
     sourceStart = offset;
   }
 
-  void sawEnd(long offset) {
+  void setSourceEnd(long offset) {
     sourceEnd = offset;
     if (offset == 0) {
       beginAtZero();
@@ -88,11 +88,11 @@ final class CopyProgress {
     return beginsAtZero || replica.view().logEndOffset() > 0;
   }
 
-  void sawEpoch(int epoch) {
+  void setSourceEpoch(int epoch) {
     sourceEpoch = epoch;
   }
 
-  void copied(int bytes, long timestampMs) {
+  void recordCopiedBytes(int bytes, long timestampMs) {
     copiedBytes.addAndGet(bytes);
     newestTimestampMs = timestampMs;
   }
@@ -101,7 +101,7 @@ final class CopyProgress {
    * Records that the source's end offset is still the last one seen at this time, and updates the
    * samples from which the lag in time is computed.
    */
-  void confirm(long nowNanos) {
+  void confirmSourceEnd(long nowNanos) {
     long endOffset = sourceEnd;
     long highWatermark = replica.highWatermark();
     Sample next = awaited;

@@ -62,7 +62,7 @@ final class FetchLimits {
   }
 
   /** Counts fetched bytes. Returns the nanoseconds until the next fetch may be sent. */
-  long take(int bytes) {
+  long chargeRateLimit(int bytes) {
     long limit = bytesPerSecond;
     return limit == 0 ? 0 : bucket.take(clock.nanoTime(), bytes, (double) limit);
   }

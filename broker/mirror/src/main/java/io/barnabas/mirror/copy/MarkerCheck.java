@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * Detects that the source may have removed the marker of a transaction that is open in the local
  * copy. The copy would mistake the producer's next marker for it, and perhaps expose aborted
  * records.
+ *
  * <p>Compaction keeps a marker for {@code delete.retention.ms} after its transaction's last batch
  * is gone. So a gap hides no marker if the source had one of those batches within that time. Where
  * that is not known, the transaction's first batch is fetched again. Used by one thread at a time.
@@ -44,13 +45,13 @@ final class MarkerCheck {
    * batches. The source must confirm that it still has that offset before the batches are appended.
    * Returns empty if there is none.
    */
-  OptionalLong inDoubt(MemoryRecords fetched, long deleteRetentionMs) {
+  OptionalLong transactionToVerify(MemoryRecords fetched, long deleteRetentionMs) {
     long next = log.view().logEndOffset();
     Set<Long> continued = new HashSet<>();
     for (RecordBatch batch : fetched.batches()) {
       if (batch.baseOffset() > next
           || (batch.isControlBatch() && Integer.valueOf(0).equals(batch.countOrNull()))) {
-        return firstOld(continued, deleteRetentionMs);
+        return firstOffsetOfOldTransaction(continued, deleteRetentionMs);
       }
       if (batch.isTransactional()) {
         continued.add(batch.producerId());
@@ -60,7 +61,7 @@ final class MarkerCheck {
     return OptionalLong.empty();
   }
 
-  private OptionalLong firstOld(Set<Long> continued, long deleteRetentionMs) {
+  private OptionalLong firstOffsetOfOldTransaction(Set<Long> continued, long deleteRetentionMs) {
     Set<Long> idle = new HashSet<>();
     log.idleTransactions(deleteRetentionMs).forEach(each -> idle.add(each.producerId()));
     long oldMs = clock.wallTimeMillis() - deleteRetentionMs;
@@ -74,11 +75,11 @@ final class MarkerCheck {
         .min();
   }
 
-  void found(long firstOffset) {
+  void markVerifiedUpTo(long firstOffset) {
     foundUpTo = firstOffset;
   }
 
-  void forgetFound() {
+  void clearVerified() {
     foundUpTo = -1;
   }
 }

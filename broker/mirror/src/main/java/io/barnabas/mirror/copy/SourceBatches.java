@@ -23,7 +23,7 @@ final class SourceBatches {
    *
    * @throws KafkaException if the bytes are no batches
    */
-  static MemoryRecords of(MemoryRecords fetched) {
+  static MemoryRecords appendableBatches(MemoryRecords fetched) {
     int bytes = 0;
     for (RecordBatch batch : fetched.batches()) {
       if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
@@ -60,6 +60,6 @@ final class SourceBatches {
       }
       out.write(LegacyBatches.convert(batch));
     }
-    return of(MemoryRecords.readableRecords(out.buffer().flip()));
+    return appendableBatches(MemoryRecords.readableRecords(out.buffer().flip()));
   }
 }

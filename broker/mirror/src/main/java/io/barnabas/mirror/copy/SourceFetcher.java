@@ -71,7 +71,7 @@ final class SourceFetcher {
     while (!signal.isClosed()) {
       window.awaitCapacity(signal);
       List<FetchPosition> wanted = new ArrayList<>();
-      assigned.forEach(each -> each.position(address).ifPresent(wanted::add));
+      assigned.forEach(each -> each.nextFetchPosition(address).ifPresent(wanted::add));
       if (wanted.isEmpty()) {
         signal.pause(IDLE_NANOS);
       } else {
@@ -87,14 +87,14 @@ final class SourceFetcher {
     try {
       Optional<SourceSession.Response> response = session.fetch(wanted, limits.maxFetchBytes());
       if (response.isPresent()) {
-        take(wanted, response.get());
+        handleResponse(wanted, response.get());
       }
     } catch (IOException e) {
       wanted.forEach(each -> each.partition().fail(each, String.valueOf(e.getMessage())));
     }
   }
 
-  private void take(List<FetchPosition> wanted, SourceSession.Response response)
+  private void handleResponse(List<FetchPosition> wanted, SourceSession.Response response)
       throws IOException {
     int bytes = 0;
     boolean isBehind = false;
@@ -108,7 +108,7 @@ final class SourceFetcher {
       CopiedPartition partition = each.position().partition();
       int sizeBytes = FetchResponse.recordsSize(each.data());
       bytes += sizeBytes;
-      Optional<AppendTicket> ticket = partition.take(each.position(), each.data());
+      Optional<AppendTicket> ticket = partition.handleFetchResponse(each.position(), each.data());
       if (ticket.isPresent()) {
         long endOffset = ticket.get().appended().lastOffset() + 1;
         isBehind |= endOffset < each.data().highWatermark();
@@ -118,16 +118,16 @@ final class SourceFetcher {
     }
     tickets.forEach(AppendTicket::startFlushAndReplication);
     rotation += tickets.size();
-    long debtNanos = limits.take(bytes);
+    long debtNanos = limits.chargeRateLimit(bytes);
     if (response.throttleMs() > 0) {
       // A throttled response omits partitions that have changed.
       signal.sleepUnlessClosed(
           TimeUnit.MILLISECONDS.toNanos(Math.min(response.throttleMs(), MAX_THROTTLE_MS)));
     }
-    findBounds(outOfRange);
+    resolveOutOfRange(outOfRange);
     if (response.throttleMs() <= 0) {
       long nowNanos = clock.nanoTime();
-      wanted.forEach(each -> each.partition().confirm(each, nowNanos));
+      wanted.forEach(each -> each.partition().confirmFetch(each, nowNanos));
     }
     pause(Math.max(debtNanos, isBehind || bytes >= SMALL_BYTES ? 0 : LINGER_NANOS));
   }
@@ -136,7 +136,7 @@ final class SourceFetcher {
    * Fetches the source's start and end offsets of partitions that got OFFSET_OUT_OF_RANGE, and
    * passes them to the partitions. Kafka does not send them with that error.
    */
-  private void findBounds(List<FetchPosition> positions) throws IOException {
+  private void resolveOutOfRange(List<FetchPosition> positions) throws IOException {
     if (positions.isEmpty()) {
       return;
     }
@@ -154,7 +154,7 @@ final class SourceFetcher {
       if (start == null || end == null) {
         each.partition().fail(each, "The source does not list the partition's offsets");
       } else {
-        each.partition().outOfRange(each, start, end);
+        each.partition().handleOutOfRange(each, start, end);
       }
     }
   }
@@ -164,7 +164,7 @@ final class SourceFetcher {
     long endNanos = clock.nanoTime() + nanos;
     long leftNanos = nanos;
     while (leftNanos > 0 && signal.sleepUnlessClosed(Math.min(leftNanos, IDLE_NANOS))) {
-      leftNanos = Math.min(endNanos - clock.nanoTime(), limits.take(0));
+      leftNanos = Math.min(endNanos - clock.nanoTime(), limits.chargeRateLimit(0));
     }
   }
 

@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
  * @param refresh counts the router's metadata requests, so a renewed route differs from the old one
  */
 record SourceRoute(InetSocketAddress address, int epoch, Signal router, long refresh) {
-  boolean isLike(SourceRoute other) {
+  boolean equalsIgnoringRefresh(SourceRoute other) {
     return equals(new SourceRoute(other.address, other.epoch, other.router, refresh));
   }
 }

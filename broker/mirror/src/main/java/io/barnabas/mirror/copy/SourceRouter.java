@@ -91,7 +91,7 @@ final class SourceRouter {
       refreshes++;
       led.forEach(each -> route(each, metadata));
       assign(led);
-      measure(
+      fetchSourceEndOffsets(
           led.stream().filter(each -> !each.isActive() && each.route().isPresent()).toList(),
           metadata);
     } catch (IOException e) {
@@ -155,7 +155,8 @@ final class SourceRouter {
    * Fetches the source's end offsets of paused and stopped partitions, so that their lag stays
    * current.
    */
-  private void measure(List<CopiedPartition> inactive, SourceMetadata metadata) throws IOException {
+  private void fetchSourceEndOffsets(List<CopiedPartition> inactive, SourceMetadata metadata)
+      throws IOException {
     Map<TopicPartition, Long> ends =
         client.offsets(
             metadata,
@@ -165,7 +166,7 @@ final class SourceRouter {
     for (CopiedPartition each : inactive) {
       Long end = ends.get(each.name());
       if (end != null && !each.isActive()) {
-        each.progress().sawEnd(end);
+        each.progress().setSourceEnd(end);
       }
     }
   }

@@ -29,8 +29,8 @@ final class ResponseMemory {
     return new ResponseMemory(lock, maxBytes / 2, this);
   }
 
-  private boolean take(long bytes) {
-    if (usedBytes + bytes > maxBytes || (whole != null && !whole.take(bytes))) {
+  private boolean tryReserve(long bytes) {
+    if (usedBytes + bytes > maxBytes || (whole != null && !whole.tryReserve(bytes))) {
       return false;
     }
     usedBytes += bytes;
@@ -49,7 +49,7 @@ final class ResponseMemory {
     boolean resize(int wantedBytes) {
       lock.lock();
       try {
-        if (closed || !take(wantedBytes - bytes)) {
+        if (closed || !tryReserve(wantedBytes - bytes)) {
           return false;
         }
         bytes = wantedBytes;

@@ -42,7 +42,7 @@ public final class SourceResources {
 
   /**
    * Validates a source's settings and creates a connector for it, without connecting yet. The
-   * source's references to config providers must already be {@link #resolved}.
+   * source's references to config providers must already be {@link #withSecretsResolved}.
    */
   public SourceConnector open(MirrorSource resolved) {
     return SourceConnector.of(
@@ -60,9 +60,10 @@ public final class SourceResources {
   /**
    * Returns the source with its references to config providers replaced by their recently read
    * values. The result contains secrets and must not be stored.
+   *
    * @throws InvalidConfigurationException with a sentence that has no secret
    */
-  public MirrorSource resolved(MirrorSource stored) {
+  public MirrorSource withSecretsResolved(MirrorSource stored) {
     if (!stored.hasReferences()) {
       return stored;
     }
@@ -72,7 +73,7 @@ public final class SourceResources {
         recent.clear();
         clearedNanos = world.clock().nanoTime();
       }
-      return recent.computeIfAbsent(stored, this::outcome).get();
+      return recent.computeIfAbsent(stored, this::resolveForCache).get();
     } finally {
       lock.unlock();
     }
@@ -82,7 +83,7 @@ public final class SourceResources {
    * Resolves a source's references, and returns a cacheable supplier of the result or the failure.
    * Failures are cached too, because a provider logs each.
    */
-  private Supplier<MirrorSource> outcome(MirrorSource stored) {
+  private Supplier<MirrorSource> resolveForCache(MirrorSource stored) {
     try {
       MirrorSource resolved = resolve(stored);
       return () -> resolved;

@@ -294,7 +294,7 @@ class MirrorCommandsTest {
             List.of(
                 new StopPartitions.Found(
                     new TopicIdPartition(ID, 0, "t"),
-                    MirrorEpochs.above(3),
+                    MirrorEpochs.firstEpochOfNextEra(3),
                     new MirrorStop(MirrorStop.Reason.INVALID_BATCH, 4, -1))));
     assertThat(decide(stop)).hasSize(1);
     assertRefused(new MirrorRequest.Promote("m", List.of("t"), false), "stopped partitions");
@@ -308,7 +308,8 @@ class MirrorCommandsTest {
     finalizeUpgrade();
     var stop = new MirrorStop(MirrorStop.Reason.MARKER_MISSED, 4, 0);
     var found =
-        new StopPartitions.Found(new TopicIdPartition(ID, 0, "t"), MirrorEpochs.above(3), stop);
+        new StopPartitions.Found(
+            new TopicIdPartition(ID, 0, "t"), MirrorEpochs.firstEpochOfNextEra(3), stop);
     assertThat(decide(new StopPartitions(List.of(found)))).hasSize(1);
     var forced = new MirrorRequest.Promote("m", List.of("t"), true);
     var carrier = forced.keepingUnresolved().addTo(new AlterPartitionReassignmentsRequestData());

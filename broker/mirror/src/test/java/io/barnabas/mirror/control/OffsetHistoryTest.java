@@ -48,7 +48,7 @@ class OffsetHistoryTest {
   private void round(OffsetReading reading, long fastEnd, long slowEnd) {
     Optional<List<Long>> ends = Optional.of(List.of(reading.beganMs() / 1_000));
     history.add(reading, Map.of(FAST, ends, SLOW, ends));
-    history.advance(
+    history.markReachedCheckpoints(
         TOPICS,
         (id, end) ->
             end.getFirst() <= (id.equals(FAST) ? fastEnd : slowEnd)
@@ -57,7 +57,7 @@ class OffsetHistoryTest {
   }
 
   private long completeSecond(Uuid topic) {
-    return history.since(Set.of(topic)).getFirst().timeMs() / 1_000;
+    return history.checkpointsFromLastReached(Set.of(topic)).getFirst().timeMs() / 1_000;
   }
 
   @Test
@@ -68,7 +68,7 @@ class OffsetHistoryTest {
 
     assertThat(completeSecond(SLOW)).isEqualTo(100);
     assertThat(completeSecond(FAST)).isEqualTo(86_395);
-    assertThat(history.since(Set.of(SLOW))).hasSize(16);
+    assertThat(history.checkpointsFromLastReached(Set.of(SLOW))).hasSize(16);
   }
 
   @Test
@@ -84,7 +84,7 @@ class OffsetHistoryTest {
   @Test
   void noCheckpointIsCompleteUntilANewCopyHasWhatTheSourceHadWhenItBegan() {
     history.add(reading(10, 1, 1), Map.of(FAST, Optional.of(List.of(10L))));
-    history.advance(
+    history.markReachedCheckpoints(
         Map.of(FAST, MirrorTopic.copying("m", "fast", FAST)), (_, _) -> Progress.DECIDED);
     assertThat(history.completeForAll()).isPresent();
 
@@ -98,7 +98,7 @@ class OffsetHistoryTest {
   void aHangingTransactionMovesGroupsBackByAboutAMinute() {
     for (long second = 0; second <= 3_600; second += 5) {
       history.add(reading(second, 1, 1), Map.of(SLOW, Optional.of(List.of(second))));
-      history.advance(
+      history.markReachedCheckpoints(
           Map.of(SLOW, MirrorTopic.copying("m", "slow", SLOW)), (_, _) -> Progress.COPIED);
     }
 

@@ -22,14 +22,14 @@ class OwnCommitsTest {
 
   private void fill(String group, String topic) {
     for (int i = 0; i < 110_000; i++) {
-      own.expect(group, new TopicPartition(topic, i), 1);
+      own.recordExpectedOffset(group, new TopicPartition(topic, i), 1);
     }
   }
 
   @Test
   void anOffsetForWhichThereIsNoMemoryCountsAsAClients() {
     fill("large", "wide");
-    own.expect("billing", ORDERS, 5);
+    own.recordExpectedOffset("billing", ORDERS, 5);
 
     assertThat(own.originOf("billing", ORDERS, 3)).isEqualTo(Origin.CLIENT);
   }
@@ -40,14 +40,14 @@ class OwnCommitsTest {
     fill(group, topic);
 
     own.prune(Set.of("billing"), "orders"::equals);
-    own.expect("billing", ORDERS, 5);
+    own.recordExpectedOffset("billing", ORDERS, 5);
 
     assertThat(own.originOf("billing", ORDERS, 5)).isEqualTo(Origin.MIRROR);
   }
 
   @Test
   void aGroupThatTheSourceLacksIsRememberedWhileThereIsCapacity() {
-    own.expect("billing", ORDERS, 5);
+    own.recordExpectedOffset("billing", ORDERS, 5);
 
     own.prune(Set.of(), "orders"::equals);
 
@@ -59,7 +59,7 @@ class OwnCommitsTest {
     Heaps.exhaust(account);
     OwnCommits other = new OwnCommits("other", List.of(), heap);
     fill("a", "orders");
-    other.expect("b", ORDERS, 1);
+    other.recordExpectedOffset("b", ORDERS, 1);
     assertThat(other.originOf("b", ORDERS, 1)).isEqualTo(OwnCommits.Origin.CLIENT);
     own.close();
     assertThat(heap.usedBytes()).isZero();

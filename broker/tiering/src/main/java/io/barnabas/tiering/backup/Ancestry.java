@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Records from which namespace (another cluster's folder in the bucket) a cluster was restored. It
  * is stored in the bucket once all segments are committed.
+ *
  * @param adopted the namespaces whose objects the cluster may delete, the source's first
  * @param adoptable present if the restore is known to have all records of the source's backup
  * @param missing sentences on what the restore has left out
@@ -28,11 +29,12 @@ public record Ancestry(
   /**
    * The bucket folder of a cluster that an operator has declared dead, whose objects the restored
    * cluster may therefore delete.
+   *
    * @param metadataKey the key of that cluster's last metadata backup. A newer one shows that it is
-   * still running
+   *     still running
    * @param partitionCounts the restored tiered topics by ID. Other partitions' objects stay
    * @param endOffsets the end offsets of their restored partitions. Later segments stay. Earlier
-   * releases wrote none
+   *     releases wrote none
    */
   public record Adopted(
       String namespace,
@@ -51,7 +53,7 @@ public record Ancestry(
     }
 
     boolean isVoid(Backups backups) throws IOException {
-      return !backups.newest(namespace, Backups.METADATA).equals(Optional.of(metadataKey));
+      return !backups.newestKey(namespace, Backups.METADATA).equals(Optional.of(metadataKey));
     }
   }
 
@@ -70,7 +72,7 @@ public record Ancestry(
    * read.
    */
   void store(Backups backups, String namespace) throws IOException {
-    boolean isLate = backups.newest(source, Backups.LATE_ANCESTRY).isPresent();
+    boolean isLate = backups.newestKey(source, Backups.LATE_ANCESTRY).isPresent();
     Ancestry forAll = isLate ? new Ancestry(source, List.of(), adoptable, missing) : this;
     backups.write(namespace, Backups.ANCESTRY, 0, Json.bytesOf(forAll));
     if (!equals(forAll)) {
@@ -94,7 +96,7 @@ public record Ancestry(
    * Returns an ancestry that may delete the source's objects as of one of its backups, and those of
    * all namespaces that the source had adopted.
    */
-  Ancestry adopting(Backups backups, String metadataKey) throws IOException {
+  Ancestry withSourceAdopted(Backups backups, String metadataKey) throws IOException {
     List<Adopted> all = new ArrayList<>(List.of(adoptable.orElseThrow().asOf(metadataKey)));
     all.addAll(adoptedBy(backups, source));
     return new Ancestry(source, all, adoptable, missing);
@@ -103,9 +105,10 @@ public record Ancestry(
   /**
    * Returns an ancestry that adopts the source's objects, for a request that comes after the
    * restore has ended.
+   *
    * @throws InvalidRequestException with a sentence for the operator
    */
-  Ancestry adoptingLater(Backups backups) throws IOException {
+  Ancestry withSourceAdoptedLate(Backups backups) throws IOException {
     if (adoption(backups) == Adoption.VALID) {
       throw refusal("has adopted its source");
     }
@@ -115,10 +118,10 @@ public record Ancestry(
                   + " hand when all its records have expired")
               .formatted(source));
     }
-    return adopting(
+    return withSourceAdopted(
         backups,
         backups
-            .newest(source, Backups.METADATA)
+            .newestKey(source, Backups.METADATA)
             .orElseThrow(() -> refusal("cannot adopt its source, whose backups are gone")));
   }
 
@@ -142,8 +145,8 @@ public record Ancestry(
    * Returns the adopted namespaces in which the sweep may delete objects: those whose clusters have
    * written no backup since the adoption, and none for several intervals.
    */
-  public static List<Adopted> sweepable(Backups backups, String namespace, long backupIntervalMs)
-      throws IOException {
+  public static List<Adopted> sweepableNamespaces(
+      Backups backups, String namespace, long backupIntervalMs) throws IOException {
     List<Adopted> found = new ArrayList<>();
     for (Adopted each : adoptedBy(backups, namespace)) {
       long silentMs = backups.clock().wallTimeMillis() - Backups.timeMs(each.metadataKey());

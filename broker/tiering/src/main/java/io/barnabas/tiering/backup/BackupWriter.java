@@ -38,6 +38,7 @@ public final class BackupWriter {
 
   /**
    * A piece of state that this node may have to back up.
+   *
    * @param source the partition whose leader backs it up
    */
   private record Value(TopicPartition source, Object state, Encoder encoder) {}
@@ -78,7 +79,7 @@ public final class BackupWriter {
     if (namespace.isEmpty() || SegmentSettings.restoreSource(image).isPresent()) {
       return false;
     }
-    Map<String, Value> values = values(image);
+    Map<String, Value> values = valuesToBackUp(image);
     written.keySet().retainAll(values.keySet());
     if (!values.containsKey(Backups.METADATA)) {
       // Only the metadata is written in every interval, so only its writer keeps reporting failed
@@ -108,7 +109,7 @@ public final class BackupWriter {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    forgetLost(namespace.get());
+    markLostBackupsUnwritten(namespace.get());
     return hasWritten;
   }
 
@@ -116,7 +117,7 @@ public final class BackupWriter {
    * Once per sweep interval, marks backups that have vanished from the bucket as unwritten. A value
    * that no longer changes would otherwise never be written again.
    */
-  private void forgetLost(String namespace) throws IOException {
+  private void markLostBackupsUnwritten(String namespace) throws IOException {
     long nowNanos = backups.clock().nanoTime();
     if (!written.isEmpty()
         && nowNanos - comparedNanos >= node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS)) {
@@ -129,7 +130,7 @@ public final class BackupWriter {
    * Returns the values to back up, by name. The metadata comes last, because its backup makes the
    * cluster available as a source for restores.
    */
-  private Map<String, Value> values(ClusterImage image) {
+  private Map<String, Value> valuesToBackUp(ClusterImage image) {
     Map<String, Value> values = new LinkedHashMap<>();
     node.offsets()
         .get()

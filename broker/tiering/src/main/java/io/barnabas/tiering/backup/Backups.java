@@ -93,8 +93,9 @@ public final class Backups {
 
   /**
    * Stores a new version of a named backup, and deletes the older versions.
+   *
    * @param epoch the writer's leader epoch, which sorts first, so that a deposed writer's versions
-   * never count
+   *     never count
    */
   void write(String namespace, String name, int epoch, byte[] value) throws IOException {
     List<String> versions = keys(namespace, name + "/");
@@ -129,7 +130,8 @@ public final class Backups {
         failures++;
         deletions.failed(OLD_BACKUPS, StoreFailures.reason(e));
         if (warnings.isDue("")) {
-          LOG.warn("An old backup stays in the bucket for now: {}", StoreFailures.reason(e));
+          LOG.warn(
+              "An old backup could not be deleted from the bucket: {}", StoreFailures.reason(e));
         }
       }
     }
@@ -153,12 +155,12 @@ public final class Backups {
   }
 
   /** The key of a value's newest version. */
-  Optional<String> newest(String namespace, String name) throws IOException {
-    return newestOfEach(namespace, name + "/").stream().findFirst();
+  Optional<String> newestKey(String namespace, String name) throws IOException {
+    return newestKeys(namespace, name + "/").stream().findFirst();
   }
 
   /** The keys of the newest versions of all values whose names have a prefix. */
-  Collection<String> newestOfEach(String namespace, String prefix) throws IOException {
+  Collection<String> newestKeys(String namespace, String prefix) throws IOException {
     Map<String, String> byName = new TreeMap<>();
     keys(namespace, prefix).forEach(key -> byName.put(key.substring(0, key.lastIndexOf('/')), key));
     return byName.values();
@@ -185,7 +187,7 @@ public final class Backups {
   }
 
   <T> Optional<T> readJson(String namespace, String name, Class<T> type) throws IOException {
-    Optional<String> key = newest(namespace, name);
+    Optional<String> key = newestKey(namespace, name);
     return key.isEmpty() ? Optional.empty() : Optional.of(Json.read(read(key.get()), type));
   }
 

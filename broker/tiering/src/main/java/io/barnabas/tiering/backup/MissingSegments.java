@@ -35,10 +35,10 @@ record MissingSegments(
    * Returns sentences for the operator on which of a partition's records could not be restored, or
    * none if it is complete.
    */
-  List<String> sentences(TopicPartition partition, TotalRetention retention, long nowMs) {
+  List<String> describeMissing(TopicPartition partition, TotalRetention retention, long nowMs) {
     List<String> sentences = new ArrayList<>();
     long start = chain.startOffset();
-    if (chain.isCutOff() || lacksOlder(retention, nowMs)) {
+    if (chain.isCutOff() || lacksOlderSegments(retention, nowMs)) {
       sentences.add(
           "%s is NOT restored below offset %s: objects of the segment before it are missing."
               .formatted(partition, start));
@@ -47,8 +47,8 @@ record MissingSegments(
           "%s is NOT restored below offset %s: no backup tells where it began."
               .formatted(partition, start));
     }
-    if (listed().anyMatch(it -> it.endOffset() > chain.endOffset())
-        || broken().anyMatch(id -> id.baseOffset() >= chain.endOffset())) {
+    if (listedSegments().anyMatch(it -> it.endOffset() > chain.endOffset())
+        || brokenUploads().anyMatch(id -> id.baseOffset() >= chain.endOffset())) {
       sentences.add(
           ("%s is NOT restored from offset %s on: objects of later segments are missing. New"
                   + " records reuse those offsets.")
@@ -62,30 +62,30 @@ record MissingSegments(
    * A segment that may have expired is not missing. If its records are still in the bucket, as
    * after an interrupted deletion, it must have expired for certain.
    */
-  private boolean lacksOlder(TotalRetention retention, long nowMs) {
+  private boolean lacksOlderSegments(TotalRetention retention, long nowMs) {
     long largestBytes =
-        Stream.concat(listed(), chain.segments().stream())
+        Stream.concat(listedSegments(), chain.segments().stream())
             .mapToLong(RemoteSegment::sizeBytes)
             .max()
             .orElse(0);
     long newerBytes = chain.segments().stream().mapToLong(RemoteSegment::sizeBytes).sum();
     long unknownBytes = UNKNOWN_SEGMENTS * largestBytes;
-    return listed()
+    return listedSegments()
             .filter(it -> it.endOffset() <= chain.startOffset())
             .anyMatch(it -> {
               boolean hasLog = found.getOrDefault(it.id(), FoundUpload.NOTHING).hasLog();
               return !retention.hasExpired(it, newerBytes + (hasLog ? 0 : unknownBytes), nowMs);
             })
-        || broken()
+        || brokenUploads()
             .map(SegmentId::baseOffset)
             .anyMatch(base -> base >= copied.range().endOffset() && base < chain.startOffset());
   }
 
-  private Stream<RemoteSegment> listed() {
+  private Stream<RemoteSegment> listedSegments() {
     return copied.segments().stream().filter(it -> UploadIds.mayBelongTo(key, it.id()));
   }
 
-  private Stream<SegmentId> broken() {
+  private Stream<SegmentId> brokenUploads() {
     return found.entrySet().stream()
         .filter(each -> each.getValue().isBroken() && UploadIds.mayBelongTo(key, each.getKey()))
         .map(Map.Entry::getKey);

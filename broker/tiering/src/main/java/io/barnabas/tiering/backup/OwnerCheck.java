@@ -103,14 +103,14 @@ public final class OwnerCheck {
     if (namespace.isEmpty() || dueNanos.stream().anyMatch(due -> nowNanos - due < 0)) {
       return false;
     }
-    List<OwnerToken> stored = judge(namespace.get(), nowNanos);
+    List<OwnerToken> stored = determineOwner(namespace.get(), nowNanos);
     if (ownership.verdict() instanceof Foreign foreign) {
       if (!claimed.equals(Optional.of(foreign.token())) || !node.controller().isActive()) {
         throw new IOException(foreign.reason());
       }
       takeOver(namespace.get(), stored);
     } else if (ownership.isOwner() && (!node.controller().isActive() || store.isShared())) {
-      renew(namespace.get(), stored);
+      renewToken(namespace.get(), stored);
       dueNanos = OptionalLong.of(nowNanos + intervalNanos);
     }
     return true;
@@ -120,9 +120,9 @@ public final class OwnerCheck {
    * Determines and records which cluster owns the namespace. Returns the owner tokens in the
    * bucket, the newest last.
    */
-  private List<OwnerToken> judge(String namespace, long nowNanos) throws IOException {
+  private List<OwnerToken> determineOwner(String namespace, long nowNanos) throws IOException {
     try {
-      List<OwnerToken> stored = list(namespace);
+      List<OwnerToken> stored = listTokens(namespace);
       if (first.isEmpty() || isForeign(stored, OwnerToken.knownIn(node.image()))) {
         // This node's image may lack tokens that its own cluster has written.
         StoreFailures.await(
@@ -169,20 +169,21 @@ public final class OwnerCheck {
    * On the active controller, writes the metadata's newest owner token to the bucket if it is
    * missing there, or else generates and writes a new one.
    */
-  private void renew(String namespace, List<OwnerToken> stored) throws IOException {
+  private void renewToken(String namespace, List<OwnerToken> stored) throws IOException {
     if (!node.controller().isActive() || !ReleaseLevels.hasBucketFacts(node.image())) {
       return;
     }
     List<OwnerToken> known = OwnerToken.knownIn(node.image());
     boolean isWritten = known.isEmpty() || stored.contains(known.getLast());
-    write(namespace, isWritten ? draw(known, stored) : known.getLast(), stored);
+    write(namespace, isWritten ? commitNewToken(known, stored) : known.getLast(), stored);
   }
 
   /**
    * Generates the successor of the bucket's newest owner token and commits it to the metadata.
    * Throws if the metadata's tokens have changed meanwhile.
    */
-  private OwnerToken draw(List<OwnerToken> known, List<OwnerToken> stored) throws IOException {
+  private OwnerToken commitNewToken(List<OwnerToken> known, List<OwnerToken> stored)
+      throws IOException {
     List<OwnerToken> tokens = new ArrayList<>(stored.reversed().stream().limit(1).toList());
     long number = tokens.isEmpty() ? 0 : tokens.getFirst().number() + 1;
     tokens.add(
@@ -191,7 +192,7 @@ public final class OwnerCheck {
         (image, _) ->
             OwnerToken.knownIn(image).equals(known)
                     && image.topicByName(RemoteSegmentsTopic.NAME).isPresent()
-                ? new Decision<>(List.of(OwnerToken.remember(tokens)), true)
+                ? new Decision<>(List.of(OwnerToken.toMetadataRecord(tokens)), true)
                 : new Decision<>(List.of(), false);
     if (!StoreFailures.await(node.controller().submit(remember, QUORUM_TIMEOUT_MS))) {
       throw new IOException("the metadata has changed during the check");
@@ -209,21 +210,21 @@ public final class OwnerCheck {
     // The other cluster's backups may have higher leader epochs, and would hide this one's.
     backups.deleteStates(namespace);
     if (ReleaseLevels.hasBucketFacts(node.image())) {
-      write(namespace, draw(OwnerToken.knownIn(node.image()), stored), stored);
+      write(namespace, commitNewToken(OwnerToken.knownIn(node.image()), stored), stored);
     } else {
       for (OwnerToken token : stored) {
         backups.store().delete(prefix(namespace) + token);
       }
     }
     claimed = Optional.empty();
-    LOG.warn("This cluster has taken the folder {} in the bucket over", namespace);
+    LOG.warn("This cluster has taken over the folder {} in the bucket", namespace);
   }
 
   private static String prefix(String namespace) {
     return namespace + "/_meta/owner-";
   }
 
-  private List<OwnerToken> list(String namespace) throws IOException {
+  private List<OwnerToken> listTokens(String namespace) throws IOException {
     String prefix = prefix(namespace);
     List<OwnerToken> tokens = new ArrayList<>();
     backups.forEachKey(

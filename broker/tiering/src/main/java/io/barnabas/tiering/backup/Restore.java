@@ -99,7 +99,7 @@ final class Restore {
 
     Optional<String> key =
         Namespaces.isValid(source) && !source.equals(own)
-            ? backups.newest(source, Backups.METADATA)
+            ? backups.newestKey(source, Backups.METADATA)
             : Optional.empty();
     if (key.isEmpty()) {
       throw new InvalidRequestException("The bucket has no other cluster of this name.");
@@ -110,14 +110,14 @@ final class Restore {
     for (TopicImage topic : MetadataBackup.usersTopics(node, node.image())) {
       if (!isRestored(topic, metadata.image(), node.image())
           && !restore.schemas.restores(topic.name())) {
-        throw notEmpty(topic.name());
+        throw clusterNotEmptyError(topic.name());
       }
     }
     restore.schemas.checkCluster();
     return restore;
   }
 
-  static InvalidRequestException notEmpty(String topic) {
+  static InvalidRequestException clusterNotEmptyError(String topic) {
     return new InvalidRequestException(
         "A restore needs an empty cluster, and this one has the topic %s.".formatted(topic));
   }
@@ -180,14 +180,15 @@ final class Restore {
   private void restoreSettingsAndRules() throws IOException {
     long ofSource = metadata.image().nextProducerId();
     long nowMs = node.world().clock().wallTimeMillis();
-    target.change(image ->
+    target.commitMetadata(image ->
         List.of(
             SkippedEpochsAndIds.ofProducers(Math.max(image.nextProducerId(), ofSource), nowMs)));
     for (List<MetadataRecord> some :
         metadata.settingsAndRules().stream()
             .gather(Gatherers.windowFixed(RECORDS_PER_CHANGE))
             .toList()) {
-      target.change(image -> some.stream().filter(record -> !isPresentAcl(record, image)).toList());
+      target.commitMetadata(
+          image -> some.stream().filter(record -> !isPresentAcl(record, image)).toList());
     }
   }
 
@@ -206,7 +207,7 @@ final class Restore {
     PresetTopic preset =
         new PresetTopic(
             SchemasBackup.TOPIC, backup.topicId(), List.of(nextEra(backup.leaderEpoch())));
-    Optional<String> refusal = create(preset, backup.replicationFactor(), backup.settings());
+    Optional<String> refusal = createTopic(preset, backup.replicationFactor(), backup.settings());
     if (refusal.isEmpty()) {
       refusal = schemas.produce();
     }
@@ -238,7 +239,7 @@ final class Restore {
     }
     PartitionImage first = metadata.image().partition(topic.id(), 0).orElseThrow();
     Optional<String> refusal =
-        create(
+        createTopic(
             new PresetTopic(topic.name(), topic.id(), epochs),
             first.replicas().size() - first.removingReplicas().size(),
             metadata.settingsOf(topic, node.live().topicDefaults(node.image())));
@@ -262,11 +263,11 @@ final class Restore {
    * Creates a restored topic, unless an earlier attempt has done so. Returns the reason if the
    * controller refuses it.
    */
-  private Optional<String> create(
+  private Optional<String> createTopic(
       PresetTopic topic, int sourceReplicas, Map<String, String> settings) throws IOException {
     int replicas = replicationFactor(sourceReplicas);
     Map<String, String> defaults = node.live().topicDefaults(node.image());
-    return target.change(image ->
+    return target.commitMetadata(image ->
         image.topicById(topic.id()).isPresent()
             ? List.of()
             : topic.create(image, replicas, settings, defaults));
@@ -294,7 +295,7 @@ final class Restore {
     SegmentsBackup.Chain chain = found.chain();
     Map<String, String> defaults = node.live().topicDefaults(node.image());
     List<String> gaps =
-        found.sentences(
+        found.describeMissing(
             partition,
             TotalRetention.of(metadata.settingsOf(topic, defaults), defaults),
             node.world().clock().wallTimeMillis());
@@ -345,7 +346,7 @@ final class Restore {
   private int restoreOffsets() throws IOException {
     Backups backups = segments.backups();
     Set<String> groups = new HashSet<>();
-    Collection<String> keys = backups.newestOfEach(source(), Backups.OFFSETS);
+    Collection<String> keys = backups.newestKeys(source(), Backups.OFFSETS);
     int expected = metadata.offsetsCount().orElse(0);
     if (keys.size() < expected) {
       missing.add(
@@ -385,7 +386,7 @@ final class Restore {
             Json.fitting(missing, Query.MAX_REPORT_BYTES / 16));
     if (SegmentSettings.restoreAdopts(node.image())) {
       if (hasAllRecords && missing.isEmpty()) {
-        ancestry = ancestry.adopting(segments.backups(), metadataKey);
+        ancestry = ancestry.withSourceAdopted(segments.backups(), metadataKey);
       } else {
         notes.add("The source's objects are not adopted, because the restore is incomplete.");
       }

@@ -84,7 +84,9 @@ public final class RestoreReports {
     List<String> names = backups.namespaces();
     for (String name : names) {
       Optional<String> key =
-          own.equals(Optional.of(name)) ? Optional.empty() : backups.newest(name, Backups.METADATA);
+          own.equals(Optional.of(name))
+              ? Optional.empty()
+              : backups.newestKey(name, Backups.METADATA);
       if (key.isEmpty()) {
         continue;
       }

@@ -61,7 +61,7 @@ final class RestoreTarget implements AutoCloseable {
    * Returns whether the internal topics for remote segments and group offsets exist, and starts
    * creating those that do not.
    */
-  boolean hasInternalTopics() {
+  boolean ensureInternalTopics() {
     List<String> missing =
         Stream.of(RemoteSegmentsTopic.NAME, Topic.GROUP_METADATA_TOPIC_NAME)
             .filter(name -> node.image().topicByName(name).isEmpty())
@@ -74,7 +74,8 @@ final class RestoreTarget implements AutoCloseable {
    * Commits the metadata records that a function derives from the current image. If the function
    * throws an ApiException, returns its message instead.
    */
-  Optional<String> change(Function<ClusterImage, List<MetadataRecord>> records) throws IOException {
+  Optional<String> commitMetadata(Function<ClusterImage, List<MetadataRecord>> records)
+      throws IOException {
     Command<Optional<String>> command =
         (image, _) -> {
           try {

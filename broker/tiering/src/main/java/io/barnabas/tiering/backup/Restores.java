@@ -48,36 +48,36 @@ public final class Restores implements AutoCloseable {
     Optional<String> asked =
         SegmentSettings.restoreSource(node.image()).filter(_ -> node.controller().isActive());
     running = running.filter(restore -> asked.equals(Optional.of(restore.source())));
-    if (asked.isEmpty() || !target.hasInternalTopics() || !store.allowsUploads()) {
+    if (asked.isEmpty() || !target.ensureInternalTopics() || !store.allowsUploads()) {
       return;
     }
     String source = asked.get();
     String own = Namespaces.of(node.image()).orElseThrow();
     Outcome outcome;
     try {
-      outcome = carryOut(source, own);
+      outcome = runRestore(source, own);
     } catch (InvalidRequestException e) {
       outcome =
           Outcome.refused(
               node.world().randomness().nextLong(), source, String.valueOf(e.getMessage()));
     }
     backups.write(own, Backups.OUTCOME, 0, Json.bytesOf(outcome));
-    target.change(image ->
+    target.commitMetadata(image ->
         SegmentSettings.restoreSource(image).equals(asked)
             ? List.of(removal(RestoreQuery.FROM), removal(RestoreQuery.ADOPT))
             : List.of());
     running = Optional.empty();
     log(outcome);
-    if (backups.newest(own, Backups.ANCESTRY).isPresent()) {
+    if (backups.newestKey(own, Backups.ANCESTRY).isPresent()) {
       backups.write(own, Backups.RESTORED, 0, Json.bytesOf(source));
     }
   }
 
-  private Outcome carryOut(String source, String own) throws IOException {
+  private Outcome runRestore(String source, String own) throws IOException {
     if (running.isEmpty()) {
       Optional<Ancestry> earlier = Ancestry.of(backups, own);
       if (earlier.isPresent()) {
-        Optional<Outcome> first = interrupted(earlier.get(), source, own);
+        Optional<Outcome> first = unreportedOutcome(earlier.get(), source, own);
         return first.isPresent() ? first.get() : adoptLater(earlier.get(), source, own);
       }
       running = Optional.of(Restore.begin(node, backups, target, source));
@@ -86,12 +86,12 @@ public final class Restores implements AutoCloseable {
   }
 
   /** The outcome of a restore whose controller did all the work, but may not have reported it. */
-  private Optional<Outcome> interrupted(Ancestry ancestry, String source, String own)
+  private Optional<Outcome> unreportedOutcome(Ancestry ancestry, String source, String own)
       throws IOException {
     boolean asksForMore =
         !ancestry.source().equals(source)
             || (SegmentSettings.restoreAdopts(node.image()) && ancestry.awaitsAdoption());
-    if (asksForMore || backups.newest(own, Backups.RESTORED).isPresent()) {
+    if (asksForMore || backups.newestKey(own, Backups.RESTORED).isPresent()) {
       return Optional.empty();
     }
     return backups
@@ -100,7 +100,7 @@ public final class Restores implements AutoCloseable {
   }
 
   private Outcome adoptLater(Ancestry ancestry, String source, String own) throws IOException {
-    if (!ancestry.missing().isEmpty() && backups.newest(own, Backups.RESTORED).isEmpty()) {
+    if (!ancestry.missing().isEmpty() && backups.newestKey(own, Backups.RESTORED).isEmpty()) {
       // This may still be the request for the restore, whose operator has not seen what is missing.
       throw new InvalidRequestException(
           "This cluster has already been restored, but not completely, and has adopted nothing. "
@@ -109,7 +109,7 @@ public final class Restores implements AutoCloseable {
     if (!SegmentSettings.restoreAdopts(node.image()) || !ancestry.source().equals(source)) {
       throw new InvalidRequestException("This cluster has already been restored.");
     }
-    ancestry.adoptingLater(backups).storeLate(backups, own);
+    ancestry.withSourceAdoptedLate(backups).storeLate(backups, own);
     return Outcome.adoptedLater(node.world().randomness().nextLong(), source);
   }
 

@@ -170,7 +170,7 @@ record SchemasBackup(
   /** The backup of a cluster's latest {@code _schemas}, if it has one. */
   static Optional<SchemasBackup> read(Backups backups, String namespace) throws IOException {
     Optional<String> key =
-        backups.newestOfEach(namespace, Backups.SCHEMAS).stream()
+        backups.newestKeys(namespace, Backups.SCHEMAS).stream()
             .max(Comparator.comparingLong(Backups::timeMs));
     return key.isEmpty() ? Optional.empty() : Optional.of(decode(backups.read(key.get())));
   }

@@ -63,6 +63,7 @@ final class SchemasRestore {
   /**
    * Checks before anything is restored that this cluster can take the schemas: its feature level
    * suffices, and it has no other {@code _schemas}.
+   *
    * @throws InvalidRequestException with a sentence for the operator
    */
   void checkCluster() {
@@ -77,7 +78,7 @@ final class SchemasRestore {
     Uuid id = backup.get().topicId();
     if (!node.image().topicIds().getOrDefault(SchemasBackup.TOPIC, id).equals(id)
         || node.image().mirrors().usedIds().contains(id)) {
-      throw Restore.notEmpty(SchemasBackup.TOPIC);
+      throw Restore.clusterNotEmptyError(SchemasBackup.TOPIC);
     }
   }
 
@@ -86,7 +87,7 @@ final class SchemasRestore {
    * that no backup has.
    */
   void skipIds() throws IOException {
-    target.change(image ->
+    target.commitMetadata(image ->
         ReleaseLevels.hasBucketFacts(image)
             ? new RestoredSchemas(endOffset, skippedIds).records()
             : List.of());

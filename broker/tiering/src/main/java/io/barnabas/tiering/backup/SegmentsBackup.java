@@ -32,6 +32,7 @@ import org.apache.kafka.common.Uuid;
  * A cluster's list of remote segments as it was last backed up. Segments may have been uploaded and
  * deleted since, so the objects in the bucket decide. The backup adds the log start offsets and the
  * segments in other namespaces, and saves reading most manifests.
+ *
  * @param lists the partitions of {@code __remote_segments} whose backups the bucket has
  */
 record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<Integer> lists) {
@@ -66,7 +67,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
   static SegmentsBackup read(Backups backups, String namespace) throws IOException {
     TieredLogs logs = TieredLogs.EMPTY;
     Set<Integer> lists = new HashSet<>();
-    for (String key : backups.newestOfEach(namespace, Backups.SEGMENTS)) {
+    for (String key : backups.newestKeys(namespace, Backups.SEGMENTS)) {
       lists.add(Integer.parseInt(Backups.nameIn(key).substring(Backups.SEGMENTS.length())));
       ByteBuffer bytes = ByteBuffer.wrap(backups.read(key));
       FieldReader in = new FieldReader(bytes, 0, 0);
@@ -96,17 +97,17 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
   MissingSegments inspect(LogKey key) throws IOException {
     TieredLog log = copied.newest(key.topicId(), key.partition());
     Map<SegmentId, FoundUpload> found = uploads(log, key.topicId(), key.partition());
-    return new MissingSegments(key, log, found, chain(key, log, complete(found)));
+    return new MissingSegments(key, log, found, chain(key, log, completeUploads(found)));
   }
 
   /** A partition's complete uploads in one namespace, in the order in which they were written. */
-  static List<SegmentId> completeIn(Backups backups, String namespace, LogKey key)
+  static List<SegmentId> completeUploadsIn(Backups backups, String namespace, LogKey key)
       throws IOException {
     SegmentsBackup none = new SegmentsBackup(backups, namespace, TieredLogs.EMPTY, Set.of());
-    return complete(none.uploads(none.copied.get(key), key.topicId(), key.partition()));
+    return completeUploads(none.uploads(none.copied.get(key), key.topicId(), key.partition()));
   }
 
-  private static List<SegmentId> complete(Map<SegmentId, FoundUpload> found) {
+  private static List<SegmentId> completeUploads(Map<SegmentId, FoundUpload> found) {
     return found.entrySet().stream()
         .filter(each -> each.getValue().isComplete())
         .map(Map.Entry::getKey)
@@ -140,7 +141,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
         // The list has lost entries, and restarted at a local log start, perhaps inside this
         // segment.
         startOffset = Math.min(startOffset, id.baseOffset());
-        segment = chain.isEmpty() ? segment : segment.below(chain.getFirst().baseOffset());
+        segment = chain.isEmpty() ? segment : segment.truncatedTo(chain.getFirst().baseOffset());
       }
       if (segment.endOffset() > startOffset && (known.isPresent() || !isWithin(segment, log))) {
         lowestEnd = Math.min(lowestEnd, segment.endOffset());
@@ -156,7 +157,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied, Set<
     for (RemoteSegment segment : older) {
       long next = chain.getFirst().baseOffset();
       if (Math.max(startOffset, segment.baseOffset()) < next && segment.endOffset() >= next) {
-        chain.addFirst(segment.below(next));
+        chain.addFirst(segment.truncatedTo(next));
       }
     }
     return new Chain(

@@ -34,10 +34,10 @@ public record StoredUploads(TieringNode node, Backups backups) implements Upload
             .orElseThrow(() -> new IOException(RemoteSegmentsTopic.NAME + " was deleted"));
     Predicate<SegmentId> isInRange =
         id -> id.baseOffset() >= fromOffset && id.baseOffset() < toOffset;
-    List<RemoteSegment> found = new ArrayList<>(restored(own, key));
+    List<RemoteSegment> found = new ArrayList<>(restoredSegments(own, key));
     found.removeIf(segment -> !isInRange.test(segment.id()));
     SegmentObjects objects = new SegmentObjects(backups.store());
-    for (SegmentId id : SegmentsBackup.completeIn(backups, own, key)) {
+    for (SegmentId id : SegmentsBackup.completeUploadsIn(backups, own, key)) {
       if (isInRange.test(id) && UploadIds.mayBelongTo(key, id)) {
         try {
           found.add(objects.manifest(id).segment());
@@ -53,7 +53,7 @@ public record StoredUploads(TieringNode node, Backups backups) implements Upload
    * Returns the segments that a partition has inherited through a restore. Only a complete restore
    * has recorded where it ended, which is needed because the source may have uploaded more since.
    */
-  private List<RemoteSegment> restored(String own, LogKey key) throws IOException {
+  private List<RemoteSegment> restoredSegments(String own, LogKey key) throws IOException {
     Optional<Ancestry.Adopted> source = Ancestry.of(backups, own).flatMap(Ancestry::adoptable);
     if (source.isEmpty() || key.generation() > 0) {
       return List.of();

@@ -24,7 +24,7 @@ public record RemoteSegment(
    * Returns this segment with its end offset lowered to an offset, from which the next segment has
    * the records too. The objects stay the same.
    */
-  public RemoteSegment below(long offset) {
+  public RemoteSegment truncatedTo(long offset) {
     return new RemoteSegment(
         id, Math.min(endOffset, offset), lastEpoch, sizeBytes, indexBytes, maxTimestampMs);
   }

@@ -81,7 +81,7 @@ public final class SegmentObjects {
    * Whether the batches of consecutive segments, taken as one file, have a chunk's bytes at its
    * position.
    */
-  public boolean contain(List<RemoteSegment> segments, Chunk chunk) throws IOException {
+  public boolean containChunkBytes(List<RemoteSegment> segments, Chunk chunk) throws IOException {
     CRC32C crc = new CRC32C();
     ByteBuffer part = ByteBuffer.allocate(Math.min(COMPARED_BYTES, chunk.sizeBytes()));
     long position = chunk.position();

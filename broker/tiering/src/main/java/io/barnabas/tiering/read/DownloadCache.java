@@ -119,6 +119,7 @@ final class DownloadCache<V> {
 
   /**
    * Returns a lease on the value if it is cached. Otherwise starts loading it and returns empty.
+   *
    * @param arrived runs when another call may succeed, unless too many loads are queued
    * @throws IOException once for a failed load, so that readers do not retry in a tight loop
    */
@@ -126,7 +127,7 @@ final class DownloadCache<V> {
     monitor.lock();
     try {
       Entry known = entries.get(download.key());
-      Entry entry = known == null ? begin(download) : known;
+      Entry entry = known == null ? startLoad(download) : known;
       if (entry.value != null) {
         entry.leases++;
         leastRecentFirst.addLast(entry);
@@ -163,7 +164,7 @@ final class DownloadCache<V> {
     return monitor.locked(() -> {
       Entry entry = entries.get(download.key());
       if (entry == null && neededBytes() + download.bytes() <= maxBytes / 2) {
-        begin(download);
+        startLoad(download);
       }
       return entry == null ? Optional.empty() : Optional.ofNullable(entry.value);
     });
@@ -183,13 +184,13 @@ final class DownloadCache<V> {
    * Invalidates all values whose keys have this name, so that they are loaded again. The old values
    * are evicted as usual.
    */
-  void forget(String name) {
+  void invalidate(String name) {
     monitor.runLocked(
         () -> entries.subMap(new CacheKey(name, 0), new CacheKey(name, Long.MAX_VALUE)).clear());
   }
 
   /** Whether a load waits for space. */
-  boolean isScarce() {
+  boolean isLoadWaitingForSpace() {
     return monitor.locked(() -> !waitingForSpace.isEmpty());
   }
 
@@ -210,7 +211,7 @@ final class DownloadCache<V> {
         .sum();
   }
 
-  private Entry begin(Download<V> download) {
+  private Entry startLoad(Download<V> download) {
     Entry entry = new Entry(download);
     if (!isClosed && tasks.execute(() -> load(entry))) {
       entries.put(download.key(), entry);

@@ -23,11 +23,11 @@ record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
    * Returns a segment's index with abort entries added for its transactions that were still open at
    * the end of a restore. The index of a segment that was not restored is returned unchanged.
    */
-  SegmentIndex addTo(SegmentIndex index, RemoteSegment segment) throws IOException {
+  SegmentIndex withAbortsAdded(SegmentIndex index, RemoteSegment segment) throws IOException {
     if (!lookup.isRestored(segment)) {
       return index;
     }
-    Map<Long, Long> open = openAfter(segment);
+    Map<Long, Long> open = transactionsOpenAfter(segment);
     index.aborted().forEach(each -> open.remove(each.producerId(), each.firstOffset()));
     RemoteSegment last = segment;
     while (!open.isEmpty()) {
@@ -36,7 +36,7 @@ record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
         break;
       }
       last = next.get();
-      open.entrySet().retainAll(openAfter(last).entrySet());
+      open.entrySet().retainAll(transactionsOpenAfter(last).entrySet());
     }
     long end = last.endOffset();
     List<AbortedTransaction> aborted = new ArrayList<>(index.aborted());
@@ -48,7 +48,8 @@ record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
   private Optional<RemoteSegment> nextOfSameCluster(RemoteSegment segment) throws IOException {
     SegmentId id = segment.id();
     return lookup
-        .first(new TopicIdPartition(id.topicId(), id.partition(), null), segment.endOffset(), -1)
+        .firstSegment(
+            new TopicIdPartition(id.topicId(), id.partition(), null), segment.endOffset(), -1)
         .filter(next -> next.id().namespace().equals(id.namespace()));
   }
 
@@ -56,7 +57,7 @@ record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
    * Returns the transactions that are open at the end of a segment, as first offsets by producer
    * ID.
    */
-  private Map<Long, Long> openAfter(RemoteSegment segment) throws IOException {
+  private Map<Long, Long> transactionsOpenAfter(RemoteSegment segment) throws IOException {
     return Upload.openTransactionsOf(objects.manifest(segment.id()).producers())
         .orElseThrow(() -> new IOException(segment.id().manifestKey() + " has corrupt producers"));
   }

@@ -43,7 +43,7 @@ final class PagePool {
     return new Pages(taken, new MemoryFile(isScarce, taken.toArray(ByteBuffer[]::new)));
   }
 
-  void giveBack(Pages pages) {
+  void release(Pages pages) {
     pages.file().close();
     pages.buffers().forEach(free::push);
   }

@@ -71,7 +71,7 @@ final class ReadFailures {
     runs.remove(id);
   }
 
-  Optional<Failure> lasting(TopicIdPartition id, long logStartOffset) {
+  Optional<Failure> lastingFailure(TopicIdPartition id, long logStartOffset) {
     return Optional.ofNullable(runs.get(id))
         .filter(run -> run.offset >= logStartOffset && !run.isOver(clock.nanoTime()))
         .filter(run -> run.lastNanos - run.firstNanos >= REPORTED_AFTER_NANOS)

@@ -49,8 +49,8 @@ final class RemoteTimeSearch {
   }
 
   /** The first record whose timestamp is not below the given one. */
-  Optional<OffsetAndTimestamp> first(long timestampMs) throws IOException {
-    Optional<RemoteSegment> next = lookup.first(id, fromOffset, timestampMs);
+  Optional<OffsetAndTimestamp> firstAtOrAfter(long timestampMs) throws IOException {
+    Optional<RemoteSegment> next = lookup.firstSegment(id, fromOffset, timestampMs);
     while (next.isPresent()) {
       RemoteSegment segment = next.orElseThrow();
       for (Chunk chunk : chunksOf(segment)) {
@@ -59,19 +59,22 @@ final class RemoteTimeSearch {
           return found;
         }
       }
-      next = lookup.first(id, segment.endOffset(), timestampMs);
+      next = lookup.firstSegment(id, segment.endOffset(), timestampMs);
     }
     return Optional.empty();
   }
 
   /** The first record with the greatest timestamp. */
-  Optional<OffsetAndTimestamp> greatest() throws IOException {
-    RemoteSegment oldest = lookup.first(id, fromOffset, -1).orElse(null);
+  Optional<OffsetAndTimestamp> firstWithMaxTimestamp() throws IOException {
+    RemoteSegment oldest = lookup.firstSegment(id, fromOffset, -1).orElse(null);
     if (oldest == null) {
       return Optional.empty();
     }
     long maxMs =
-        lookup.greatest(id, oldest.endOffset()).map(RemoteSegment::maxTimestampMs).orElse(0L);
+        lookup
+            .segmentWithMaxTimestamp(id, oldest.endOffset())
+            .map(RemoteSegment::maxTimestampMs)
+            .orElse(0L);
     List<Chunk> chunks = oldest.maxTimestampMs() < maxMs ? List.of() : chunksOf(oldest);
     if (!chunks.isEmpty()) {
       maxMs = chunks.stream().skip(1).mapToLong(Chunk::maxTimestampMs).reduce(maxMs, Math::max);
@@ -82,7 +85,7 @@ final class RemoteTimeSearch {
         return found;
       }
     }
-    return first(Math.max(0, maxMs));
+    return firstAtOrAfter(Math.max(0, maxMs));
   }
 
   private List<Chunk> chunksOf(RemoteSegment segment) throws IOException {

@@ -70,7 +70,7 @@ final class SegmentCache {
     long heap = TieringDeclarations.REMOTE_READS.bytes();
     segments = cache(world, "lookup", Math.min(heap / 10, MAX_LOOKUP_BYTES), _ -> {});
     indexes = cache(world, "index", Math.min(heap * 2 / 5, MAX_INDEX_BYTES), _ -> {});
-    chunks = cache(world, "read", settings.get().get(StoreSettings.CACHE_BYTES), pool::giveBack);
+    chunks = cache(world, "read", settings.get().get(StoreSettings.CACHE_BYTES), pool::release);
   }
 
   private <V> DownloadCache<V> cache(World world, String name, long limit, Consumer<V> discard) {
@@ -133,7 +133,7 @@ final class SegmentCache {
   }
 
   void forget(TopicIdPartition id) {
-    segments.forget(id.toString());
+    segments.invalidate(id.toString());
   }
 
   StoreReader.Stats stats() {
@@ -159,7 +159,7 @@ final class SegmentCache {
         ENTRY_BYTES,
         () ->
             lookup
-                .first(id, key.position(), -1)
+                .firstSegment(id, key.position(), -1)
                 .orElseThrow(() -> new IOException("no remote segment has offset " + offset)));
   }
 
@@ -167,14 +167,16 @@ final class SegmentCache {
     return new Download<>(
         new CacheKey(segment.id().indexKey(), 0),
         ENTRY_BYTES + 3L * segment.indexBytes(),
-        () -> counted(segment.indexBytes(), () -> cut.addTo(objects.index(segment), segment)));
+        () ->
+            loadAndCount(
+                segment.indexBytes(), () -> cut.withAbortsAdded(objects.index(segment), segment)));
   }
 
   private Download<Pages> bytesOf(SegmentId id, Chunk chunk) {
     return new Download<>(
         new CacheKey(id.logKey(), chunk.position()),
         PagePool.roundUp(chunk.sizeBytes()),
-        () -> counted(chunk.sizeBytes(), () -> download(id, chunk)));
+        () -> loadAndCount(chunk.sizeBytes(), () -> download(id, chunk)));
   }
 
   private Pages download(SegmentId id, Chunk chunk) throws IOException {
@@ -183,17 +185,17 @@ final class SegmentCache {
         rate.take(clock.nanoTime(), chunk.sizeBytes(), (double) perSecond))) {
       throw new IOException("the node is stopping");
     }
-    Pages pages = pool.take(chunk.sizeBytes(), chunks::isScarce);
+    Pages pages = pool.take(chunk.sizeBytes(), chunks::isLoadWaitingForSpace);
     try {
       objects.read(id, chunk, pages.buffers());
       return pages;
     } catch (IOException e) {
-      pool.giveBack(pages);
+      pool.release(pages);
       throw e;
     }
   }
 
-  private <V> V counted(int sizeBytes, Loader<V> request) throws IOException {
+  private <V> V loadAndCount(int sizeBytes, Loader<V> request) throws IOException {
     requests.increment();
     try {
       V value = request.load();

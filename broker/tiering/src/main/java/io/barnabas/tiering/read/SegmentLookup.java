@@ -12,14 +12,15 @@ public interface SegmentLookup {
    *
    * @param timestampMs -1 for any segment
    */
-  Optional<RemoteSegment> first(TopicIdPartition partition, long offset, long timestampMs)
+  Optional<RemoteSegment> firstSegment(TopicIdPartition partition, long offset, long timestampMs)
       throws IOException;
 
   /** Of the segments that end above an offset, one with the greatest timestamp. */
-  Optional<RemoteSegment> greatest(TopicIdPartition partition, long offset) throws IOException;
+  Optional<RemoteSegment> segmentWithMaxTimestamp(TopicIdPartition partition, long offset)
+      throws IOException;
 
   /** The newest segment that was committed before this call. */
-  Optional<RemoteSegment> last(TopicIdPartition partition) throws IOException;
+  Optional<RemoteSegment> lastSegment(TopicIdPartition partition) throws IOException;
 
   /** Whether another cluster has uploaded a segment. */
   boolean isRestored(RemoteSegment segment);

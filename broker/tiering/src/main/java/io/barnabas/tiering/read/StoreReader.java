@@ -80,7 +80,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   public Optional<LogSlice> read(
       TopicIdPartition id, long offset, int maxBytes, boolean atLeastOneBatch, Runnable arrived) {
     try {
-      return cached(id, offset, new Wanted(offset, maxBytes, atLeastOneBatch), arrived);
+      return readFromCache(id, offset, new Wanted(offset, maxBytes, atLeastOneBatch), arrived);
     } catch (CorruptObjectException | NoSuchFileException e) {
       cache.forget(id);
       log(id, e);
@@ -99,7 +99,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
    * Reads batches from the cache, or starts the missing download and returns empty. After a gap
    * between segments, the wanted offset is above the one that the consumer asked for.
    */
-  private Optional<LogSlice> cached(
+  private Optional<LogSlice> readFromCache(
       TopicIdPartition id, long askedOffset, Wanted wanted, Runnable arrived) throws IOException {
     RemoteSegment segment = cache.segment(id, wanted.offset, arrived).orElse(null);
     if (segment != null && segment.baseOffset() > wanted.offset) {
@@ -114,7 +114,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     List<Chunk> chunks = index.chunksFrom(wanted.offset);
     if (chunks.isEmpty()) {
       Wanted afterGap = new Wanted(segment.endOffset(), wanted.maxBytes, wanted.atLeastOneBatch);
-      return cached(id, askedOffset, afterGap, arrived);
+      return readFromCache(id, askedOffset, afterGap, arrived);
     }
     Chunk chunk = chunks.getFirst();
     var lease = cache.chunk(segment.id(), chunk, arrived);
@@ -170,7 +170,9 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     return submit(
         searches,
         id,
-        signal -> new RemoteTimeSearch(cache, lookup, id, fromOffset, signal).first(timestampMs));
+        signal ->
+            new RemoteTimeSearch(cache, lookup, id, fromOffset, signal)
+                .firstAtOrAfter(timestampMs));
   }
 
   @Override
@@ -179,7 +181,8 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     return submit(
         searches,
         id,
-        signal -> new RemoteTimeSearch(cache, lookup, id, fromOffset, signal).greatest());
+        signal ->
+            new RemoteTimeSearch(cache, lookup, id, fromOffset, signal).firstWithMaxTimestamp());
   }
 
   @Override
@@ -188,7 +191,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   }
 
   private Optional<TieredEnd> readEnd(TopicIdPartition id) throws IOException {
-    RemoteSegment last = lookup.last(id).orElse(null);
+    RemoteSegment last = lookup.lastSegment(id).orElse(null);
     return last == null
         ? Optional.empty()
         : Optional.of(new TieredEnd(last.endOffset(), objects.manifest(last.id()).producers()));
@@ -253,7 +256,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
    * start, have been failing for a few seconds.
    */
   public Optional<Failure> failure(TopicIdPartition id, long logStartOffset) {
-    return failures.lasting(id, logStartOffset);
+    return failures.lastingFailure(id, logStartOffset);
   }
 
   public Stats stats() {

@@ -38,7 +38,7 @@ final class AwsClients {
    */
   static S3Client s3(S3Options options, SdkHttpClient http) {
     S3ClientBuilder builder =
-        explicit(S3Client.builder(), options, credentials(options, http))
+        configureExplicitly(S3Client.builder(), options, credentials(options, http))
             .httpClient(http)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -47,7 +47,7 @@ final class AwsClients {
     return builder.build();
   }
 
-  private static <B extends AwsClientBuilder<B, ?>> B explicit(
+  private static <B extends AwsClientBuilder<B, ?>> B configureExplicitly(
       B builder, S3Options options, AwsCredentialsProvider credentials) {
     return builder
         .region(Region.of(options.region()))
@@ -66,7 +66,8 @@ final class AwsClients {
       case "web-identity" ->
           StsWebIdentityTokenFileCredentialsProvider.builder()
               .stsClient(
-                  explicit(StsClient.builder(), options, AnonymousCredentialsProvider.create())
+                  configureExplicitly(
+                          StsClient.builder(), options, AnonymousCredentialsProvider.create())
                       .httpClient(http)
                       .build())
               .build();

@@ -13,19 +13,19 @@ import org.apache.kafka.common.TopicIdPartition;
 public record CommittedSegments(SegmentClient client, Supplier<ClusterImage> images)
     implements SegmentLookup {
   @Override
-  public Optional<RemoteSegment> first(TopicIdPartition partition, long offset, long timestampMs)
-      throws IOException {
+  public Optional<RemoteSegment> firstSegment(
+      TopicIdPartition partition, long offset, long timestampMs) throws IOException {
     return find(partition, Goal.FIRST, offset, timestampMs);
   }
 
   @Override
-  public Optional<RemoteSegment> greatest(TopicIdPartition partition, long offset)
+  public Optional<RemoteSegment> segmentWithMaxTimestamp(TopicIdPartition partition, long offset)
       throws IOException {
     return find(partition, Goal.GREATEST_TIMESTAMP, offset, -1);
   }
 
   @Override
-  public Optional<RemoteSegment> last(TopicIdPartition partition) throws IOException {
+  public Optional<RemoteSegment> lastSegment(TopicIdPartition partition) throws IOException {
     return find(partition, Goal.LAST, 0, -1);
   }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * A token that proves which cluster owns a folder in the bucket. A cluster first stores it in its
  * metadata, and then writes it to the bucket, so a copy of the cluster's disks knows no token that
  * is newer than the copy. Tokens sort as their texts do.
+ *
  * @param number grows with each token of a namespace
  * @param timeMs when it was generated
  * @param random distinguishes tokens that two clusters generate at the same time
@@ -48,7 +49,7 @@ public record OwnerToken(long number, long timeMs, long random) implements Compa
   }
 
   /** The metadata record that replaces the known tokens. */
-  public static MetadataRecord remember(List<OwnerToken> tokens) {
+  public static MetadataRecord toMetadataRecord(List<OwnerToken> tokens) {
     return RemoteSegmentsTopic.store(
         RemoteSegmentsTopic.OWNER_TOKENS,
         tokens.stream().map(OwnerToken::toString).collect(Collectors.joining(",")));

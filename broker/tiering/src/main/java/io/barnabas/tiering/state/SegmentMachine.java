@@ -44,10 +44,10 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     try {
       List<CoordinatorRecord> records =
           switch (command) {
-            case Claim claim -> claim(live(logs, key, image), claim);
-            case Append append -> append(live(logs, key, image), append);
-            case RaiseStart raise -> raiseStart(live(logs, key, image), raise);
-            case Relist relist -> relist(live(logs, key, image), relist);
+            case Claim claim -> claim(requireTiered(logs, key, image), claim);
+            case Append append -> append(requireTiered(logs, key, image), append);
+            case RaiseStart raise -> raiseStart(requireTiered(logs, key, image), raise);
+            case Relist relist -> relist(requireTiered(logs, key, image), relist);
             case Fence _ -> fence(key, logs.get(key));
             case MarkDeleted _ -> markDeleted(key, logs.get(key), image);
             case Purge _ -> purge(key, logs.get(key), key.isLiveIn(image));
@@ -63,7 +63,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     }
   }
 
-  private static TieredLog live(TieredLogs logs, LogKey key, ClusterImage image) {
+  private static TieredLog requireTiered(TieredLogs logs, LogKey key, ClusterImage image) {
     if (!key.isLiveIn(image)) {
       throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("The partition is not tiered.");
     }
@@ -122,7 +122,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     TieredLog log = startingAt(before, raise.offset());
     List<CoordinatorRecord> records = new ArrayList<>();
     records.add(SegmentRecords.of(raise.key(), log.head()));
-    records.addAll(tombstones(raise.key(), log.expired()));
+    records.addAll(tombstones(raise.key(), log.expiredSegments()));
     return records;
   }
 
@@ -139,11 +139,12 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
   private static List<CoordinatorRecord> relist(TieredLog log, Relist relist) {
     Head head = log.head();
     checkEpoch(head, relist.leaderEpoch());
-    if (log.expired().size() > MAX_TOMBSTONES) {
+    if (log.expiredSegments().size() > MAX_TOMBSTONES) {
       throw Errors.INVALID_REQUEST.exception("The next sweep must first purge expired entries.");
     }
     // Expired entries would count again below a lower log start.
-    List<CoordinatorRecord> records = new ArrayList<>(tombstones(relist.key(), log.expired()));
+    List<CoordinatorRecord> records =
+        new ArrayList<>(tombstones(relist.key(), log.expiredSegments()));
     long start = head.startOffset();
     boolean mayEndLater = log.range().isEmpty();
     for (RemoteSegment segment : relist.segments().reversed()) {
@@ -182,7 +183,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
 
   private static List<CoordinatorRecord> purge(LogKey key, TieredLog log, boolean isLive) {
     if (isLive) {
-      return tombstones(key, log.expired());
+      return tombstones(key, log.expiredSegments());
     }
     return log.stored().isEmpty()
         ? List.of(SegmentRecords.tombstone(key))

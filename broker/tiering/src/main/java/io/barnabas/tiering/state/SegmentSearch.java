@@ -18,8 +18,9 @@ record SegmentSearch(LogKey key, Goal goal, long offset, long timestampMs) {
         switch (goal) {
           case FIRST -> log.first(offset, timestampMs);
           case GREATEST_TIMESTAMP ->
-              log.above(offset).max(Comparator.comparingLong(RemoteSegment::maxTimestampMs));
-          case LAST -> log.above(log.range().endOffset() - 1).findFirst();
+              log.segmentsEndingAbove(offset)
+                  .max(Comparator.comparingLong(RemoteSegment::maxTimestampMs));
+          case LAST -> log.segmentsEndingAbove(log.range().endOffset() - 1).findFirst();
         });
   }
 }

@@ -120,18 +120,18 @@ public final class SharedStore implements AutoCloseable {
     }
     List<BrokerImage> others =
         image.brokers().values().stream().filter(it -> it.id() != nodeId).toList();
-    List<BrokerImage> asked = votes.toAsk(others);
+    List<BrokerImage> asked = votes.brokersToAsk(others);
     StoreProbeQuery query = new StoreProbeQuery(namespace.get(), probe);
     Optional<String> failure = asked.isEmpty() ? Optional.empty() : askAll(asked, query);
-    hasFailed = !votes.toAsk(others).isEmpty();
-    decide(failure);
+    hasFailed = !votes.brokersToAsk(others).isEmpty();
+    updateVerdict(failure);
     if (allowsUploads() && !asked.isEmpty() && !hasFailed) {
       probe = node.world().randomness().nextLong();
       store.delete(query.key());
     }
   }
 
-  private void decide(Optional<String> failure) {
+  private void updateVerdict(Optional<String> failure) {
     long sinceNanos = refusal.map(Refusal::sinceNanos).orElseGet(node.world().clock()::nanoTime);
     if (votes.isOutvoted()) {
       String reason =
@@ -201,7 +201,7 @@ public final class SharedStore implements AutoCloseable {
             throw new InvalidRequestException("The namespace is invalid.");
           }
           CompletableFuture<Void> started = new CompletableFuture<>();
-          CompletableFuture<Sighting> sighting = started.thenApply(_ -> look(query));
+          CompletableFuture<Sighting> sighting = started.thenApply(_ -> readProbe(query));
           node.world()
               .threads()
               .startPlatform("barnabas-tiering-probe", () -> started.complete(null));
@@ -209,7 +209,7 @@ public final class SharedStore implements AutoCloseable {
         });
   }
 
-  private Sighting look(StoreProbeQuery query) {
+  private Sighting readProbe(StoreProbeQuery query) {
     try {
       var _ = store.get(query.key(), 1);
       return new Sighting(true);

@@ -26,7 +26,7 @@ final class StoreVotes {
    * unregistered ones. A stopped broker's confirmation is kept, but not its dissent, since stopping
    * it is a remedy.
    */
-  List<BrokerImage> toAsk(List<BrokerImage> registered) {
+  List<BrokerImage> brokersToAsk(List<BrokerImage> registered) {
     byBroker.keySet().retainAll(registered.stream().map(BrokerImage::id).toList());
     List<Integer> running =
         registered.stream().filter(BrokerImage::isActive).map(BrokerImage::id).toList();

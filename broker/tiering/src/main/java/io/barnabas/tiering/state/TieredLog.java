@@ -24,10 +24,11 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
   /**
    * The head record of a partition's list of remote segments: the leader that may change the list,
    * and the log start offset.
+   *
    * @param firstOffset the last local log start that a leader had beyond the list's end. Uploads
-   * below it may be missing from the list. -1 once the topic is deleted
+   *     below it may be missing from the list. -1 once the topic is deleted
    * @param session grows with each claim and fence. An upload can be committed only in the session
-   * in which it began
+   *     in which it began
    */
   public record Head(long firstOffset, int leaderEpoch, long session, long startOffset) {
     Head inNextSession(int epoch) {
@@ -62,7 +63,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
   }
 
   /** The segments that lie wholly below the log start. */
-  Collection<RemoteSegment> expired() {
+  Collection<RemoteSegment> expiredSegments() {
     return stored.headMap(head.startOffset(), true).values();
   }
 
@@ -71,7 +72,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
    * expired segments, or anything if the partition is no longer tiered.
    */
   public boolean needsPurge(boolean isLive) {
-    return isLive ? !expired().isEmpty() : !equals(EMPTY);
+    return isLive ? !expiredSegments().isEmpty() : !equals(EMPTY);
   }
 
   public TieredRange range() {
@@ -89,11 +90,13 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
 
   /** The first segment that ends above an offset and has a timestamp that is not below this one. */
   Optional<RemoteSegment> first(long offset, long timestampMs) {
-    return above(offset).filter(each -> each.maxTimestampMs() >= timestampMs).findFirst();
+    return segmentsEndingAbove(offset)
+        .filter(each -> each.maxTimestampMs() >= timestampMs)
+        .findFirst();
   }
 
   /** The segments that have records and end above an offset, oldest first. */
-  public Stream<RemoteSegment> above(long offset) {
+  public Stream<RemoteSegment> segmentsEndingAbove(long offset) {
     return Stream.iterate(
             stored.higherEntry(Math.max(offset, head.startOffset())),
             Objects::nonNull,
@@ -106,7 +109,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
     long start = head.startOffset();
     return start > 0
         && head.mayHaveSkipped(start - 1)
-        && above(start).limit(1).allMatch(oldest -> oldest.baseOffset() == start);
+        && segmentsEndingAbove(start).limit(1).allMatch(oldest -> oldest.baseOffset() == start);
   }
 
   public LogSummary summary() {
@@ -114,7 +117,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
   }
 
   LogSummary summary(Optional<RemoteSegment> found) {
-    Collection<RemoteSegment> expired = expired();
+    Collection<RemoteSegment> expired = expiredSegments();
     long expiredBytes = expired.stream().mapToLong(RemoteSegment::sizeBytes).sum();
     return new LogSummary(
         head.session(),

@@ -34,7 +34,8 @@ public final class DeletedTopics {
 
   /**
    * Creates a tracker that has not seen a metadata image yet.
-   * @param wake requests a call of {@link #mark}
+   *
+   * @param wake requests a call of {@link #markDeletedLogs}
    */
   public DeletedTopics(World world, SegmentCoordinator coordinator, Runnable wake) {
     this.coordinator = coordinator;
@@ -70,7 +71,7 @@ public final class DeletedTopics {
    * Marks the lists of deleted topics that this node coordinates and that lack the mark, and waits
    * until that is replicated.
    */
-  public void mark() throws IOException {
+  public void markDeletedLogs() throws IOException {
     for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
       for (LogKey key : logs.byKey().keySet()) {
         if (!logs.get(key).head().isDeleted() && lock.locked(() -> seen.contains(key.topicId()))) {

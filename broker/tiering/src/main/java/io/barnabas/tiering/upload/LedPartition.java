@@ -75,7 +75,7 @@ final class LedPartition {
     return replica.tiering().electedEpoch().equals(OptionalInt.of(leaderEpoch));
   }
 
-  SegmentCommand claim() {
+  SegmentCommand claimCommand() {
     return new SegmentCommand.Claim(
         key,
         leaderEpoch,
@@ -102,7 +102,7 @@ final class LedPartition {
         .submit(command)
         .thenApply(committed -> {
           if (before.filter(committed::isOlderThan).isEmpty()) {
-            return learn(committed);
+            return updateSummary(committed);
           }
           if (command instanceof SegmentCommand.Claim) {
             replaceSummary(committed);
@@ -124,7 +124,7 @@ final class LedPartition {
    * Keeps the newer of the known and a received summary, since responses may arrive out of order,
    * and returns its range.
    */
-  private TieredRange learn(LogSummary committed) {
+  private TieredRange updateSummary(LogSummary committed) {
     return known
         .updateAndGet(old -> Optional.of(old.filter(committed::isOlderThan).orElse(committed)))
         .orElseThrow()
@@ -132,7 +132,7 @@ final class LedPartition {
   }
 
   /** Notes a failed attempt, and returns its reason on one line. */
-  String failed(Throwable failure) {
+  String recordFailure(Throwable failure) {
     long now = clock.nanoTime();
     String reason = StoreFailures.reason(failure);
     failures =
@@ -140,7 +140,7 @@ final class LedPartition {
     return reason;
   }
 
-  void succeeded() {
+  void clearFailures() {
     failures = Optional.empty();
   }
 

@@ -32,15 +32,16 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The tiered partitions that this node leads. Each is claimed at its coordinator, and then handed
- * to the {@link Uploaders}. Clients wait for the claim, so the one thread that calls {@link #look}
- * never waits for the store or for another node. The other methods are thread-safe.
+ * to the {@link Uploaders}. Clients wait for the claim, so the one thread that calls {@link
+ * #processLedPartitions} never waits for the store or for another node. The other methods are
+ * thread-safe.
  */
 public final class LedPartitions implements RemoteLog {
   private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * An action to run on the thread that calls {@link #look}, once a response for the partition has
-   * arrived.
+   * An action to run on the thread that calls {@link #processLedPartitions}, once a response for
+   * the partition has arrived.
    */
   private record Step(LedPartition partition, Runnable action) {}
 
@@ -58,7 +59,8 @@ public final class LedPartitions implements RemoteLog {
 
   /**
    * Creates the object without any partitions.
-   * @param wake requests a call of {@link #look}
+   *
+   * @param wake requests a call of {@link #processLedPartitions}
    */
   public LedPartitions(
       TieringNode node,
@@ -95,7 +97,8 @@ public final class LedPartitions implements RemoteLog {
         .exceptionally(failure -> {
           // The log start may have risen nevertheless. The uploaders' next claim shows whether it
           // has.
-          throw new NotLeaderOrFollowerException(partition.failed(FutureFailures.cause(failure)));
+          throw new NotLeaderOrFollowerException(
+              partition.recordFailure(FutureFailures.cause(failure)));
         });
   }
 
@@ -107,7 +110,7 @@ public final class LedPartitions implements RemoteLog {
     return partitions.values().stream().filter(LedPartition::isLed).toList();
   }
 
-  /** Returns the time after which {@link #look} must be called again. */
+  /** Returns the time after which {@link #processLedPartitions} must be called again. */
   public long pauseNanos() {
     return pauseNanos;
   }
@@ -116,11 +119,11 @@ public final class LedPartitions implements RemoteLog {
    * Updates the set of tiered partitions that this node leads, claims new ones at their
    * coordinators, and offers claimed ones to the uploaders.
    */
-  public void look() {
+  public void processLedPartitions() {
     pauseNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
-    followLeaderships();
+    updateLedPartitions();
     for (Step step = steps.poll(); step != null; step = steps.poll()) {
-      carryOut(step);
+      runStep(step);
     }
     for (LedPartition partition : partitions.values()) {
       if (partition.summary().isPresent() && !partition.replica().tiering().needsRange()) {
@@ -135,7 +138,7 @@ public final class LedPartitions implements RemoteLog {
     return LogKey.in(node.image(), id.topicId(), id.partition());
   }
 
-  private void followLeaderships() {
+  private void updateLedPartitions() {
     partitions.values().removeIf(each -> !each.isLed());
     List<Replica> replicas = node.replicas().all();
     ClusterImage image = node.image();
@@ -163,28 +166,31 @@ public final class LedPartitions implements RemoteLog {
     if (backoffNanos > 0) {
       pauseNanos = Math.min(pauseNanos, backoffNanos);
     } else {
-      after(
-          partition, partition.submit(client, partition.claim()), range -> begin(partition, range));
+      onResponse(
+          partition,
+          partition.submit(client, partition.claimCommand()),
+          range -> applyClaimedRange(partition, range));
     }
   }
 
-  private void begin(LedPartition partition, TieredRange range) {
+  private void applyClaimedRange(LedPartition partition, TieredRange range) {
     Replica replica = partition.replica();
     reader.forget(replica.id());
     if (replica.tiering().applyRange(partition.leaderEpoch(), range)) {
-      partition.succeeded();
+      partition.clearFailures();
       return;
     }
-    after(
+    onResponse(
         partition,
         reader.fetchTieredEnd(replica.id()),
         end -> {
           replica.tiering().applyRangeOrRestartLog(partition.leaderEpoch(), range, end);
-          partition.succeeded();
+          partition.clearFailures();
         });
   }
 
-  private <T> void after(LedPartition partition, CompletableFuture<T> response, Consumer<T> next) {
+  private <T> void onResponse(
+      LedPartition partition, CompletableFuture<T> response, Consumer<T> next) {
     waiting.add(partition);
     var _ =
         response.whenComplete((_, _) -> {
@@ -193,12 +199,12 @@ public final class LedPartitions implements RemoteLog {
         });
   }
 
-  private void carryOut(Step step) {
+  private void runStep(Step step) {
     waiting.remove(step.partition());
     try {
       step.action().run();
     } catch (CompletionException | ApiException e) {
-      step.partition().failed(FutureFailures.cause(e));
+      step.partition().recordFailure(FutureFailures.cause(e));
     }
   }
 }

@@ -84,7 +84,7 @@ public final class MissingObjects {
      * Counts the keys in a page of the listing that belong to committed segments. Each key must be
      * passed only once.
      */
-    public void see(List<String> keys) {
+    public void countKeys(List<String> keys) {
       for (SegmentId id : keys.stream().flatMap(key -> SegmentId.parse(key).stream()).toList()) {
         LogKey key = LogKey.in(image, id.topicId(), id.partition());
         if (logs.containsKey(key) && logs.get(key).segment(id).isPresent()) {

@@ -26,8 +26,8 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
 
   RelistRequest.Outcome relist(LedPartition partition) throws IOException {
     // An idle leader has not noticed a loss yet.
-    uploader.commit(partition, partition.claim());
-    uploader.followLocalStart(partition);
+    uploader.commit(partition, partition.claimCommand());
+    uploader.raiseStartToLocalStart(partition);
     long localStart = partition.replica().log().view().logStartOffset();
     TieredRange range = partition.summary().orElseThrow().range();
     List<RemoteSegment> newer = List.of();
@@ -37,7 +37,7 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
       if (newer.isEmpty() || newer.getFirst().baseOffset() != range.endOffset()) {
         return outcome(partition, 0, localStart, true);
       }
-      for (List<RemoteSegment> some : portions(newer)) {
+      for (List<RemoteSegment> some : splitForCommands(newer)) {
         long session = partition.summary().orElseThrow().session();
         uploader.commit(partition, new SegmentCommand.Append(partition.key(), session, some));
       }
@@ -53,10 +53,11 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
     List<RemoteSegment> older =
         log.range().isEmpty()
             ? chain(found, start, last -> continuesInLog(last, start, partition))
-            : chain(found, start, _ -> true).stream().map(each -> each.below(start)).toList();
+            : chain(found, start, _ -> true).stream().map(each -> each.truncatedTo(start)).toList();
     // The command also tells the sweep that no entry is missing above the log start, so it is sent
     // even if empty.
-    for (List<RemoteSegment> some : older.isEmpty() ? List.of(older) : portions(older).reversed()) {
+    for (List<RemoteSegment> some :
+        older.isEmpty() ? List.of(older) : splitForCommands(older).reversed()) {
       var command = new SegmentCommand.Relist(partition.key(), partition.leaderEpoch(), some);
       partition.replaceSummary(StoreFailures.await(client.submit(command)));
     }
@@ -78,7 +79,7 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
       if (upload.baseOffset() < next
           && upload.endOffset() >= next
           && (!chain.isEmpty() || mayBeLast.test(upload))) {
-        chain.addFirst(chain.isEmpty() ? upload : upload.below(next));
+        chain.addFirst(chain.isEmpty() ? upload : upload.truncatedTo(next));
         next = upload.baseOffset();
       }
     }
@@ -97,7 +98,7 @@ record Relister(SegmentUploader uploader, SegmentClient client, UploadFinder fin
             && replica.log().epochOf(last.endOffset() - 1).value() == last.lastEpoch());
   }
 
-  private static List<List<RemoteSegment>> portions(List<RemoteSegment> segments) {
+  private static List<List<RemoteSegment>> splitForCommands(List<RemoteSegment> segments) {
     return segments.stream().gather(Gatherers.windowFixed(SEGMENTS_PER_COMMAND)).toList();
   }
 

@@ -56,7 +56,7 @@ record RestoredTransactions(SegmentLookup lookup) {
   private boolean beganInRestoredSegment(Replica replica, IdleTransaction open) throws IOException {
     return open.firstOffset() < replica.tiering().range().endOffset()
         && lookup
-            .first(replica.id(), open.firstOffset(), -1)
+            .firstSegment(replica.id(), open.firstOffset(), -1)
             .filter(lookup::isRestored)
             .isPresent();
   }

@@ -76,7 +76,7 @@ final class SegmentUploader {
    * Raises the committed log start to the local one if retention has deleted local segments while
    * none was remote, so that the sweep knows those records as deleted.
    */
-  void followLocalStart(LedPartition partition) throws IOException {
+  void raiseStartToLocalStart(LedPartition partition) throws IOException {
     long localStart = partition.replica().log().view().logStartOffset();
     TieredRange range = partition.summary().orElseThrow().range();
     if (range.isEmpty() && localStart > range.endOffset()) {
@@ -94,9 +94,9 @@ final class SegmentUploader {
     Replica replica = partition.replica();
     Optional<RemoteSegment> expired =
         TieringPolicy.of(node, replica)
-            .expired(
+            .oldestSegmentIfExpired(
                 partition.summary().orElseThrow(),
-                leastBytesNotUploaded(replica),
+                minBytesNotUploaded(replica),
                 clock.wallTimeMillis());
     if (expired.isEmpty() || !store.allowsDeletions()) {
       return false;
@@ -117,7 +117,7 @@ final class SegmentUploader {
    * Returns a lower bound on the local bytes that are not uploaded. A backlog that begins inside a
    * segment may include uploaded bytes, which must not count twice.
    */
-  private static long leastBytesNotUploaded(Replica replica) {
+  private static long minBytesNotUploaded(Replica replica) {
     boolean overlaps =
         replica.log().view().logStartOffset() <= replica.tiering().range().endOffset();
     long doubtfulBytes = overlaps ? replica.log().config().indexIntervalBytes() : 0;
@@ -166,7 +166,7 @@ final class SegmentUploader {
         key.partition(),
         upload.baseOffset(),
         partition.leaderEpoch(),
-        UploadIds.draw(node.world(), key));
+        UploadIds.generate(node.world(), key));
   }
 
   private void append(LedPartition partition, long session, RemoteSegment segment)

@@ -55,8 +55,8 @@ public record Sweep(
     for (List<String> page = store.list(prefix, "");
         !page.isEmpty();
         page = store.list(prefix, page.getLast())) {
-      census.see(page);
-      for (Map.Entry<LogKey, Set<SegmentId>> entry : uncommitted(page, covered).entrySet()) {
+      census.countKeys(page);
+      for (Map.Entry<LogKey, Set<SegmentId>> entry : uncommittedUploads(page, covered).entrySet()) {
         TieredLog fenced =
             StoreFailures.await(coordinator.submit(new SegmentCommand.Fence(entry.getKey())));
         for (SegmentId id : entry.getValue()) {
@@ -68,7 +68,8 @@ public record Sweep(
     }
   }
 
-  private Map<LogKey, Set<SegmentId>> uncommitted(List<String> page, Predicate<SegmentId> covered) {
+  private Map<LogKey, Set<SegmentId>> uncommittedUploads(
+      List<String> page, Predicate<SegmentId> covered) {
     Map<Integer, TieredLogs> states = coordinator.runtime().loadedStates();
     Map<LogKey, Set<SegmentId>> found = new TreeMap<>();
     ClusterImage image = image();

@@ -51,7 +51,7 @@ record TieringPolicy(
   }
 
   /** The oldest segment, if retention deletes it. Failed uploads do not count toward the size. */
-  Optional<RemoteSegment> expired(LogSummary log, long localBytes, long nowMs) {
+  Optional<RemoteSegment> oldestSegmentIfExpired(LogSummary log, long localBytes, long nowMs) {
     long totalBytes = log.sizeBytes() + localBytes;
     return log.segment()
         .filter(oldest ->

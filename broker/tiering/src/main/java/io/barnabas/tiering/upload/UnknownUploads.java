@@ -30,7 +30,7 @@ final class UnknownUploads {
         image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
     int ended = Integer.parseInt(settings.getOrDefault(RemoteSegmentsTopic.GENERATION, "0"));
     boolean isTiered = RemoteSegmentsTopic.generation(image, topic.id()).isPresent();
-    return UploadIds.leastGeneration(id) >= (isTiered ? ended + 1 : ended);
+    return UploadIds.minGeneration(id) >= (isTiered ? ended + 1 : ended);
   }
 
   /**
@@ -40,7 +40,7 @@ final class UnknownUploads {
   static boolean hasOtherRecords(SegmentObjects objects, RemoteSegment upload, TieredLog log)
       throws IOException {
     List<RemoteSegment> listed =
-        log.above(upload.baseOffset())
+        log.segmentsEndingAbove(upload.baseOffset())
             .takeWhile(each -> each.baseOffset() < upload.endOffset())
             .toList();
     if (listed.isEmpty() || listed.getFirst().baseOffset() != upload.baseOffset()) {
@@ -53,6 +53,6 @@ final class UnknownUploads {
       // A sweep has overtaken this upload, and the list has all its offsets.
       return false;
     }
-    return !objects.contain(listed, last);
+    return !objects.containChunkBytes(listed, last);
   }
 }

@@ -41,7 +41,7 @@ public final class UnlistedSegments {
   private record Loss(String topic, long lostOffset, long endOffset, long foundNanos) {
     String reason(LogKey key) {
       return ("%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them"
-              + " back, run 'barnabas tiering relist'. To give them up,"
+              + " back, run 'barnabas tiering relist'. To discard them,"
               + " delete the records up to and including offset %s")
           .formatted(RemoteSegmentsTopic.NAME, topic, key.partition(), endOffset);
     }

@@ -14,7 +14,7 @@ public final class UploadIds {
 
   private UploadIds() {}
 
-  static long draw(World world, LogKey key) {
+  static long generate(World world, LogKey key) {
     int random = world.randomness().nextInt((1 << TIME_SHIFT) / GENERATIONS);
     return (world.clock().wallTimeMillis() << TIME_SHIFT)
         | (random * GENERATIONS + key.generation() % GENERATIONS);
@@ -33,7 +33,7 @@ public final class UploadIds {
   }
 
   /** The generation of an upload, or a lower one if its topic has had many. */
-  static int leastGeneration(SegmentId id) {
+  static int minGeneration(SegmentId id) {
     return Math.floorMod(id.uploadId(), GENERATIONS);
   }
 }

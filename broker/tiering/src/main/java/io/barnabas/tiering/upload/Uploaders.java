@@ -73,9 +73,11 @@ public final class Uploaders {
   }
 
   private void work() {
-    for (Optional<LedPartition> next = take(); next.isPresent(); next = take()) {
+    for (Optional<LedPartition> next = awaitNextPartition();
+        next.isPresent();
+        next = awaitNextPartition()) {
       LedPartition partition = next.get();
-      boolean mayHaveMore = partition.isLed() && turn(partition);
+      boolean mayHaveMore = partition.isLed() && processPartition(partition);
       monitor.runLocked(() -> queuedOrRunning.remove(partition));
       if (mayHaveMore) {
         offer(partition);
@@ -88,7 +90,7 @@ public final class Uploaders {
   }
 
   /** Waits for the next queued partition. Returns empty if the calling thread must end. */
-  private Optional<LedPartition> take() {
+  private Optional<LedPartition> awaitNextPartition() {
     return monitor.locked(() -> {
       while (queue.isEmpty() && !stopped.isClosed()) {
         monitor.await();
@@ -102,27 +104,27 @@ public final class Uploaders {
     });
   }
 
-  private boolean turn(LedPartition partition) {
+  private boolean processPartition(LedPartition partition) {
     boolean wasFailing = partition.isFailing();
     try {
       // A failed command may have taken effect, or may yet. A new claim settles that.
       if (wasFailing) {
-        uploader.commit(partition, partition.claim());
+        uploader.commit(partition, partition.claimCommand());
       }
       if (partition.relistJobs().runWaiting(() -> relister.relist(partition))) {
-        partition.succeeded();
+        partition.clearFailures();
         return false;
       }
       restored.abort(partition);
-      uploader.followLocalStart(partition);
+      uploader.raiseStartToLocalStart(partition);
       boolean hasExpired = uploader.expireOldest(partition);
       boolean hasUploaded = uploader.uploadNext(partition);
       if (wasFailing) {
-        partition.succeeded();
+        partition.clearFailures();
       }
       return hasExpired || hasUploaded;
     } catch (IOException | ApiException e) {
-      String reason = partition.failed(e);
+      String reason = partition.recordFailure(e);
       if (partition.hasLastingFailure() && !stopped.isClosed() && warnings.isDue("failure")) {
         LOG.warn(
             "Tiered storage fails for {}, whose segments stay on disk meanwhile: {}",
@@ -130,7 +132,7 @@ public final class Uploaders {
             reason);
       }
     } catch (RuntimeException e) {
-      partition.failed(e);
+      partition.recordFailure(e);
       if (warnings.isDue("defect")) {
         LOG.error("A defect in the uploads of {}", partition.replica().id().topicPartition(), e);
       }

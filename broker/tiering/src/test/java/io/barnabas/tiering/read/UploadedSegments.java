@@ -54,7 +54,7 @@ final class UploadedSegments implements SegmentLookup {
   RemoteSegment add(
       int partition, long endOffset, ByteBuffer[] batches, AbortedTransaction... aborted)
       throws IOException {
-    long base = last(partition(partition)).map(RemoteSegment::endOffset).orElse(0L);
+    long base = lastSegment(partition(partition)).map(RemoteSegment::endOffset).orElse(0L);
     MemoryFile file = new MemoryFile(batches);
     LogSlice slice =
         LogSlice.ofRemote(
@@ -74,17 +74,17 @@ final class UploadedSegments implements SegmentLookup {
   }
 
   @Override
-  public Optional<RemoteSegment> first(TopicIdPartition id, long offset, long timestampMs) {
+  public Optional<RemoteSegment> firstSegment(TopicIdPartition id, long offset, long timestampMs) {
     return above(id, offset).filter(each -> each.maxTimestampMs() >= timestampMs).findFirst();
   }
 
   @Override
-  public Optional<RemoteSegment> greatest(TopicIdPartition id, long offset) {
+  public Optional<RemoteSegment> segmentWithMaxTimestamp(TopicIdPartition id, long offset) {
     return above(id, offset).max(Comparator.comparingLong(RemoteSegment::maxTimestampMs));
   }
 
   @Override
-  public Optional<RemoteSegment> last(TopicIdPartition id) {
+  public Optional<RemoteSegment> lastSegment(TopicIdPartition id) {
     return above(id, 0).reduce((_, later) -> later);
   }
 

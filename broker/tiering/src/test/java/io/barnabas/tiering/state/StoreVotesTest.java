@@ -54,8 +54,9 @@ class StoreVotesTest {
     votes.count(agreeing, Vote.SAME);
     votes.count(dissenting, Vote.OTHER);
 
-    assertThat(votes.toAsk(List.of(agreeing, dissenting))).containsExactly(dissenting);
-    assertThat(votes.toAsk(List.of(restarted, dissenting))).containsExactly(restarted, dissenting);
+    assertThat(votes.brokersToAsk(List.of(agreeing, dissenting))).containsExactly(dissenting);
+    assertThat(votes.brokersToAsk(List.of(restarted, dissenting)))
+        .containsExactly(restarted, dissenting);
   }
 
   @Test
@@ -63,18 +64,18 @@ class StoreVotesTest {
     BrokerImage running = broker(2, 1, false);
     votes.count(running, Vote.OTHER);
 
-    assertThat(votes.toAsk(List.of(broker(2, 1, true)))).isEmpty();
+    assertThat(votes.brokersToAsk(List.of(broker(2, 1, true)))).isEmpty();
     assertThat(votes.isOutvoted()).isFalse();
-    assertThat(votes.toAsk(List.of(running))).containsExactly(running);
+    assertThat(votes.brokersToAsk(List.of(running))).containsExactly(running);
   }
 
   @Test
   void aConfirmationStandsUntilItsBrokerIsUnregistered() {
     votes.count(broker(2, 1, false), Vote.SAME);
 
-    assertThat(votes.toAsk(List.of(broker(2, 1, true)))).isEmpty();
+    assertThat(votes.brokersToAsk(List.of(broker(2, 1, true)))).isEmpty();
     assertThat(votes.isConfirmed()).isTrue();
-    assertThat(votes.toAsk(List.of())).isEmpty();
+    assertThat(votes.brokersToAsk(List.of())).isEmpty();
     assertThat(votes.isConfirmed()).isFalse();
   }
 }

@@ -43,7 +43,12 @@ class TieringPolicyTest {
     long nowMs = world.clock().wallTimeMillis();
     SegmentId id =
         new SegmentId(
-            "n", Uuid.ONE_UUID, 0, 0, 0, UploadIds.draw(world, new LogKey(Uuid.ONE_UUID, 0, 0)));
+            "n",
+            Uuid.ONE_UUID,
+            0,
+            0,
+            0,
+            UploadIds.generate(world, new LogKey(Uuid.ONE_UUID, 0, 0)));
     LogSummary log =
         new LogSummary(
             1,
@@ -53,7 +58,7 @@ class TieringPolicyTest {
             Optional.of(new RemoteSegment(id, 1, 0, 100, 10, -1)),
             false);
     TieringPolicy policy = new TieringPolicy(true, 0, -1, 500, -1);
-    assertThat(policy.expired(log, 0, nowMs + 500)).isEmpty();
-    assertThat(policy.expired(log, 0, nowMs + 501)).isPresent();
+    assertThat(policy.oldestSegmentIfExpired(log, 0, nowMs + 500)).isEmpty();
+    assertThat(policy.oldestSegmentIfExpired(log, 0, nowMs + 501)).isPresent();
   }
 }

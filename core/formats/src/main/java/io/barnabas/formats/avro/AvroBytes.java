@@ -46,19 +46,20 @@ final class AvroBytes {
   /**
    * Converts a JSON value to the bytes of an Avro bytes or fixed type, which may be a decimal or a
    * UUID.
+   *
    * @throws MismatchException if the value does not fit the type
    */
-  static byte[] of(Schema type, JsonNode json, String path) {
+  static byte[] fromJson(Schema type, JsonNode json, String path) {
     if (scale(type).isPresent()) {
       return decimal(type, json, path);
     }
-    return isUuid(type) ? uuid(json, path) : JsonTrees.bytes(json, path);
+    return isUuid(type) ? uuid(json, path) : JsonTrees.readBase64(json, path);
   }
 
   private static byte[] decimal(Schema type, JsonNode json, String path) {
     LogicalTypes.Decimal decimal = (LogicalTypes.Decimal) type.getLogicalType();
     BigInteger unscaled =
-        JsonTrees.number(json)
+        JsonTrees.readNumber(json)
             .filter(it -> it.stripTrailingZeros().scale() <= decimal.getScale())
             .map(it -> it.setScale(decimal.getScale()))
             .filter(it -> it.precision() <= decimal.getPrecision())

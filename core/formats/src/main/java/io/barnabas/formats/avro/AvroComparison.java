@@ -54,12 +54,12 @@ final class AvroComparison {
   private final List<Incompatibility> problems = new ArrayList<>();
 
   private AvroComparison(Schema reader, Direction direction, long characters) {
-    heapBytes = new Steps(SchemaLimits.rememberedBytes(characters));
+    heapBytes = new Steps(SchemaLimits.maxCachedBytes(characters));
     java = new JavaResolution(reader, steps, heapBytes);
     this.direction = direction;
   }
 
-  static List<Incompatibility> problems(
+  static List<Incompatibility> findIncompatibilities(
       Schema reader, Schema writer, Direction direction, long characters) {
     try {
       AvroComparison comparison = new AvroComparison(reader, direction, characters);
@@ -83,7 +83,7 @@ final class AvroComparison {
     for (Schema type : types) {
       java.ambiguousName(type)
           .ifPresent(name ->
-              add(
+              addProblem(
                   "AMBIGUOUS_ALIAS",
                   isNamed(type) ? type.getName() : name,
                   "the aliases in %s leave open which part of %s is read as %s"
@@ -91,7 +91,7 @@ final class AvroComparison {
                   "Use a name either for a field or a type, or as an alias, but not for both."));
     }
     for (Member member : java.defaultsThatFailRenaming(types)) {
-      add(
+      addProblem(
           "INVALID_DEFAULT_VALUE",
           path(member),
           "Avro's reader for Java refuses this default when it applies the aliases in %s to %s"
@@ -106,13 +106,13 @@ final class AvroComparison {
   }
 
   private void schedule(Schema reader, Schema writer, String path) {
-    steps.take(10);
+    steps.consume(10);
     due.add(new Pair(reader, writer, path));
-    heapBytes.take(due.getLast().heapBytes());
+    heapBytes.consume(due.getLast().heapBytes());
   }
 
   private void compare(Pair pair) {
-    heapBytes.take(-pair.heapBytes());
+    heapBytes.consume(-pair.heapBytes());
     Schema reader = pair.reader();
     Schema writer = pair.writer();
     if (reader.isUnion()) {
@@ -127,7 +127,7 @@ final class AvroComparison {
       refuseLogicalType(pair);
     } else if (!isNamed(reader)
         || comparedNames.add(List.of(reader.getFullName(), writer.getFullName()))) {
-      heapBytes.take(isNamed(reader) ? ENTRY_BYTES : 0);
+      heapBytes.consume(isNamed(reader) ? ENTRY_BYTES : 0);
       switch (reader.getType()) {
         case RECORD -> compareFields(pair);
         case ENUM -> compareSymbols(pair);
@@ -145,7 +145,7 @@ final class AvroComparison {
    * comparing what they contain.
    */
   private boolean matches(Schema reader, Schema writer) {
-    steps.take(1);
+    steps.consume(1);
     if (reader.getType() != writer.getType()) {
       return PROMOTIONS.getOrDefault(reader.getType(), Set.of()).contains(writer.getType());
     }
@@ -153,7 +153,7 @@ final class AvroComparison {
       return true;
     }
     Set<String> aliases = reader.getAliases();
-    steps.take(aliases.size());
+    steps.consume(aliases.size());
     return aliases.contains(writer.getFullName());
   }
 
@@ -162,7 +162,7 @@ final class AvroComparison {
     // Even if all branches match, the reader for Java fails, because it converts the value twice.
     if (pair.reader().getLogicalType() != null
         && pair.writer().getTypes().stream().allMatch(it -> matches(pair.reader(), it))) {
-      add(
+      addProblem(
           "LOGICAL_TYPE_MISMATCH",
           pair.path(),
           "%s writes a union, which Avro's reader for Java cannot read as %s"
@@ -178,7 +178,7 @@ final class AvroComparison {
     boolean isByPosition = pair.writer().isUnion() && java.readsByPosition(union, pair.writer());
     for (int i = 0; i < types.size(); i++) {
       Schema written = types.get(i);
-      Optional<Schema> branch = branch(union, written);
+      Optional<Schema> branch = matchingBranch(union, written);
       if (branch.isEmpty()) {
         refuseBranch(written, pair.path());
       } else if (isNamed(written)
@@ -195,7 +195,7 @@ final class AvroComparison {
     }
   }
 
-  private Optional<Schema> branch(Schema union, Schema written) {
+  private Optional<Schema> matchingBranch(Schema union, Schema written) {
     return Optional.ofNullable(union.getIndexNamed(written.getFullName()))
         .map(union.getTypes()::get)
         .filter(it -> matches(it, written))
@@ -204,7 +204,7 @@ final class AvroComparison {
 
   private void refuseBranch(Schema written, String path) {
     String type = written.getFullName();
-    add(
+    addProblem(
         "MISSING_UNION_BRANCH",
         path,
         "%s writes %s, which the union in %s lacks"
@@ -219,7 +219,7 @@ final class AvroComparison {
    */
   private void refuseName(Schema written, String path) {
     String type = written.getFullName();
-    add(
+    addProblem(
         "NAME_MISMATCH",
         path,
         "%s writes %s, which Avro's reader for Java may not match with the right type in %s"
@@ -230,7 +230,7 @@ final class AvroComparison {
   }
 
   private void refuseLogicalType(Pair pair) {
-    add(
+    addProblem(
         "LOGICAL_TYPE_MISMATCH",
         pair.path(),
         "%s writes %s, whose values may change or be invalid when %s reads them as %s"
@@ -243,7 +243,7 @@ final class AvroComparison {
   }
 
   private void refuseDefault(String path) {
-    add(
+    addProblem(
         "INVALID_DEFAULT_VALUE",
         path,
         "%s needs this field's default to read %s, but the default does not fit the field's type"
@@ -263,16 +263,17 @@ final class AvroComparison {
       String remedy =
           direction.choose(
               "Keep the name, or add \"aliases\": [\"%s\"].".formatted(written), "Keep the name.");
-      add("NAME_MISMATCH", pair.path(), problem, remedy);
+      addProblem("NAME_MISMATCH", pair.path(), problem, remedy);
     } else {
-      add("TYPE_MISMATCH", pair.path(), problem, "Keep the type, and add a field for the new one.");
+      addProblem(
+          "TYPE_MISMATCH", pair.path(), problem, "Keep the type, and add a field for the new one.");
     }
   }
 
   private void compareFields(Pair pair) {
-    Map<String, Field> sourcesInJava = java.sources(pair.writer());
+    Map<String, Field> sourcesInJava = java.writerFieldsByTargetName(pair.writer());
     for (Field field : pair.reader().getFields()) {
-      steps.take(1L + field.aliases().size());
+      steps.consume(1L + field.aliases().size());
       String path = SchemaLimits.path(pair.path(), ".", field.name());
       Optional<Field> written =
           Stream.concat(Stream.of(field.name()), field.aliases().stream())
@@ -281,7 +282,7 @@ final class AvroComparison {
               .findFirst();
       Optional<Field> writtenInJava = Optional.ofNullable(sourcesInJava.get(field.name()));
       if (!written.map(Field::name).equals(writtenInJava.map(Field::name))) {
-        add(
+        addProblem(
             "AMBIGUOUS_ALIAS",
             path,
             "Avro's readers do not agree on which field of %s this field is"
@@ -293,7 +294,7 @@ final class AvroComparison {
       } else if (java.hasUnreadableDefault(field)) {
         refuseDefault(path);
       } else if (!field.hasDefaultValue()) {
-        add(
+        addProblem(
             "READER_FIELD_MISSING_DEFAULT_VALUE",
             path,
             "%s does not write this field, and %s has no default for it"
@@ -307,11 +308,11 @@ final class AvroComparison {
 
   private void compareSymbols(Pair pair) {
     Schema reader = pair.reader();
-    steps.take(pair.writer().getEnumSymbols().size());
+    steps.consume(pair.writer().getEnumSymbols().size());
     List<String> missing =
         pair.writer().getEnumSymbols().stream().filter(it -> !reader.hasEnumSymbol(it)).toList();
     if (!missing.isEmpty() && reader.getEnumDefault() == null) {
-      add(
+      addProblem(
           "MISSING_ENUM_SYMBOLS",
           pair.path(),
           "%s lacks the symbols %s".formatted(direction.reader(), String.join(", ", missing)),
@@ -325,7 +326,7 @@ final class AvroComparison {
     int read = pair.reader().getFixedSize();
     int written = pair.writer().getFixedSize();
     if (read != written) {
-      add(
+      addProblem(
           "FIXED_SIZE_MISMATCH",
           pair.path(),
           "%s writes %s bytes, but %s reads %s"
@@ -334,7 +335,7 @@ final class AvroComparison {
     }
   }
 
-  private void add(String rule, String path, String problem, String remedy) {
+  private void addProblem(String rule, String path, String problem, String remedy) {
     if (problems.size() < Incompatibility.MAX_COUNT) {
       problems.add(new Incompatibility(rule, path.isEmpty() ? "the top" : path, problem, remedy));
     }

@@ -36,9 +36,9 @@ final class AvroDecoder {
     try {
       if (root.getType() == Schema.Type.BYTES) {
         // Serializers write such a value without its length.
-        decoder.bytes(root, payload.remaining());
+        decoder.decodeBytes(root, payload.remaining());
       } else {
-        decoder.value(root, 0);
+        decoder.decodeValue(root, 0);
       }
     } catch (BufferUnderflowException e) {
       throw new MismatchException("it ends too early");
@@ -53,41 +53,41 @@ final class AvroDecoder {
     return union.getTypes().size() > (union.getIndexNamed("null") == null ? 1 : 2);
   }
 
-  private void value(Schema type, int depth) throws IOException {
+  private void decodeValue(Schema type, int depth) throws IOException {
     switch (type.getType()) {
       case NULL -> out.writeNull();
-      case BOOLEAN -> out.writeBoolean(index(in.get(), 2, "boolean") == 1);
-      case INT, LONG -> number(type);
+      case BOOLEAN -> out.writeBoolean(checkIndex(in.get(), 2, "boolean") == 1);
+      case INT, LONG -> decodeNumber(type);
       case FLOAT -> out.writeNumber(in.getFloat());
       case DOUBLE -> out.writeNumber(in.getDouble());
-      case STRING -> out.writeString(JsonOutput.text(take(varint())));
-      case BYTES -> bytes(type, varint());
-      case FIXED -> bytes(type, type.getFixedSize());
+      case STRING -> out.writeString(JsonOutput.decodeUtf8(readBytes(readVarint())));
+      case BYTES -> decodeBytes(type, readVarint());
+      case FIXED -> decodeBytes(type, type.getFixedSize());
       case ENUM -> {
         List<String> symbols = type.getEnumSymbols();
-        out.writeString(symbols.get(index(varint(), symbols.size(), "symbol")));
+        out.writeString(symbols.get(checkIndex(readVarint(), symbols.size(), "symbol")));
       }
-      case RECORD -> fields(type, SchemaLimits.deeper(depth));
+      case RECORD -> decodeFields(type, SchemaLimits.incrementDepth(depth));
       case ARRAY -> {
         out.writeStartArray();
-        blocks(type.getElementType(), false, SchemaLimits.deeper(depth));
+        decodeBlocks(type.getElementType(), false, SchemaLimits.incrementDepth(depth));
         out.writeEndArray();
       }
       case MAP -> {
         out.writeStartObject();
-        blocks(type.getValueType(), true, SchemaLimits.deeper(depth));
+        decodeBlocks(type.getValueType(), true, SchemaLimits.incrementDepth(depth));
         out.writeEndObject();
       }
-      case UNION -> union(type, depth);
+      case UNION -> decodeUnion(type, depth);
     }
   }
 
-  private void number(Schema type) throws IOException {
-    long number = varint();
+  private void decodeNumber(Schema type) throws IOException {
+    long number = readVarint();
     if (type.getType() == Schema.Type.INT && number != (int) number) {
       throw new MismatchException("it has an int of more than 32 bits");
     }
-    Optional<String> time = AvroTimes.text(type, number);
+    Optional<String> time = AvroTimes.format(type, number);
     if (time.isPresent()) {
       out.writeString(time.get());
     } else {
@@ -95,8 +95,8 @@ final class AvroDecoder {
     }
   }
 
-  private void bytes(Schema type, long length) throws IOException {
-    ByteBuffer bytes = take(length);
+  private void decodeBytes(Schema type, long length) throws IOException {
+    ByteBuffer bytes = readBytes(length);
     OptionalInt scale = AvroBytes.scale(type);
     if (scale.isPresent() && length > 0 && length <= AvroBytes.MAX_DECIMAL_BYTES) {
       byte[] digits = new byte[bytes.remaining()];
@@ -105,55 +105,56 @@ final class AvroDecoder {
     } else if (AvroBytes.isUuid(type)) {
       out.writeString(new UUID(bytes.getLong(), bytes.getLong()).toString());
     } else {
-      JsonOutput.base64(bytes, out);
+      JsonOutput.writeBase64(bytes, out);
     }
   }
 
-  private void fields(Schema type, int depth) throws IOException {
+  private void decodeFields(Schema type, int depth) throws IOException {
     out.writeStartObject();
     for (Field field : type.getFields()) {
       out.writeFieldName(field.name());
-      value(field.schema(), depth);
+      decodeValue(field.schema(), depth);
     }
     out.writeEndObject();
   }
 
-  private void blocks(Schema element, boolean hasKeys, int depth) throws IOException {
-    for (long count = varint(); count != 0; count = varint()) {
+  private void decodeBlocks(Schema element, boolean hasKeys, int depth) throws IOException {
+    for (long count = readVarint(); count != 0; count = readVarint()) {
       if (count < 0) {
         // The size of the block follows, for readers that skip it.
-        var _ = varint();
+        var _ = readVarint();
         count = -count;
       }
       for (long i = 0; i < count; i++) {
         if (hasKeys) {
-          out.writeFieldName(JsonOutput.text(take(varint())));
+          out.writeFieldName(JsonOutput.decodeUtf8(readBytes(readVarint())));
         }
-        value(element, depth);
+        decodeValue(element, depth);
       }
     }
   }
 
-  private void union(Schema type, int depth) throws IOException {
-    Schema branch = type.getTypes().get(index(varint(), type.getTypes().size(), "union branch"));
+  private void decodeUnion(Schema type, int depth) throws IOException {
+    Schema branch =
+        type.getTypes().get(checkIndex(readVarint(), type.getTypes().size(), "union branch"));
     if (branch.getType() == Schema.Type.NULL || !namesBranches(type)) {
-      value(branch, depth);
+      decodeValue(branch, depth);
     } else {
       out.writeStartObject();
       out.writeFieldName(branch.getFullName());
-      value(branch, SchemaLimits.deeper(depth));
+      decodeValue(branch, SchemaLimits.incrementDepth(depth));
       out.writeEndObject();
     }
   }
 
-  private static int index(long index, int count, String kind) {
+  private static int checkIndex(long index, int count, String kind) {
     if (index < 0 || index >= count) {
       throw new MismatchException("it has the %s %s, which does not exist".formatted(kind, index));
     }
     return (int) index;
   }
 
-  private ByteBuffer take(long length) {
+  private ByteBuffer readBytes(long length) {
     if (length < 0 || length > in.remaining()) {
       throw new MismatchException(
           "it claims a length of %s bytes where %s are left".formatted(length, in.remaining()));
@@ -163,7 +164,7 @@ final class AvroDecoder {
     return part;
   }
 
-  private long varint() {
+  private long readVarint() {
     long zigzag = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       byte next = in.get();

@@ -30,12 +30,12 @@ final class AvroDefaults {
    *
    * @param keys gives the key that a record's field has in a default
    */
-  static AvroDefaults valid(BiFunction<Schema, Field, String> keys, Steps steps) {
+  static AvroDefaults acceptingValid(BiFunction<Schema, Field, String> keys, Steps steps) {
     return new AvroDefaults(false, keys, steps);
   }
 
   /** Accepts only the valid defaults that Avro's reader for Java turns into the right value. */
-  static AvroDefaults readable(Steps steps) {
+  static AvroDefaults acceptingReadable(Steps steps) {
     return new AvroDefaults(true, (_, field) -> field.name(), steps);
   }
 
@@ -43,7 +43,7 @@ final class AvroDefaults {
    * Returns whether a field has a default value that is invalid, or unreadable if this checker
    * tests for that.
    */
-  boolean isWrong(Field field) {
+  boolean hasWrongDefault(Field field) {
     return field.hasDefaultValue() && !hasRightDefault(field, 0);
   }
 
@@ -61,7 +61,7 @@ final class AvroDefaults {
   }
 
   private boolean fits(Schema type, JsonNode json, int depth) {
-    steps.take(1);
+    steps.consume(1);
     return depth <= SchemaLimits.MAX_DEPTH
         && switch (type.getType()) {
           case NULL, BOOLEAN, FLOAT, DOUBLE, STRING, BYTES, FIXED -> isCandidate(type, json);
@@ -86,7 +86,7 @@ final class AvroDefaults {
   }
 
   private boolean fieldsFit(Schema type, JsonNode json, int depth) {
-    steps.take(type.getFields().size());
+    steps.consume(type.getFields().size());
     for (Field field : type.getFields()) {
       JsonNode value = json.get(keys.apply(type, field));
       if (!(value == null ? hasRightDefault(field, depth) : fits(field.schema(), value, depth))) {
@@ -102,7 +102,7 @@ final class AvroDefaults {
    */
   private boolean branchFits(Schema union, JsonNode json, int depth) {
     for (Schema branch : union.getTypes()) {
-      steps.take(1);
+      steps.consume(1);
       if (isCandidate(branch, json)) {
         boolean fits = fits(branch, json, depth);
         if (fits || isForReading) {

@@ -32,12 +32,14 @@ final class AvroEncoder {
 
   /**
    * The path and nesting depth of the value that is being encoded.
+   *
    * @param isDefault whether the value is a default from the schema, where bytes are written as
-   * Latin-1
+   *     Latin-1
    */
   private record Place(String path, int depth, boolean isDefault) {
     Place below(String name) {
-      return new Place(SchemaLimits.path(path, ".", name), SchemaLimits.deeper(depth), isDefault);
+      return new Place(
+          SchemaLimits.path(path, ".", name), SchemaLimits.incrementDepth(depth), isDefault);
     }
   }
 
@@ -79,46 +81,50 @@ final class AvroEncoder {
 
   private AvroEncoder(int characters) {
     steps = new Steps((long) MAX_STEPS + characters);
-    out = new Bytes(SchemaLimits.encodedBytes(characters));
+    out = new Bytes(SchemaLimits.maxEncodedBytes(characters));
   }
 
   static byte[] encode(Schema root, String json) {
-    JsonNode value = JsonTrees.value(json);
+    JsonNode value = JsonTrees.parseValue(json);
     if (root.getType() == Schema.Type.BYTES) {
-      return AvroBytes.of(root, value, "");
+      return AvroBytes.fromJson(root, value, "");
     }
     AvroEncoder encoder = new AvroEncoder(json.length());
     try {
-      encoder.value(root, value, new Place("", 0, false));
+      encoder.encodeValue(root, value, new Place("", 0, false));
     } catch (Steps.ExhaustedException e) {
       throw new MismatchException("it takes too many steps: name the branches of its unions");
     }
     return Arrays.copyOf(encoder.out.bytes, encoder.out.size);
   }
 
-  private void value(Schema type, JsonNode json, Place place) {
+  private void encodeValue(Schema type, JsonNode json, Place place) {
     String path = place.path();
-    steps.take(1L + (json.isTextual() ? json.textValue().length() / 32 : 0));
+    steps.consume(1L + (json.isTextual() ? json.textValue().length() / 32 : 0));
     switch (type.getType()) {
       case NULL -> require(json.isNull(), path, "null");
-      case BOOLEAN -> out.write(JsonTrees.bool(json, path) ? 1 : 0);
-      case INT, LONG -> varint(integer(type, json, path));
+      case BOOLEAN -> out.write(JsonTrees.readBoolean(json, path) ? 1 : 0);
+      case INT, LONG -> writeVarint(integer(type, json, path));
       case FLOAT ->
-          fixed(Float.floatToIntBits((float) JsonTrees.real(json, path, Float.SIZE)), Float.BYTES);
+          writeLittleEndian(
+              Float.floatToIntBits((float) JsonTrees.readFloatingPoint(json, path, Float.SIZE)),
+              Float.BYTES);
       case DOUBLE ->
-          fixed(Double.doubleToLongBits(JsonTrees.real(json, path, Double.SIZE)), Double.BYTES);
-      case STRING -> sized(JsonTrees.utf8(json, path));
-      case BYTES -> sized(bytes(type, json, place));
+          writeLittleEndian(
+              Double.doubleToLongBits(JsonTrees.readFloatingPoint(json, path, Double.SIZE)),
+              Double.BYTES);
+      case STRING -> writeWithLength(JsonTrees.readUtf8(json, path));
+      case BYTES -> writeWithLength(bytes(type, json, place));
       case FIXED -> {
         byte[] bytes = bytes(type, json, place);
         require(bytes.length == type.getFixedSize(), path, type.getFixedSize() + " bytes");
         out.writeBytes(bytes);
       }
-      case ENUM -> symbol(type, json, path);
-      case RECORD -> fields(type, json, place);
-      case ARRAY -> elements(type.getElementType(), json, place);
-      case MAP -> entries(type.getValueType(), json, place);
-      case UNION -> union(type, json, place);
+      case ENUM -> encodeSymbol(type, json, path);
+      case RECORD -> encodeFields(type, json, place);
+      case ARRAY -> encodeElements(type.getElementType(), json, place);
+      case MAP -> encodeEntries(type.getValueType(), json, place);
+      case UNION -> encodeUnion(type, json, place);
     }
   }
 
@@ -130,31 +136,31 @@ final class AvroEncoder {
 
   private static long integer(Schema type, JsonNode json, String path) {
     Optional<Long> time =
-        json.isTextual() && JsonTrees.number(json).isEmpty()
-            ? AvroTimes.number(type, json.textValue(), path)
+        json.isTextual() && JsonTrees.readNumber(json).isEmpty()
+            ? AvroTimes.parse(type, json.textValue(), path)
             : Optional.empty();
     int bits = type.getType() == Schema.Type.INT ? Integer.SIZE : Long.SIZE;
-    return time.orElseGet(() -> JsonTrees.integer(json, path, bits, true));
+    return time.orElseGet(() -> JsonTrees.readInteger(json, path, bits, true));
   }
 
   private static byte[] bytes(Schema type, JsonNode json, Place place) {
     return place.isDefault() && json.isTextual()
         ? json.textValue().getBytes(StandardCharsets.ISO_8859_1)
-        : AvroBytes.of(type, json, place.path());
+        : AvroBytes.fromJson(type, json, place.path());
   }
 
-  private void symbol(Schema type, JsonNode json, String path) {
+  private void encodeSymbol(Schema type, JsonNode json, String path) {
     if (!json.isTextual() || !type.hasEnumSymbol(json.textValue())) {
       throw MismatchException.expected(
           path, "one of " + type.getEnumSymbols().stream().limit(20).toList());
     }
-    varint(type.getEnumOrdinal(json.textValue()));
+    writeVarint(type.getEnumOrdinal(json.textValue()));
   }
 
-  private void fields(Schema type, JsonNode json, Place place) {
+  private void encodeFields(Schema type, JsonNode json, Place place) {
     require(json.isObject(), place.path(), "an object");
     for (Map.Entry<String, JsonNode> given : json.properties()) {
-      steps.take(1);
+      steps.consume(1);
       if (!place.isDefault() && type.getField(given.getKey()) == null) {
         throw new MismatchException(type.getName() + " has no field " + given.getKey());
       }
@@ -162,49 +168,49 @@ final class AvroEncoder {
     for (Field field : type.getFields()) {
       Place below = place.below(field.name());
       if (json.has(field.name())) {
-        value(field.schema(), json.get(field.name()), below);
+        encodeValue(field.schema(), json.get(field.name()), below);
       } else if (field.hasDefaultValue()) {
         Place ofDefault = new Place("the default of " + below.path(), below.depth(), true);
-        value(field.schema(), Accessor.defaultValue(field), ofDefault);
+        encodeValue(field.schema(), Accessor.defaultValue(field), ofDefault);
       } else {
         throw new MismatchException(below.path() + " is missing, and has no default");
       }
     }
   }
 
-  private void elements(Schema type, JsonNode json, Place place) {
+  private void encodeElements(Schema type, JsonNode json, Place place) {
     require(json.isArray(), place.path(), "an array");
     if (!json.isEmpty()) {
-      varint(json.size());
+      writeVarint(json.size());
     }
     for (int i = 0; i < json.size(); i++) {
-      value(type, json.get(i), place.below(Integer.toString(i)));
+      encodeValue(type, json.get(i), place.below(Integer.toString(i)));
     }
-    varint(0);
+    writeVarint(0);
   }
 
-  private void entries(Schema type, JsonNode json, Place place) {
+  private void encodeEntries(Schema type, JsonNode json, Place place) {
     require(json.isObject(), place.path(), "an object");
     if (!json.isEmpty()) {
-      varint(json.size());
+      writeVarint(json.size());
     }
     for (Map.Entry<String, JsonNode> entry : json.properties()) {
-      steps.take(entry.getKey().length() / 32);
-      sized(JsonTrees.utf8(TextNode.valueOf(entry.getKey()), place.path()));
-      value(type, entry.getValue(), place.below(entry.getKey()));
+      steps.consume(entry.getKey().length() / 32);
+      writeWithLength(JsonTrees.readUtf8(TextNode.valueOf(entry.getKey()), place.path()));
+      encodeValue(type, entry.getValue(), place.below(entry.getKey()));
     }
-    varint(0);
+    writeVarint(0);
   }
 
   private record Reading(int branch, JsonNode json) {}
 
-  private void union(Schema type, JsonNode json, Place place) {
+  private void encodeUnion(Schema type, JsonNode json, Place place) {
     int start = out.size;
     List<MismatchException> failures = new ArrayList<>();
-    for (Reading reading : readings(type, json, place)) {
+    for (Reading reading : candidateBranches(type, json, place)) {
       try {
-        varint(reading.branch());
-        value(type.getTypes().get(reading.branch()), reading.json(), place);
+        writeVarint(reading.branch());
+        encodeValue(type.getTypes().get(reading.branch()), reading.json(), place);
         return;
       } catch (MismatchException e) {
         failures.add(e);
@@ -219,12 +225,12 @@ final class AvroEncoder {
   }
 
   /** Returns the branches as which a union's JSON value may be encoded, the likeliest first. */
-  private List<Reading> readings(Schema union, JsonNode json, Place place) {
+  private List<Reading> candidateBranches(Schema union, JsonNode json, Place place) {
     List<Reading> readings = new ArrayList<>();
     Integer named =
         json.isObject() && json.size() == 1 ? union.getIndexNamed(json.fieldNames().next()) : null;
     if (named == null || !AvroDecoder.namesBranches(union)) {
-      steps.take(union.getTypes().size() / 8);
+      steps.consume(union.getTypes().size() / 8);
       for (int i = 0; i < union.getTypes().size(); i++) {
         Schema.Type kind = union.getTypes().get(i).getType();
         if ((kind == Schema.Type.NULL) == json.isNull()) {
@@ -235,7 +241,7 @@ final class AvroEncoder {
     }
     // A default belongs to the first branch that fits, even if that one rounds it.
     if (!place.isDefault() && readings.size() > 1) {
-      JsonTrees.number(json)
+      JsonTrees.readNumber(json)
           .ifPresent(number ->
               readings.sort(
                   Comparator.comparing(it -> rounding(union.getTypes().get(it.branch()), number))));
@@ -273,18 +279,18 @@ final class AvroEncoder {
     return !decoded.endsWith("Infinity") && number.compareTo(new BigDecimal(decoded)) == 0;
   }
 
-  private void sized(byte[] bytes) {
-    varint(bytes.length);
+  private void writeWithLength(byte[] bytes) {
+    writeVarint(bytes.length);
     out.writeBytes(bytes);
   }
 
-  private void fixed(long bits, int bytes) {
+  private void writeLittleEndian(long bits, int bytes) {
     for (int i = 0; i < bytes; i++) {
       out.write((int) (bits >>> (Byte.SIZE * i)));
     }
   }
 
-  private void varint(long number) {
+  private void writeVarint(long number) {
     long rest = (number << 1) ^ (number >> 63);
     for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
       out.write((int) (rest & 0x7f) | 0x80);

@@ -41,8 +41,8 @@ sealed interface AvroFlaw {
    *
    * @param steps bounds the check of the defaults
    */
-  static Stream<AvroFlaw> in(List<Schema> types, Steps steps) {
-    AvroDefaults defaults = AvroDefaults.valid((_, field) -> field.name(), steps);
+  static Stream<AvroFlaw> findIn(List<Schema> types, Steps steps) {
+    AvroDefaults defaults = AvroDefaults.acceptingValid((_, field) -> field.name(), steps);
     return Stream.concat(
         types.stream()
             .flatMap(AvroFlaw::names)
@@ -50,7 +50,9 @@ sealed interface AvroFlaw {
             .map(InvalidName::new),
         types.stream()
             .flatMap(type ->
-                AvroTypes.fields(type).stream().filter(defaults::isWrong).map(it -> of(type, it))));
+                AvroTypes.fields(type).stream()
+                    .filter(defaults::hasWrongDefault)
+                    .map(it -> of(type, it))));
   }
 
   private static AvroFlaw of(Schema record, Field field) {

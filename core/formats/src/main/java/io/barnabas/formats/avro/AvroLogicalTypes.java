@@ -49,7 +49,7 @@ final class AvroLogicalTypes {
         || switch (name(type)) {
           case "decimal" -> type.getType() == Schema.Type.FIXED || !json.asText().isEmpty();
           case "uuid" -> AvroBytes.isUuid(json);
-          default -> AvroTimes.text(type, json.longValue()).isPresent();
+          default -> AvroTimes.format(type, json.longValue()).isPresent();
         };
   }
 

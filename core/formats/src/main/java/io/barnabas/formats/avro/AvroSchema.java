@@ -89,9 +89,9 @@ public final class AvroSchema implements Schema {
       for (String each : used) {
         var _ = parser.parse(each);
       }
-      List<org.apache.avro.Schema> known = types.declared();
+      List<org.apache.avro.Schema> known = types.declaredTypes();
       org.apache.avro.Schema root = parser.parse(text);
-      List<org.apache.avro.Schema> own = types.declared().stream().skip(known.size()).toList();
+      List<org.apache.avro.Schema> own = types.declaredTypes().stream().skip(known.size()).toList();
       schema =
           new AvroSchema(root, new Declarations(known, own), root.toString(known, false), used);
     } catch (RuntimeException e) {
@@ -131,7 +131,7 @@ public final class AvroSchema implements Schema {
   }
 
   private static Stream<AvroFlaw> flawsIn(List<org.apache.avro.Schema> types) {
-    return AvroFlaw.in(types, new Steps(MAX_STEPS_FOR_DEFAULTS));
+    return AvroFlaw.findIn(types, new Steps(MAX_STEPS_FOR_DEFAULTS));
   }
 
   private static void checkSize(String text, List<String> used) {
@@ -139,7 +139,7 @@ public final class AvroSchema implements Schema {
     Steps names = new Steps(MAX_NAMES);
     try {
       Stream.concat(used.stream(), Stream.of(text))
-          .forEach(each -> checkNames(JsonTrees.schema(each, true, values), names));
+          .forEach(each -> checkNames(JsonTrees.parseSchema(each, true, values), names));
     } catch (Steps.ExhaustedException e) {
       throw new InvalidSchemaException(
           "An Avro schema and its references may have %s named types and aliases."
@@ -154,8 +154,8 @@ public final class AvroSchema implements Schema {
   private static void checkNames(JsonNode tree, Steps names) {
     if (tree.has("type")) {
       boolean isNamed = tree.has("fields") || tree.has("symbols") || tree.has("size");
-      names.take((isNamed ? 1L : 0) + tree.path("aliases").size());
-      var _ = SchemaLimits.name(tree.path("namespace").asText() + tree.path("name").asText());
+      names.consume((isNamed ? 1L : 0) + tree.path("aliases").size());
+      var _ = SchemaLimits.checkName(tree.path("namespace").asText() + tree.path("name").asText());
     }
     tree.forEach(child -> checkNames(child, names));
   }
@@ -193,25 +193,26 @@ public final class AvroSchema implements Schema {
     Comparator<String> order =
         Comparator.<String>comparingInt(key -> KEYS.contains(key) ? KEYS.indexOf(key) : KEYS.size())
             .thenComparing(Comparator.naturalOrder());
-    JsonNode tree = JsonTrees.sorted(JsonTrees.schema(text, false, JsonTrees.newBudget()), order);
-    tidy(tree);
+    JsonNode tree =
+        JsonTrees.withSortedKeys(JsonTrees.parseSchema(text, false, JsonTrees.newBudget()), order);
+    normalizeInPlace(tree);
     return tree.toString();
   }
 
   /** Sorts aliases, and puts "type" first in a type, as the canonical form has it. */
-  private static void tidy(JsonNode type) {
+  private static void normalizeInPlace(JsonNode type) {
     if (type.isArray()) {
-      type.forEach(AvroSchema::tidy);
+      type.forEach(AvroSchema::normalizeInPlace);
     } else if (type instanceof ObjectNode object) {
       ObjectNode rest = object.objectNode().setAll(object);
       object.removeAll().set("type", rest.path("type"));
       object.setAll(rest);
       sortAliases(object);
-      tidy(object.path("items"));
-      tidy(object.path("values"));
+      normalizeInPlace(object.path("items"));
+      normalizeInPlace(object.path("values"));
       for (JsonNode field : object.path("fields")) {
         sortAliases(field);
-        tidy(field.path("type"));
+        normalizeInPlace(field.path("type"));
       }
     }
   }
@@ -237,7 +238,8 @@ public final class AvroSchema implements Schema {
     // Readers apply no aliases and no defaults to records of their own schema.
     return canonical.equals(other.canonical) && referencedTexts.equals(other.referencedTexts)
         ? List.of()
-        : AvroComparison.problems(root, other.root, direction, characters() + other.characters());
+        : AvroComparison.findIncompatibilities(
+            root, other.root, direction, characters() + other.characters());
   }
 
   private long characters() {

@@ -20,14 +20,14 @@ final class AvroTimes {
    * Formats the number of an Avro date or time as ISO 8601. Returns empty if the type is not a date
    * or time, or the number is out of range.
    */
-  static Optional<String> text(Schema type, long number) {
+  static Optional<String> format(Schema type, long number) {
     String name = AvroLogicalTypes.name(type);
     try {
       return Optional.ofNullable(
               switch (name) {
                 case "date" -> LocalDate.ofEpochDay(number);
                 case "time-millis", "time-micros" ->
-                    LocalTime.ofNanoOfDay(Math.multiplyExact(number, nanos(name)));
+                    LocalTime.ofNanoOfDay(Math.multiplyExact(number, nanosPerUnit(name)));
                 case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
                     instant(number, name);
                 case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
@@ -43,25 +43,26 @@ final class AvroTimes {
   /**
    * Parses ISO 8601 text into the number of an Avro date or time. Returns empty if the type is not
    * a date or time.
+   *
    * @throws MismatchException if the text is malformed, or more precise than the type
    */
-  static Optional<Long> number(Schema type, String text, String path) {
+  static Optional<Long> parse(Schema type, String text, String path) {
     String name = AvroLogicalTypes.name(type);
     try {
       return Optional.ofNullable(
           switch (name) {
             case "date" -> days(LocalDate.parse(text));
             case "time-millis", "time-micros" ->
-                units(Instant.EPOCH.plusNanos(LocalTime.parse(text).toNanoOfDay()), name);
+                toUnits(Instant.EPOCH.plusNanos(LocalTime.parse(text).toNanoOfDay()), name);
             case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
-                units(Instant.parse(text), name);
+                toUnits(Instant.parse(text), name);
             case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
-                units(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC), name);
+                toUnits(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC), name);
             default -> null;
           });
     } catch (DateTimeException | ArithmeticException e) {
       throw MismatchException.expected(
-          path, "a %s: a number, or written as %s".formatted(name, text(type, 1).orElseThrow()));
+          path, "a %s: a number, or written as %s".formatted(name, format(type, 1).orElseThrow()));
     }
   }
 
@@ -70,7 +71,7 @@ final class AvroTimes {
   }
 
   /** Returns the length in nanoseconds of the unit of the logical type with this name. */
-  private static long nanos(String name) {
+  private static long nanosPerUnit(String name) {
     if (name.endsWith("millis")) {
       return 1_000_000;
     }
@@ -78,12 +79,12 @@ final class AvroTimes {
   }
 
   private static Instant instant(long number, String name) {
-    return Instant.EPOCH.plus(Duration.ofNanos(nanos(name)).multipliedBy(number));
+    return Instant.EPOCH.plus(Duration.ofNanos(nanosPerUnit(name)).multipliedBy(number));
   }
 
-  private static Long units(Instant time, String name) {
+  private static Long toUnits(Instant time, String name) {
     BigDecimal nanos =
         BigDecimal.valueOf(time.getEpochSecond(), -9).add(BigDecimal.valueOf(time.getNano()));
-    return nanos.divide(BigDecimal.valueOf(nanos(name))).longValueExact();
+    return nanos.divide(BigDecimal.valueOf(nanosPerUnit(name))).longValueExact();
   }
 }

@@ -42,7 +42,7 @@ final class AvroTypes extends ParseContext {
   }
 
   /** The types of all texts so far, in the order in which they were parsed. */
-  List<Schema> declared() {
+  List<Schema> declaredTypes() {
     return List.copyOf(byName.values());
   }
 
@@ -75,25 +75,31 @@ final class AvroTypes extends ParseContext {
       byName.computeIfPresent(type.getFullName(), (_, first) -> copies.getOrDefault(first, first));
     }
     for (Schema type : unlinked) {
-      withPropertiesOf(type, linked(type))
+      withPropertiesOf(type, withPlaceholdersResolved(type))
           .setFields(
-              type.getFields().stream().map(it -> new Field(it, linked(it.schema()))).toList());
+              type.getFields().stream()
+                  .map(it -> new Field(it, withPlaceholdersResolved(it.schema())))
+                  .toList());
     }
-    Schema result = linked(root);
+    Schema result = withPlaceholdersResolved(root);
     unlinked.clear();
     copies.clear();
     return isNamed(result) ? byName.getOrDefault(result.getFullName(), result) : result;
   }
 
-  private Schema linked(Schema type) {
+  private Schema withPlaceholdersResolved(Schema type) {
     return switch (type.getType()) {
       case RECORD ->
           SchemaResolver.isUnresolvedSchema(type)
               ? named(SchemaResolver.getUnresolvedSchemaName(type))
               : copies.getOrDefault(type, type);
-      case ARRAY -> withPropertiesOf(type, Schema.createArray(linked(type.getElementType())));
-      case MAP -> withPropertiesOf(type, Schema.createMap(linked(type.getValueType())));
-      case UNION -> Schema.createUnion(type.getTypes().stream().map(this::linked).toList());
+      case ARRAY ->
+          withPropertiesOf(
+              type, Schema.createArray(withPlaceholdersResolved(type.getElementType())));
+      case MAP ->
+          withPropertiesOf(type, Schema.createMap(withPlaceholdersResolved(type.getValueType())));
+      case UNION ->
+          Schema.createUnion(type.getTypes().stream().map(this::withPlaceholdersResolved).toList());
       default -> type;
     };
   }
@@ -140,7 +146,7 @@ final class AvroTypes extends ParseContext {
   }
 
   /** The types of a record's fields, of a union's branches, or of a collection's elements. */
-  static List<Schema> parts(Schema type) {
+  static List<Schema> childTypes(Schema type) {
     return switch (type.getType()) {
       case RECORD -> type.getFields().stream().map(Field::schema).toList();
       case UNION -> type.getTypes();
@@ -178,7 +184,7 @@ final class AvroTypes extends ParseContext {
       (step.isEnd() ? onEnd : onUse).accept(step.type());
       if (seen.add(step.type())) {
         due.push(new Step(step.type(), true));
-        parts(step.type()).reversed().forEach(part -> due.push(new Step(part, false)));
+        childTypes(step.type()).reversed().forEach(part -> due.push(new Step(part, false)));
       }
     }
   }

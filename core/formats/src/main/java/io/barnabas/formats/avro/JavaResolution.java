@@ -52,7 +52,7 @@ final class JavaResolution {
   JavaResolution(Schema reader, Steps steps, Steps heapBytes) {
     this.steps = steps;
     this.heapBytes = heapBytes;
-    defaults = AvroDefaults.readable(steps);
+    defaults = AvroDefaults.acceptingReadable(steps);
     List<Schema> named = AvroTypes.byLastUse(reader).stream().filter(AvroTypes::isNamed).toList();
     for (Schema type : named) {
       for (String alias : type.getAliases()) {
@@ -68,11 +68,11 @@ final class JavaResolution {
       }
     }
     hasUnreadableDefault =
-        named.stream().flatMap(type -> fields(type).stream()).anyMatch(defaults::isWrong);
+        named.stream().flatMap(type -> fields(type).stream()).anyMatch(defaults::hasWrongDefault);
   }
 
   boolean hasUnreadableDefault(Field field) {
-    return defaults.isWrong(field);
+    return defaults.hasWrongDefault(field);
   }
 
   private String renamed(String fullName) {
@@ -118,7 +118,7 @@ final class JavaResolution {
     Set<String> copied = new HashSet<>();
     Set<String> uncopiedInDefault = new HashSet<>();
     AvroDefaults valid =
-        AvroDefaults.valid(
+        AvroDefaults.acceptingValid(
             (type, field) -> {
               if (!copied.contains(type.getFullName())) {
                 uncopiedInDefault.add(type.getFullName());
@@ -130,7 +130,7 @@ final class JavaResolution {
     for (Schema type : written) {
       for (Field field : fields(type)) {
         uncopiedInDefault.clear();
-        if (valid.isWrong(field) || !uncopiedInDefault.isEmpty()) {
+        if (valid.hasWrongDefault(field) || !uncopiedInDefault.isEmpty()) {
           failing.add(new Member(type, field));
         }
       }
@@ -153,8 +153,8 @@ final class JavaResolution {
   }
 
   /** The fields of a writer's record, by the name of the field that they are read into. */
-  Map<String, Field> sources(Schema written) {
-    steps.take(written.getFields().size() / 4);
+  Map<String, Field> writerFieldsByTargetName(Schema written) {
+    steps.consume(written.getFields().size() / 4);
     Map<String, Field> sources = new HashMap<>();
     written.getFields().forEach(field -> sources.put(renamed(written, field.name()), field));
     return sources;
@@ -166,7 +166,7 @@ final class JavaResolution {
    * choice depends on the fields of several records.
    */
   Optional<Schema> branch(Schema union, Schema written) {
-    Optional<Schema> namesake = namesake(union, written);
+    Optional<Schema> namesake = branchWithSameName(union, written);
     if (namesake.isPresent() || written.getType() != Schema.Type.RECORD) {
       return namesake;
     }
@@ -178,14 +178,14 @@ final class JavaResolution {
     return candidates.size() == 1 ? Optional.of(candidates.getFirst()) : Optional.empty();
   }
 
-  private Optional<Schema> namesake(Schema union, Schema written) {
+  private Optional<Schema> branchWithSameName(Schema union, Schema written) {
     return Optional.ofNullable(union.getIndexNamed(renamed(written)))
         .map(union.getTypes()::get)
         .filter(it -> it.getType() == written.getType());
   }
 
   private List<Schema> records(Schema union) {
-    steps.take(union.getTypes().size() / 8);
+    steps.consume(union.getTypes().size() / 8);
     return union.getTypes().stream().filter(it -> it.getType() == Schema.Type.RECORD).toList();
   }
 
@@ -216,9 +216,9 @@ final class JavaResolution {
     while (!due.isEmpty()) {
       Pair pair = next(due);
       if (isFirstVisit(pair, seen)) {
-        List<Schema> read = AvroTypes.parts(pair.reader());
-        List<Schema> written = AvroTypes.parts(pair.writer());
-        steps.take(1L + read.size() + written.size());
+        List<Schema> read = AvroTypes.childTypes(pair.reader());
+        List<Schema> written = AvroTypes.childTypes(pair.writer());
+        steps.consume(1L + read.size() + written.size());
         if (read.size() != written.size() || !haveSameMembers(pair.reader(), pair.writer())) {
           return false;
         }
@@ -233,7 +233,7 @@ final class JavaResolution {
         && switch (reader.getType()) {
           case FIXED -> reader.getFixedSize() == writer.getFixedSize();
           case ENUM -> {
-            steps.take(reader.getEnumSymbols().size());
+            steps.consume(reader.getEnumSymbols().size());
             yield reader.getEnumSymbols().equals(writer.getEnumSymbols());
           }
           default ->
@@ -251,7 +251,7 @@ final class JavaResolution {
   Optional<Member> defaultThatFailsSearch(Schema union, Schema written) {
     Deque<Pair> due = new ArrayDeque<>();
     if (hasUnreadableDefault && written.getType() == Schema.Type.RECORD) {
-      Optional<Schema> namesake = namesake(union, written);
+      Optional<Schema> namesake = branchWithSameName(union, written);
       records(union).stream()
           .takeWhile(branch -> !AvroTypes.isSame(branch, namesake))
           .forEach(branch -> schedule(due, branch, written));
@@ -280,11 +280,12 @@ final class JavaResolution {
    */
   private Optional<Field> tryParts(Schema reader, Schema writer, Deque<Pair> due) {
     if (reader.getType() != Schema.Type.RECORD) {
-      AvroTypes.parts(reader).forEach(it -> schedule(due, it, AvroTypes.parts(writer).getFirst()));
+      AvroTypes.childTypes(reader)
+          .forEach(it -> schedule(due, it, AvroTypes.childTypes(writer).getFirst()));
       return Optional.empty();
     }
-    Map<String, Field> sources = sources(writer);
-    steps.take(reader.getFields().size());
+    Map<String, Field> sources = writerFieldsByTargetName(writer);
+    steps.consume(reader.getFields().size());
     boolean buildsDefaults = true;
     for (Field field : reader.getFields()) {
       Field source = sources.get(field.name());
@@ -292,7 +293,7 @@ final class JavaResolution {
         schedule(due, field.schema(), source.schema());
       } else if (!field.hasDefaultValue()) {
         buildsDefaults = false;
-      } else if (buildsDefaults && defaults.isWrong(field)) {
+      } else if (buildsDefaults && defaults.hasWrongDefault(field)) {
         return Optional.of(field);
       }
     }
@@ -300,13 +301,13 @@ final class JavaResolution {
   }
 
   private void schedule(Deque<Pair> due, Schema reader, Schema writer) {
-    steps.take(1);
-    heapBytes.take(PAIR_BYTES);
+    steps.consume(1);
+    heapBytes.consume(PAIR_BYTES);
     due.add(new Pair(reader, writer));
   }
 
   private Pair next(Deque<Pair> due) {
-    heapBytes.take(-PAIR_BYTES);
+    heapBytes.consume(-PAIR_BYTES);
     return due.remove();
   }
 
@@ -315,7 +316,7 @@ final class JavaResolution {
       return true;
     }
     boolean isFirst = seen.add(List.of(pair.reader().getFullName(), pair.writer().getFullName()));
-    heapBytes.take(isFirst ? PAIR_BYTES : 0);
+    heapBytes.consume(isFirst ? PAIR_BYTES : 0);
     return isFirst;
   }
 }

@@ -51,7 +51,7 @@ public final class JsonHeap {
    * Estimates the heap in bytes that parsing these JSON texts takes, not counting the characters
    * themselves.
    */
-  public static long bytes(List<String> texts) {
+  public static long estimateBytes(List<String> texts) {
     JsonHeap heap = new JsonHeap();
     for (String text : texts) {
       if (!heap.count(text)) {

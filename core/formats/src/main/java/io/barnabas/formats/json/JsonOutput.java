@@ -36,6 +36,7 @@ public final class JsonOutput {
 
   /**
    * Runs the content's writer and returns the JSON that it produced.
+   *
    * @throws MismatchException if the JSON is too long, or the content cannot be read
    */
   public static String write(int maxCharacters, Content content) {
@@ -82,7 +83,7 @@ public final class JsonOutput {
    *
    * @throws MismatchException if it is not UTF-8
    */
-  public static String text(ByteBuffer bytes) {
+  public static String decodeUtf8(ByteBuffer bytes) {
     try {
       return UTF_8.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException e) {
@@ -91,7 +92,7 @@ public final class JsonOutput {
   }
 
   /** Writes the rest of a buffer in base 64. */
-  public static void base64(ByteBuffer bytes, JsonGenerator out) throws IOException {
+  public static void writeBase64(ByteBuffer bytes, JsonGenerator out) throws IOException {
     byte[] copy = new byte[bytes.remaining()];
     bytes.get(copy);
     out.writeBinary(copy);

@@ -59,7 +59,7 @@ public final class JsonTrees {
    *
    * @throws MismatchException if it is malformed
    */
-  public static JsonNode value(String text) {
+  public static JsonNode parseValue(String text) {
     return read(text, false, newBudget());
   }
 
@@ -75,7 +75,7 @@ public final class JsonTrees {
    *
    * @throws InvalidSchemaException if it is malformed
    */
-  public static JsonNode schema(String text, boolean allowsComments, Steps values) {
+  public static JsonNode parseSchema(String text, boolean allowsComments, Steps values) {
     try {
       return read(text, allowsComments, values);
     } catch (MismatchException e) {
@@ -103,14 +103,14 @@ public final class JsonTrees {
   }
 
   private static void check(JsonNode tree, Steps values) {
-    values.take(1);
-    if (tree.isBigDecimal() && !isModest(tree.decimalValue())) {
+    values.consume(1);
+    if (tree.isBigDecimal() && !hasSmallExponent(tree.decimalValue())) {
       throw hugeExponent();
     }
     tree.forEach(child -> check(child, values));
   }
 
-  private static boolean isModest(BigDecimal number) {
+  private static boolean hasSmallExponent(BigDecimal number) {
     return Math.abs((long) number.scale()) <= MAX_EXPONENT;
   }
 
@@ -122,13 +122,13 @@ public final class JsonTrees {
    * Returns the value of a JSON number, or of a string that contains one, or else empty. Programs
    * quote the numbers that JavaScript would round.
    */
-  public static Optional<BigDecimal> number(JsonNode json) {
+  public static Optional<BigDecimal> readNumber(JsonNode json) {
     if (json.isNumber()) {
       return Optional.of(json.decimalValue());
     }
     try {
       return json.isTextual() && json.textValue().length() <= MAX_EXPONENT
-          ? Optional.of(new BigDecimal(json.textValue())).filter(JsonTrees::isModest)
+          ? Optional.of(new BigDecimal(json.textValue())).filter(JsonTrees::hasSmallExponent)
           : Optional.empty();
     } catch (NumberFormatException e) {
       return Optional.empty();
@@ -137,10 +137,11 @@ public final class JsonTrees {
 
   /**
    * Reads a JSON value as an integer of 32 or 64 bits.
+   *
    * @throws MismatchException if it is not an integer, or out of range
    */
-  public static long integer(JsonNode json, String path, int bits, boolean isSigned) {
-    return number(json)
+  public static long readInteger(JsonNode json, String path, int bits, boolean isSigned) {
+    return readNumber(json)
         .filter(it -> it.scale() <= 0 || it.stripTrailingZeros().scale() <= 0)
         .map(BigDecimal::toBigInteger)
         .filter(it -> isSigned ? it.bitLength() < bits : it.signum() >= 0 && it.bitLength() <= bits)
@@ -152,13 +153,14 @@ public final class JsonTrees {
 
   /**
    * Reads a JSON value as a float or a double.
+   *
    * @throws MismatchException if it is not a number, or out of range
    */
-  public static double real(JsonNode json, String path, int bits) {
+  public static double readFloatingPoint(JsonNode json, String path, int bits) {
     if (json.isTextual() && Set.of("NaN", "Infinity", "-Infinity").contains(json.textValue())) {
       return Double.parseDouble(json.textValue());
     }
-    return number(json)
+    return readNumber(json)
         .map(it -> bits == Float.SIZE ? it.floatValue() : it.doubleValue())
         .filter(Double::isFinite)
         .orElseThrow(() -> MismatchException.expected(path, "a number of %s bits".formatted(bits)));
@@ -166,9 +168,10 @@ public final class JsonTrees {
 
   /**
    * Reads a JSON value as a boolean.
+   *
    * @throws MismatchException if it is not a boolean
    */
-  public static boolean bool(JsonNode json, String path) {
+  public static boolean readBoolean(JsonNode json, String path) {
     if (!json.isBoolean()) {
       throw MismatchException.expected(path, "true or false");
     }
@@ -177,9 +180,10 @@ public final class JsonTrees {
 
   /**
    * Returns the UTF-8 bytes of a JSON string.
+   *
    * @throws MismatchException if the value is not a valid string
    */
-  public static byte[] utf8(JsonNode json, String path) {
+  public static byte[] readUtf8(JsonNode json, String path) {
     if (!json.isTextual() || !UTF_8.newEncoder().canEncode(json.textValue())) {
       throw MismatchException.expected(path, "a string");
     }
@@ -188,9 +192,10 @@ public final class JsonTrees {
 
   /**
    * Decodes a JSON string that has bytes in base 64.
+   *
    * @throws MismatchException if the value is not such a string
    */
-  public static byte[] bytes(JsonNode json, String path) {
+  public static byte[] readBase64(JsonNode json, String path) {
     try {
       if (json.isTextual()) {
         return Base64.getDecoder().decode(json.textValue().replace('-', '+').replace('_', '/'));
@@ -202,10 +207,10 @@ public final class JsonTrees {
   }
 
   /** A copy with the keys of all objects in this order. */
-  public static JsonNode sorted(JsonNode tree, Comparator<String> order) {
+  public static JsonNode withSortedKeys(JsonNode tree, Comparator<String> order) {
     if (tree.isArray()) {
       ArrayNode copy = MAPPER.createArrayNode();
-      tree.forEach(element -> copy.add(sorted(element, order)));
+      tree.forEach(element -> copy.add(withSortedKeys(element, order)));
       return copy;
     }
     if (!tree.isObject()) {
@@ -214,7 +219,7 @@ public final class JsonTrees {
     ObjectNode copy = MAPPER.createObjectNode();
     tree.propertyStream()
         .sorted(Map.Entry.comparingByKey(order))
-        .forEach(entry -> copy.set(entry.getKey(), sorted(entry.getValue(), order)));
+        .forEach(entry -> copy.set(entry.getKey(), withSortedKeys(entry.getValue(), order)));
     return copy;
   }
 

@@ -38,9 +38,10 @@ final class Bundle {
 
   /**
    * Resolves a schema's references, and rewrites its tree in place.
+   *
    * @param values the budget for the JSON values of the references
    * @param isStrict whether a {@code $ref} without a target is refused, rather than accepting any
-   * value
+   *     value
    */
   Bundle(JsonNode root, List<Referenced> references, Steps values, boolean isStrict) {
     this.draft = Draft.of(root);
@@ -78,7 +79,7 @@ final class Bundle {
    */
   private void simplify(ObjectNode schema, Draft own) {
     schema.remove(IDS).remove(Resolver.DEFINITIONS).remove(own.laterKeywords());
-    schema.remove(Keywords.INTERNAL).remove(Keywords.malformed(schema));
+    schema.remove(Keywords.INTERNAL).remove(Keywords.malformedKeywords(schema));
     if (schema.has("$ref") && own.ignoresKeywordsBesideRef()) {
       schema.retain("$ref");
     }
@@ -92,7 +93,7 @@ final class Bundle {
       useNumericExclusive(schema, "minimum", "exclusiveMinimum");
       useNumericExclusive(schema, "maximum", "exclusiveMaximum");
     }
-    if (Keywords.hasPlain(schema)) {
+    if (Keywords.hasPlainKeyword(schema)) {
       ObjectNode rest = schema.objectNode().setAll(schema);
       schema.removeAll().put(CountingKeyword.NAME, true).setAll(rest);
     }

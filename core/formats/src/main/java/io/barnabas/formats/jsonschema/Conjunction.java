@@ -91,7 +91,7 @@ final class Conjunction {
   }
 
   private Conjunction copy() {
-    steps.take(1 + size() / 8);
+    steps.consume(1 + size() / 8);
     Conjunction copy = new Conjunction(graph, patterns, steps);
     copy.classes.addAll(classes);
     copy.parts.addAll(parts);
@@ -123,7 +123,7 @@ final class Conjunction {
     return and(List.of(schema));
   }
 
-  Conjunction only(Set<JsonType> kept) {
+  Conjunction restrictedToTypes(Set<JsonType> kept) {
     Conjunction copy = copy();
     copy.types.retainAll(kept);
     return copy;
@@ -170,10 +170,10 @@ final class Conjunction {
    * Returns a copy restricted to the objects that have a property, including the conditions that
    * depend on that property.
    */
-  Conjunction having(String name) {
+  Conjunction withProperty(String name) {
     List<JsonNode> schemas = new ArrayList<>(List.of(requiring(name)));
     for (String keyword : Keywords.DEPENDENCIES) {
-      for (JsonNode dependencies : all(keyword)) {
+      for (JsonNode dependencies : valuesOfKeyword(keyword)) {
         JsonNode each = dependencies.path(name);
         schemas.add(
             each.isArray() ? JsonNodeFactory.instance.objectNode().set("required", each) : each);
@@ -186,7 +186,7 @@ final class Conjunction {
     int before = parts.size();
     Deque<JsonNode> due = new ArrayDeque<>(schemas);
     while (!due.isEmpty()) {
-      steps.take(1);
+      steps.consume(1);
       JsonNode schema = graph.resolve(due.remove());
       if (Keywords.isFalse(schema)) {
         types.clear();
@@ -215,9 +215,9 @@ final class Conjunction {
   }
 
   private void addOwnKeywords(JsonNode schema) {
-    if (Keywords.hasPlain(schema)) {
+    if (Keywords.hasPlainKeyword(schema)) {
       parts.add(schema);
-      steps.take(schema.path("type").size() / 8);
+      steps.consume(schema.path("type").size() / 8);
       types.retainAll(JsonType.declaredBy(schema, ALL_TYPES));
       for (JsonNode implied : Evaluator.impliedBy(schema, graph, steps)) {
         parts.add(implied);
@@ -267,7 +267,7 @@ final class Conjunction {
   }
 
   private Stream<Conjunction> exclusiveCases(JsonNode alternatives) {
-    steps.take(alternatives.size() / 4);
+    steps.consume(alternatives.size() / 4);
     Map<Integer, Long> counts =
         alternatives
             .valueStream()
@@ -288,7 +288,7 @@ final class Conjunction {
 
   /** Whether an equal schema is known to refuse the value. */
   boolean excludes(JsonNode schema) {
-    steps.take(1 + (negated.size() + chosen.size()) / 8);
+    steps.consume(1 + (negated.size() + chosen.size()) / 8);
     return negated.stream().anyMatch(each -> graph.areEqual(each, schema))
         || chosen.stream()
             .anyMatch(each ->
@@ -302,7 +302,7 @@ final class Conjunction {
   }
 
   /** The schemas that refuse the value because it fits another alternative of their oneOf. */
-  Stream<JsonNode> unchosen() {
+  Stream<JsonNode> unchosenAlternatives() {
     return chosen.stream()
         .flatMap(each ->
             IntStream.range(0, each.alternatives().size())
@@ -319,12 +319,12 @@ final class Conjunction {
   }
 
   List<JsonNode> parts() {
-    steps.take(parts.size() / 4);
+    steps.consume(parts.size() / 4);
     return Collections.unmodifiableList(parts);
   }
 
   /** Returns all values that the known schemas have for a keyword. */
-  List<JsonNode> all(String keyword) {
+  List<JsonNode> valuesOfKeyword(String keyword) {
     return parts().stream().filter(it -> it.has(keyword)).map(it -> it.get(keyword)).toList();
   }
 
@@ -338,10 +338,10 @@ final class Conjunction {
 
   Set<String> required() {
     Set<String> names = new LinkedHashSet<>();
-    for (JsonNode list : all("required")) {
-      steps.take(list.size() / 4);
+    for (JsonNode list : valuesOfKeyword("required")) {
+      steps.consume(list.size() / 4);
       for (JsonNode name : list) {
-        steps.take(name.asText().length() / NAME_CHARACTERS_PER_STEP);
+        steps.consume(name.asText().length() / NAME_CHARACTERS_PER_STEP);
         names.add(name.asText());
       }
     }
@@ -355,7 +355,7 @@ final class Conjunction {
     return parts().stream().mapToInt(part -> Keywords.tuple(part).size()).max().orElse(0);
   }
 
-  List<JsonNode> item(int index) {
+  List<JsonNode> schemasOfItem(int index) {
     return parts().stream().map(part -> Keywords.item(part, index)).toList();
   }
 
@@ -363,10 +363,10 @@ final class Conjunction {
    * Returns the schemas that certainly apply to a property of this name. Those of patterns that
    * cannot be evaluated are left out.
    */
-  List<JsonNode> property(String name) {
+  List<JsonNode> schemasOfProperty(String name) {
     List<JsonNode> schemas = new ArrayList<>();
     for (JsonNode part : parts()) {
-      steps.take(name.length() / NAME_CHARACTERS_PER_STEP);
+      steps.consume(name.length() / NAME_CHARACTERS_PER_STEP);
       boolean isAdditional = !part.path("properties").has(name);
       schemas.add(part.path("properties").path(name));
       for (Map.Entry<String, JsonNode> pattern : part.path("patternProperties").properties()) {
@@ -402,7 +402,7 @@ final class Conjunction {
   private void removeImpossible(Map<String, JsonNode> byText) {
     List<Bound> numbers = bounds("minimum", "maximum");
     List<Bound> lengths = bounds("minLength", "maxLength");
-    List<JsonNode> regexes = all("pattern");
+    List<JsonNode> regexes = valuesOfKeyword("pattern");
     byText
         .values()
         .removeIf(value -> {

@@ -35,7 +35,7 @@ final class Contradictions {
       return true;
     }
     // With the negations, each failed proof below would try all of them again.
-    Conjunction remaining = written.only(possible).withoutNegations();
+    Conjunction remaining = written.restrictedToTypes(possible).withoutNegations();
     return refusing.anyMatch(schema -> subschemas.fitsInPlace(schema, remaining));
   }
 
@@ -58,7 +58,7 @@ final class Contradictions {
   }
 
   private boolean arePatternsDisjoint(Conjunction written) {
-    List<JsonNode> regexes = written.all("pattern");
+    List<JsonNode> regexes = written.valuesOfKeyword("pattern");
     return IntStream.range(1, regexes.size())
         .anyMatch(i -> patterns.areDisjoint(regexes.get(i - 1).asText(), regexes.get(i).asText()));
   }
@@ -71,7 +71,7 @@ final class Contradictions {
     int positions = written.tupleSize() + 1;
     BigDecimal minItems = written.bound("minItems").map(Bound::value).orElse(BigDecimal.ZERO);
     for (int i = 0; i < positions && minItems.compareTo(BigDecimal.valueOf(i)) > 0; i++) {
-      if (subschemas.isEmpty(written.item(i))) {
+      if (subschemas.isEmpty(written.schemasOfItem(i))) {
         return true;
       }
     }
@@ -80,7 +80,7 @@ final class Contradictions {
         .anyMatch(part ->
             IntStream.range(0, positions)
                 .allMatch(i -> {
-                  List<JsonNode> schemas = new ArrayList<>(written.item(i));
+                  List<JsonNode> schemas = new ArrayList<>(written.schemasOfItem(i));
                   schemas.add(part.get("contains"));
                   return subschemas.isEmpty(schemas);
                 }));
@@ -94,6 +94,6 @@ final class Contradictions {
     Set<String> required = written.required();
     BigDecimal count = BigDecimal.valueOf(required.size());
     return written.bound("maxProperties").filter(bound -> !bound.admits(count)).isPresent()
-        || required.stream().anyMatch(name -> subschemas.isEmpty(written.property(name)));
+        || required.stream().anyMatch(name -> subschemas.isEmpty(written.schemasOfProperty(name)));
   }
 }

@@ -42,7 +42,7 @@ record CountingKeyword(Steps steps) implements Keyword {
       @Override
       public void validate(ExecutionContext run, JsonNode value, JsonNode root, NodePath place) {
         long weight = weight(value, comparesWhole);
-        steps.take(weight + (isUnique ? weight * value.size() / PAIRS_PER_STEP : 0));
+        steps.consume(weight + (isUnique ? weight * value.size() / PAIRS_PER_STEP : 0));
       }
     };
   }

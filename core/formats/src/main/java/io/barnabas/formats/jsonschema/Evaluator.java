@@ -41,7 +41,7 @@ record Evaluator(JsonNode schema, List<JsonNode> guards, boolean isOwner) {
       all.get(i)
           .children(graph)
           .forEach(child -> {
-            steps.take(2);
+            steps.consume(2);
             if (all.size() > MAX_COUNT || child.guards.size() > MAX_GUARDS) {
               throw new Steps.ExhaustedException();
             }
@@ -147,7 +147,7 @@ record Evaluator(JsonNode schema, List<JsonNode> guards, boolean isOwner) {
       evaluators.stream()
           .flatMap(each -> each.places(keyword))
           .forEach(place -> {
-            steps.take(1);
+            steps.consume(1);
             plain.withObjectProperty(place.keyword()).put(place.name(), true);
           });
       return Optional.of(plain.set("additionalProperties", others));
@@ -155,7 +155,7 @@ record Evaluator(JsonNode schema, List<JsonNode> guards, boolean isOwner) {
     ArrayNode tuple = plain.putArray("prefixItems");
     for (Evaluator each : evaluators) {
       while (tuple.size() < Keywords.tuple(each.schema).size()) {
-        steps.take(1);
+        steps.consume(1);
         tuple.add(true);
       }
     }

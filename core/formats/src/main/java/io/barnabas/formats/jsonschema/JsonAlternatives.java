@@ -40,6 +40,7 @@ final class JsonAlternatives {
   /**
    * Checks that for each of the writer's types one of the reader's alternatives accepts all values,
    * and returns the problems otherwise.
+   *
    * @param isExclusive whether all other alternatives must also refuse these values, as for oneOf
    */
   List<Incompatibility> compare(
@@ -47,8 +48,8 @@ final class JsonAlternatives {
     List<Outline> outlines = outlines(read, written);
     Outline own = Outline.of(written);
     for (JsonType type : written.types()) {
-      steps.take(1 + (long) own.size() * read.size() / OUTLINES_PER_STEP);
-      Conjunction values = written.only(Set.of(type));
+      steps.consume(1 + (long) own.size() * read.size() / OUTLINES_PER_STEP);
+      Conjunction values = written.restrictedToTypes(Set.of(type));
       List<Integer> candidates =
           IntStream.range(0, read.size())
               .filter(index -> !own.isDisjointFrom(outlines.get(index), type))
@@ -78,7 +79,7 @@ final class JsonAlternatives {
     List<Outline> outlines = knownOutlines.get(read);
     if (outlines == null) {
       outlines = read.valueStream().map(it -> Outline.of(written.of(List.of(it)))).toList();
-      if (heapBytes.tryTake(
+      if (heapBytes.tryConsume(
           OUTLINE_ENTRY_BYTES * outlines.stream().mapToLong(Outline::size).sum())) {
         knownOutlines.put(read, outlines);
       }
@@ -92,7 +93,7 @@ final class JsonAlternatives {
    */
   private Optional<Integer> findFitting(
       JsonNode read, List<Integer> candidates, Conjunction values) {
-    steps.take(candidates.size() / 8);
+    steps.consume(candidates.size() / 8);
     int last = lastFitting.getOrDefault(read, 0);
     Optional<Integer> fitting =
         candidates.stream()

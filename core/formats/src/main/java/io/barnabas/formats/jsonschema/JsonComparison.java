@@ -65,7 +65,7 @@ final class JsonComparison implements Subschemas {
     this.graph = graph;
     Patterns patterns = new Patterns(steps);
     // Failed attempts have their own share, so that they cannot crowd out the proofs.
-    long rememberedBytes = SchemaLimits.rememberedBytes(characters);
+    long rememberedBytes = SchemaLimits.maxCachedBytes(characters);
     Steps proofBytes = new Steps(rememberedBytes - rememberedBytes / 3);
     anyValue = new Conjunction(graph, patterns, steps);
     results = new Results(proofBytes, new Steps(rememberedBytes / 3));
@@ -76,7 +76,7 @@ final class JsonComparison implements Subschemas {
     unevaluated = new JsonUnevaluated(this, graph, keywords, steps);
   }
 
-  static List<Incompatibility> problems(
+  static List<Incompatibility> findIncompatibilities(
       Bundle reader, Bundle writer, Direction direction, long characters) {
     Optional<String> ambiguous = reader.ambiguousRef().or(writer::ambiguousRef);
     if (ambiguous.isPresent()) {
@@ -98,7 +98,7 @@ final class JsonComparison implements Subschemas {
 
   @Override
   public List<Incompatibility> compare(JsonNode read, List<JsonNode> written, String path) {
-    steps.take(1 + written.size() / 4);
+    steps.consume(1 + written.size() / 4);
     if (graph.acceptsAll(read)
         || written.stream().anyMatch(it -> graph.acceptsNothing(it) || graph.areEqual(it, read))) {
       return List.of();
@@ -116,15 +116,15 @@ final class JsonComparison implements Subschemas {
                   ? List.of()
                   : results.compute(key, () -> compareInPlace(read, values, TOP));
             });
-    steps.take(problems.size() / 4);
-    return problems.stream().map(problem -> movedTo(path, problem)).toList();
+    steps.consume(problems.size() / 4);
+    return problems.stream().map(problem -> withParentPath(path, problem)).toList();
   }
 
   /**
    * Returns a problem with its relative path placed under a parent path. Results are cached with
    * relative paths, because references can lead to them from anywhere.
    */
-  private static Incompatibility movedTo(String parent, Incompatibility problem) {
+  private static Incompatibility withParentPath(String parent, Incompatibility problem) {
     String path =
         problem.path().startsWith(TOP)
             ? SchemaLimits.path(parent, "", problem.path().substring(TOP.length()))
@@ -134,14 +134,14 @@ final class JsonComparison implements Subschemas {
 
   @Override
   public List<Incompatibility> compareInPlace(JsonNode read, Conjunction written, String path) {
-    steps.take(PAIR_STEPS);
+    steps.consume(PAIR_STEPS);
     enter(written);
     Problems problems = new Problems();
     Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
     Deque<JsonNode> due = new ArrayDeque<>(List.of(read));
     int failedParts = 0;
     while (!due.isEmpty() && !written.types().isEmpty() && failedParts < MAX_FAILED_PARTS) {
-      steps.take(1);
+      steps.consume(1);
       JsonNode schema = graph.resolve(due.remove());
       if (Keywords.isFalse(schema) && !isEmpty(written)) {
         problems.add(alternatives.noAlternative(written, path));
@@ -177,7 +177,7 @@ final class JsonComparison implements Subschemas {
   private List<Incompatibility> compareOwnKeywords(
       JsonNode read, Conjunction written, String path) {
     Problems problems = new Problems();
-    if (Keywords.hasPlain(read)) {
+    if (Keywords.hasPlainKeyword(read)) {
       problems.addAll(prove(written, values -> keywords.compare(read, values, path)));
       problems.addAll(prove(written, values -> unevaluated.compare(read, values, path)));
     }
@@ -225,7 +225,8 @@ final class JsonComparison implements Subschemas {
   public boolean isEmpty(Conjunction written) {
     Check check =
         values ->
-            contradictions.existIn(values, Stream.concat(values.negated(), values.unchosen()))
+            contradictions.existIn(
+                    values, Stream.concat(values.negated(), values.unchosenAlternatives()))
                 ? List.of()
                 : NOT_EMPTY;
     return prove(written, check).isEmpty();

@@ -30,7 +30,7 @@ final class JsonKeywords {
 
   List<Incompatibility> compare(JsonNode read, Conjunction written, String path) {
     Set<JsonType> types = written.types();
-    steps.take(1 + read.path("type").size() / 8);
+    steps.consume(1 + read.path("type").size() / 8);
     Set<JsonType> refused = EnumSet.noneOf(JsonType.class);
     refused.addAll(types);
     refused.removeAll(JsonType.declaredBy(read, Set.of()));
@@ -142,7 +142,7 @@ final class JsonKeywords {
       compareBound("minimum");
       compareBound("maximum");
       BigDecimal step = read.path("multipleOf").decimalValue();
-      List<JsonNode> writtenSteps = written.all("multipleOf");
+      List<JsonNode> writtenSteps = written.valuesOfKeyword("multipleOf");
       if (step.signum() > 0
           && writtenSteps.stream().noneMatch(it -> isMultiple(it.decimalValue(), step))) {
         refuse("multipleOf", writtenSteps.isEmpty() ? "_ADDED" : "_CHANGED");
@@ -150,7 +150,7 @@ final class JsonKeywords {
     }
 
     private boolean isMultiple(BigDecimal number, BigDecimal step) {
-      steps.take((long) step.precision() + number.precision());
+      steps.consume((long) step.precision() + number.precision());
       return number.signum() > 0 && number.remainder(step).signum() == 0;
     }
 
@@ -175,9 +175,9 @@ final class JsonKeywords {
 
     void comparePattern() {
       if (read.has("pattern")) {
-        String regex = JsonValues.text(read.get("pattern"), steps);
-        List<JsonNode> kept = written.all("pattern");
-        if (kept.stream().noneMatch(it -> JsonValues.text(it, steps).equals(regex))) {
+        String regex = JsonValues.canonicalText(read.get("pattern"), steps);
+        List<JsonNode> kept = written.valuesOfKeyword("pattern");
+        if (kept.stream().noneMatch(it -> JsonValues.canonicalText(it, steps).equals(regex))) {
           refuse("pattern", kept.isEmpty() ? "_ADDED" : "_CHANGED");
         }
       }
@@ -186,14 +186,15 @@ final class JsonKeywords {
     void compareArrays() {
       compareSizes("minItems", "maxItems");
       if (read.path("uniqueItems").booleanValue()
-          && written.all("uniqueItems").stream().noneMatch(JsonNode::booleanValue)) {
+          && written.valuesOfKeyword("uniqueItems").stream().noneMatch(JsonNode::booleanValue)) {
         refuse("uniqueItems", "_ADDED");
       }
       compareContains();
       int positions = Math.max(Keywords.tuple(read).size(), written.tupleSize());
       for (int i = 0; i <= positions; i++) {
         String place = at(i == positions ? "items" : "items/" + i);
-        problems.addAll(subschemas.compare(Keywords.item(read, i), written.item(i), place));
+        problems.addAll(
+            subschemas.compare(Keywords.item(read, i), written.schemasOfItem(i), place));
       }
     }
 

@@ -43,14 +43,14 @@ final class JsonProperties {
     problems.addAll(
         subschemas.compare(
             read.path("propertyNames"),
-            written.all("propertyNames"),
+            written.valuesOfKeyword("propertyNames"),
             SchemaLimits.path(path, "/", "propertyNames")));
     for (Map.Entry<String, JsonNode> property : read.path(PROPERTIES).properties()) {
       problems.addAll(compareNamed(read, written, property.getKey(), path));
     }
     if (read.has(PATTERNS) || !graph.acceptsAll(read.path(ADDITIONAL))) {
-      for (JsonNode named : written.all(PROPERTIES)) {
-        steps.take(named.size() / 8);
+      for (JsonNode named : written.valuesOfKeyword(PROPERTIES)) {
+        steps.consume(named.size() / 8);
         for (Map.Entry<String, JsonNode> property : named.properties()) {
           if (!read.path(PROPERTIES).has(property.getKey())) {
             problems.addAll(compareNamed(read, written, property.getKey(), path));
@@ -72,7 +72,7 @@ final class JsonProperties {
   private List<Incompatibility> compareNamed(
       JsonNode read, Conjunction written, String name, String parent) {
     String path = SchemaLimits.path(parent, "/properties/", name);
-    List<JsonNode> writers = written.property(name);
+    List<JsonNode> writers = written.schemasOfProperty(name);
     Problems problems = new Problems();
     boolean isAdditional = !read.path(PROPERTIES).has(name);
     problems.addAll(compareValues(read.path(PROPERTIES).path(name), writers, path));
@@ -89,7 +89,8 @@ final class JsonProperties {
       problems.addAll(compareValues(read.path(ADDITIONAL), writers, path));
     }
     boolean isNew =
-        writers.isEmpty() && written.all(PROPERTIES).stream().noneMatch(it -> it.has(name));
+        writers.isEmpty()
+            && written.valuesOfKeyword(PROPERTIES).stream().noneMatch(it -> it.has(name));
     return isNew && !problems.list().isEmpty() ? List.of(addedToOpen(path)) : problems.list();
   }
 
@@ -101,7 +102,7 @@ final class JsonProperties {
   }
 
   private static List<JsonNode> ofPattern(Conjunction written, String regex) {
-    return written.all(PATTERNS).stream().map(it -> it.path(regex)).toList();
+    return written.valuesOfKeyword(PATTERNS).stream().map(it -> it.path(regex)).toList();
   }
 
   private static List<JsonNode> concat(List<JsonNode> first, List<JsonNode> second) {
@@ -171,7 +172,7 @@ final class JsonProperties {
   /** The schemas of which at least one applies to a property that the writer does not name. */
   private List<JsonNode> optionsOf(JsonNode part, Predicate<String> mayMatch) {
     List<JsonNode> options = new ArrayList<>(List.of(part.path(ADDITIONAL)));
-    steps.take(part.path(PATTERNS).size());
+    steps.consume(part.path(PATTERNS).size());
     for (Map.Entry<String, JsonNode> pattern : part.path(PATTERNS).properties()) {
       if (mayMatch.test(pattern.getKey())) {
         options.add(pattern.getValue());
@@ -211,7 +212,7 @@ final class JsonProperties {
     if (!read.has("required")) {
       return;
     }
-    for (String name : missing(read.path("required"), written)) {
+    for (String name : namesNotRequiredBy(read.path("required"), written)) {
       if (!problems.isFull()) {
         problems.add(
             new Incompatibility(
@@ -225,8 +226,8 @@ final class JsonProperties {
     }
   }
 
-  private List<String> missing(JsonNode wanted, Conjunction written) {
-    steps.take(wanted.size() / 4);
+  private List<String> namesNotRequiredBy(JsonNode wanted, Conjunction written) {
+    steps.consume(wanted.size() / 4);
     Set<String> names = written.required();
     return wanted.valueStream().map(JsonNode::asText).filter(it -> !names.contains(it)).toList();
   }
@@ -235,13 +236,13 @@ final class JsonProperties {
       JsonNode read, Conjunction written, String path, Problems problems) {
     for (String keyword : Keywords.DEPENDENCIES) {
       for (Map.Entry<String, JsonNode> each : read.path(keyword).properties()) {
-        Conjunction present = written.having(each.getKey());
+        Conjunction present = written.withProperty(each.getKey());
         String place = SchemaLimits.path(path, "/" + keyword + "/", each.getKey());
         List<Incompatibility> found =
             each.getValue().isArray()
                 ? compareDependentNames(each.getValue(), present, place)
                 : subschemas.compareInPlace(each.getValue(), present, place);
-        if (!found.isEmpty() && !subschemas.isEmpty(written.property(each.getKey()))) {
+        if (!found.isEmpty() && !subschemas.isEmpty(written.schemasOfProperty(each.getKey()))) {
           problems.addAll(found);
         }
       }
@@ -250,7 +251,7 @@ final class JsonProperties {
 
   private List<Incompatibility> compareDependentNames(
       JsonNode names, Conjunction written, String path) {
-    return missing(names, written).isEmpty()
+    return namesNotRequiredBy(names, written).isEmpty()
         ? List.of()
         : List.of(
             new Incompatibility(

@@ -44,7 +44,7 @@ public final class JsonSchema implements Schema {
    */
   public static Schema parse(String text, List<Referenced> references, boolean isStrict) {
     Steps values = JsonTrees.newBudget();
-    JsonNode root = JsonTrees.schema(text, false, values);
+    JsonNode root = JsonTrees.parseSchema(text, false, values);
     if (!root.isObject() && !root.isBoolean()) {
       throw new InvalidSchemaException("A JSON Schema must be an object, true or false.");
     }
@@ -67,14 +67,14 @@ public final class JsonSchema implements Schema {
 
   @Override
   public String normalized() {
-    return JsonTrees.sorted(
-            JsonTrees.schema(canonical, false, JsonTrees.newBudget()), String::compareTo)
+    return JsonTrees.withSortedKeys(
+            JsonTrees.parseSchema(canonical, false, JsonTrees.newBudget()), String::compareTo)
         .toString();
   }
 
   @Override
   public Set<String> topLevelFields() {
-    return JsonTrees.schema(canonical, false, JsonTrees.newBudget())
+    return JsonTrees.parseSchema(canonical, false, JsonTrees.newBudget())
         .path("properties")
         .propertyStream()
         .map(Map.Entry::getKey)
@@ -92,7 +92,7 @@ public final class JsonSchema implements Schema {
     long characters =
         SchemaLimits.characters(canonical, references)
             + SchemaLimits.characters(other.canonical, other.references);
-    return JsonComparison.problems(bundle, other.bundle, direction, characters);
+    return JsonComparison.findIncompatibilities(bundle, other.bundle, direction, characters);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class JsonSchema implements Schema {
   @Override
   public String decode(ByteBuffer afterId, ByteBuffer payload, int maxCharacters) {
     return JsonOutput.write(
-        maxCharacters, out -> JsonOutput.copy(JsonOutput.text(payload.slice()), out));
+        maxCharacters, out -> JsonOutput.copy(JsonOutput.decodeUtf8(payload.slice()), out));
   }
 
   @Override
@@ -110,8 +110,8 @@ public final class JsonSchema implements Schema {
     if (message.isPresent()) {
       throw new MismatchException("only a Protobuf schema has message types");
     }
-    JsonNode value = JsonTrees.value(json);
+    JsonNode value = JsonTrees.parseValue(json);
     validator.check(value, json.length());
-    return JsonTrees.utf8(TextNode.valueOf(value.toString()), "each string");
+    return JsonTrees.readUtf8(TextNode.valueOf(value.toString()), "each string");
   }
 }

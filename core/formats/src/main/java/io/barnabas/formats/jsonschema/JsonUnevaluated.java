@@ -54,7 +54,7 @@ final class JsonUnevaluated {
         List<Evaluator> writers = Evaluator.allOf(part, graph, steps);
         Optional<Place> lost = Optional.empty();
         for (int i = 0; i < writers.size() && lost.isEmpty(); i++) {
-          lost = firstLost(keyword, writers.get(i), startingAt(i, readers), written);
+          lost = firstUnevaluatedPlace(keyword, writers.get(i), startingAt(i, readers), written);
         }
         if (lost.isEmpty()) {
           return List.of();
@@ -81,13 +81,13 @@ final class JsonUnevaluated {
    * Returns the first property or item that a writer's subschema evaluates and that the reader may
    * leave unevaluated in the same values.
    */
-  private Optional<Place> firstLost(
+  private Optional<Place> firstUnevaluatedPlace(
       String keyword, Evaluator writer, Iterator<Evaluator> readers, Conjunction written) {
     Conjunction values = written.withChoices(List.of()).and(writer.guards());
     List<Place> lost = writer.places(keyword).toList();
     while (readers.hasNext() && !lost.isEmpty()) {
       Evaluator reader = readers.next();
-      steps.take(1 + lost.size() / 8);
+      steps.consume(1 + lost.size() / 8);
       List<Place> left =
           lost.stream()
               .filter(it -> !reader.evaluatesAll(keyword) && !reader.covers(writer, it, subschemas))

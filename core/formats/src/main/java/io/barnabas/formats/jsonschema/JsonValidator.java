@@ -143,13 +143,13 @@ final class JsonValidator {
     @Override
     public void evaluationPathAddLast(String token) {
       Schema current = getEvaluationSchema().peekLast();
-      steps.take(1L + (current == null ? 0 : current.getSchemaNode().path(token).size() / 4));
+      steps.consume(1L + (current == null ? 0 : current.getSchemaNode().path(token).size() / 4));
       super.evaluationPathAddLast(token);
     }
 
     @Override
     public void addError(com.networknt.schema.Error error) {
-      steps.take(ERROR_STEPS);
+      steps.consume(ERROR_STEPS);
       super.addError(error);
     }
   }

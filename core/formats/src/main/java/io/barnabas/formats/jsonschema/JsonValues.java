@@ -15,33 +15,34 @@ final class JsonValues {
   private JsonValues() {}
 
   /** A text that two values share if, and only if, they are equal. */
-  static String text(JsonNode value, Steps steps) {
+  static String canonicalText(JsonNode value, Steps steps) {
     String text =
         switch (value.getNodeType()) {
           case NUMBER -> {
-            steps.take(value.decimalValue().precision() / DIGITS_PER_STEP);
+            steps.consume(value.decimalValue().precision() / DIGITS_PER_STEP);
             yield value.decimalValue().stripTrailingZeros().toString();
           }
           case ARRAY ->
               value
                   .valueStream()
-                  .map(item -> text(item, steps))
+                  .map(item -> canonicalText(item, steps))
                   .collect(Collectors.joining(",", "[", "]"));
           case OBJECT ->
               value
                   .propertyStream()
                   .sorted(Map.Entry.comparingByKey())
-                  .map(each -> new TextNode(each.getKey()) + ":" + text(each.getValue(), steps))
+                  .map(each ->
+                      new TextNode(each.getKey()) + ":" + canonicalText(each.getValue(), steps))
                   .collect(Collectors.joining(",", "{", "}"));
           default -> value.toString();
         };
-    steps.take(1 + text.length() / CHARACTERS_PER_STEP);
+    steps.consume(1 + text.length() / CHARACTERS_PER_STEP);
     return text;
   }
 
   static Map<String, JsonNode> byText(Iterable<JsonNode> values, Steps steps) {
     Map<String, JsonNode> byText = new LinkedHashMap<>();
-    values.forEach(value -> byText.put(text(value, steps), value));
+    values.forEach(value -> byText.put(canonicalText(value, steps), value));
     return byText;
   }
 }

@@ -98,11 +98,11 @@ final class Keywords {
   private Keywords() {}
 
   /** Whether a schema has a keyword that checks the value itself, or its properties or items. */
-  static boolean hasPlain(JsonNode schema) {
+  static boolean hasPlainKeyword(JsonNode schema) {
     return hasAny(schema, PLAIN);
   }
 
-  static boolean hasCombining(JsonNode schema) {
+  static boolean hasCombiningKeyword(JsonNode schema) {
     return hasAny(schema, COMBINING);
   }
 
@@ -117,7 +117,7 @@ final class Keywords {
   }
 
   /** The keywords that need schemas and have something else, as a stored schema may. */
-  static List<String> malformed(JsonNode schema) {
+  static List<String> malformedKeywords(JsonNode schema) {
     return WITH_SCHEMAS.stream()
         .filter(schema::has)
         .filter(keyword -> {

@@ -43,7 +43,7 @@ final class MetaSchemas {
   static JsonNode read(String file) {
     try (InputStream in = SchemaRegistry.class.getResourceAsStream("/" + file)) {
       String text = new String(Objects.requireNonNull(in, file).readAllBytes(), UTF_8);
-      return JsonTrees.schema(text, false, JsonTrees.newBudget());
+      return JsonTrees.parseSchema(text, false, JsonTrees.newBudget());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -22,14 +22,17 @@ record Outline(
     Map<String, Set<String>> discriminators = new HashMap<>();
     if (schema.types().contains(JsonType.OBJECT)) {
       for (String name : schema.required()) {
-        fewValues(schema.of(schema.property(name))).ifPresent(it -> discriminators.put(name, it));
+        fewValues(schema.of(schema.schemasOfProperty(name)))
+            .ifPresent(it -> discriminators.put(name, it));
       }
     }
     return new Outline(schema.types(), fewValues(schema), discriminators);
   }
 
   private static Optional<Set<String>> fewValues(Conjunction schema) {
-    return schema.all("enum").stream().map(JsonNode::size).anyMatch(size -> size > MAX_VALUES)
+    return schema.valuesOfKeyword("enum").stream()
+            .map(JsonNode::size)
+            .anyMatch(size -> size > MAX_VALUES)
         ? Optional.empty()
         : schema.values().map(Map::keySet);
   }

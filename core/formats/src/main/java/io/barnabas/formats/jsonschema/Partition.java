@@ -64,7 +64,7 @@ final class Partition {
   private Collection<Map<String, List<Integer>>> groupByClassAndChildren(Collection<Integer> due) {
     Map<Integer, Map<String, List<Integer>>> groups = new LinkedHashMap<>();
     for (int node : due) {
-      steps.take(1L + children.get(node).size());
+      steps.consume(1L + children.get(node).size());
       if (sizes.get(classes.get(node)) > 1) {
         String key = children.get(node).stream().map(classes::get).toList().toString();
         groups

@@ -35,7 +35,7 @@ final class Patterns {
 
   /** Whether a part of the text matches; empty if the expression cannot be run. */
   Optional<Boolean> finds(String regex, String text) {
-    steps.take(1);
+    steps.consume(1);
     if (keptInstructions > MAX_KEPT_INSTRUCTIONS) {
       compiled.clear();
       keptInstructions = 0;
@@ -43,21 +43,21 @@ final class Patterns {
     return compiled
         .computeIfAbsent(regex, this::compile)
         .map(pattern -> {
-          steps.take((long) pattern.programSize() * text.length() / MATCH_STEPS);
+          steps.consume((long) pattern.programSize() * text.length() / MATCH_STEPS);
           return pattern.matcher(text).find();
         });
   }
 
   /** Whether no text matches both expressions, because they require different first letters. */
   boolean areDisjoint(String one, String other) {
-    steps.take(1 + ((long) one.length() + other.length()) / 256);
-    String first = start(one);
-    String second = start(other);
+    steps.consume(1 + ((long) one.length() + other.length()) / 256);
+    String first = literalPrefix(one);
+    String second = literalPrefix(other);
     return !first.startsWith(second) && !second.startsWith(first);
   }
 
   /** The letters with which each text that an expression matches begins; perhaps none. */
-  private static String start(String regex) {
+  private static String literalPrefix(String regex) {
     java.util.regex.Matcher literal = START.matcher(regex);
     return regex.indexOf('|') < 0 && literal.lookingAt() ? literal.group(1) : "";
   }
@@ -69,7 +69,7 @@ final class Patterns {
           Optional.of(translated).filter(RegexSize::isWithinSizeLimit).map(Pattern::compile);
       int instructions = pattern.map(Pattern::programSize).orElse(regex.length());
       keptInstructions += instructions;
-      steps.take(instructions / COMPILE_STEPS);
+      steps.consume(instructions / COMPILE_STEPS);
       return pattern;
     } catch (PatternSyntaxException e) {
       return Optional.empty();

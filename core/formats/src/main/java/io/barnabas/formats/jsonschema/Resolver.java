@@ -75,7 +75,7 @@ final class Resolver {
     Draft draft = Draft.of(root);
     URI base = visit(new Place(root, root, BASE, draft, Origin.REGISTERED)).base();
     for (Referenced each : references) {
-      JsonNode tree = JsonTrees.schema(each.text(), false, values);
+      JsonNode tree = JsonTrees.parseSchema(each.text(), false, values);
       URI address = resolve(base, each.name()).orElse(BASE);
       Place place = visit(new Place(tree, tree, address, Draft.of(tree, draft), Origin.REGISTERED));
       byName.put(each.name(), place);
@@ -233,7 +233,8 @@ final class Resolver {
       return Optional.ofNullable(anchors.getOrDefault(resource.schema(), Map.of()).get(fragment));
     }
     try {
-      String pointer = URLDecoder.decode(SchemaLimits.name(fragment).replace("+", "%2B"), UTF_8);
+      String pointer =
+          URLDecoder.decode(SchemaLimits.checkName(fragment).replace("+", "%2B"), UTF_8);
       return Optional.of(resource.at(resource.schema().at(pointer)));
     } catch (IllegalArgumentException e) {
       return Optional.empty();

@@ -62,7 +62,7 @@ final class Results {
         RESULT_BYTES
             + (long) WRITER_BYTES * key.writers().size()
             + (long) PROBLEM_BYTES * problems.size();
-    if (!(problems.isEmpty() ? successBytes : failureBytes).tryTake(bytes)) {
+    if (!(problems.isEmpty() ? successBytes : failureBytes).tryConsume(bytes)) {
       results.remove(key);
     } else if (problems.isEmpty()) {
       successes.add(key);

@@ -117,7 +117,9 @@ final class SchemaGraph {
    * counts as a reference to {@code true}.
    */
   private static boolean isMereReference(JsonNode schema) {
-    return !schema.isBoolean() && !Keywords.hasPlain(schema) && !Keywords.hasCombining(schema);
+    return !schema.isBoolean()
+        && !Keywords.hasPlainKeyword(schema)
+        && !Keywords.hasCombiningKeyword(schema);
   }
 
   private int append(JsonNode node) {
@@ -142,7 +144,10 @@ final class SchemaGraph {
         });
     for (String keyword : Keywords.WITH_VALUES) {
       if (node.has(keyword)) {
-        shape.append(keyword).append(JsonValues.text(node.get(keyword), steps)).append(' ');
+        shape
+            .append(keyword)
+            .append(JsonValues.canonicalText(node.get(keyword), steps))
+            .append(' ');
       }
     }
     for (String keyword : Keywords.WITH_SCHEMAS) {
@@ -182,7 +187,7 @@ final class SchemaGraph {
         .forEach(entry -> {
           shape.append(new TextNode(entry.getKey()));
           if (entry.getValue().isArray()) {
-            shape.append(JsonValues.text(entry.getValue(), steps));
+            shape.append(JsonValues.canonicalText(entry.getValue(), steps));
           } else {
             children.add(add(entry.getValue()));
           }

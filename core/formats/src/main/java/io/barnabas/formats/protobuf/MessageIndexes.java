@@ -32,6 +32,7 @@ final class MessageIndexes {
   /**
    * Reads the message indexes at the start of a record, advances the buffer past them, and returns
    * the message type that they name.
+   *
    * @param outermost the type of a record without indexes, which some clients write
    */
   static Descriptor read(FileDescriptor file, Optional<Descriptor> outermost, ByteBuffer bytes) {
@@ -71,9 +72,9 @@ final class MessageIndexes {
       if (count < 0) {
         throw new MismatchException("it does not name its message type");
       }
-      Descriptor type = at(file.getMessageTypes(), count == 0 ? 0 : in.readSInt32());
+      Descriptor type = typeAt(file.getMessageTypes(), count == 0 ? 0 : in.readSInt32());
       for (int level = 1; level < count; level++) {
-        type = at(type.getNestedTypes(), in.readSInt32());
+        type = typeAt(type.getNestedTypes(), in.readSInt32());
       }
       bytes.position(bytes.position() + in.getTotalBytesRead());
       return type;
@@ -86,7 +87,7 @@ final class MessageIndexes {
    * Returns the message type at an index. Some clients do not count the entry types of maps, so an
    * index that hits one is applied to the list without them.
    */
-  private static Descriptor at(List<Descriptor> types, int index) {
+  private static Descriptor typeAt(List<Descriptor> types, int index) {
     if (index < 0 || index >= types.size()) {
       throw new MismatchException("it names a message type that the schema does not have");
     }
@@ -94,20 +95,20 @@ final class MessageIndexes {
       return types.get(index);
     }
     List<Descriptor> declared = types.stream().filter(type -> !isEntry(type)).toList();
-    return at(declared, declared.size() == 1 ? 0 : index);
+    return typeAt(declared, declared.size() == 1 ? 0 : index);
   }
 
   private static boolean isEntry(Descriptor type) {
     return type.getOptions().getMapEntry();
   }
 
-  static ByteString of(Descriptor message) {
+  static ByteString encodePathTo(Descriptor message) {
     Deque<Integer> path = new ArrayDeque<>();
     for (Descriptor type = message; type != null; type = type.getContainingType()) {
       path.addFirst(type.getIndex());
     }
     boolean isFirst = path.size() == 1 && path.getFirst() == 0;
-    return ProtoEncoder.written(out -> {
+    return ProtoEncoder.toBytes(out -> {
       out.writeSInt32NoTag(isFirst ? 0 : path.size());
       for (int index : isFirst ? List.<Integer>of() : path) {
         out.writeSInt32NoTag(index);

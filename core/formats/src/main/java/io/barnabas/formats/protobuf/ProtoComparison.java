@@ -40,7 +40,7 @@ final class ProtoComparison {
     this.direction = direction;
   }
 
-  static List<Incompatibility> problems(
+  static List<Incompatibility> findIncompatibilities(
       FileDescriptor reader, FileDescriptor writer, Direction direction) {
     ProtoComparison comparison = new ProtoComparison(direction);
     try {
@@ -53,10 +53,11 @@ final class ProtoComparison {
 
   private void compare(FileDescriptor reader, FileDescriptor writer) {
     if (!reader.getPackage().equals(writer.getPackage())) {
-      add(
+      addProblem(
           "PACKAGE_CHANGED",
           "the top",
-          differs("'" + reader.getPackage() + "'", "the package '" + writer.getPackage() + "'"),
+          describeDifference(
+              "'" + reader.getPackage() + "'", "the package '" + writer.getPackage() + "'"),
           "Keep the package, or use a new subject.");
       return;
     }
@@ -68,7 +69,7 @@ final class ProtoComparison {
       if (read != null) {
         schedule(read, written);
       } else {
-        add(
+        addProblem(
             "MESSAGE_REMOVED",
             written.getFullName(),
             "%s may write this message, which %s lacks"
@@ -85,7 +86,7 @@ final class ProtoComparison {
   private void schedule(Descriptor reader, Descriptor writer) {
     Pair pair = new Pair(reader, writer);
     if (seen.add(pair)) {
-      steps.take(
+      steps.consume(
           STEPS_PER_MESSAGE + Math.max(reader.getFields().size(), writer.getFields().size()));
       due.add(pair);
     }
@@ -123,7 +124,7 @@ final class ProtoComparison {
   }
 
   private void refuseRequired(String rule, FieldDescriptor field, String has, String lacks) {
-    add(
+    addProblem(
         rule,
         field.getFullName(),
         "%s requires this field, and %s does not".formatted(has, lacks),
@@ -131,20 +132,21 @@ final class ProtoComparison {
   }
 
   private void compareTypes(FieldDescriptor read, FieldDescriptor written, String path) {
-    String problem = differs(describe(read), describe(written) + " as field " + read.getNumber());
+    String problem =
+        describeDifference(describe(read), describe(written) + " as field " + read.getNumber());
     String remedy = "Keep the field as it was, and add one with a new number.";
     if (ProtoValues.isMap(read) && ProtoValues.isMap(written)) {
       compareTypes(ProtoValues.key(read), ProtoValues.key(written), path + ".key");
       compareTypes(ProtoValues.value(read), ProtoValues.value(written), path + ".value");
     } else if (isMessage(read) != isMessage(written)) {
-      add("FIELD_KIND_CHANGED", path, problem, remedy);
+      addProblem("FIELD_KIND_CHANGED", path, problem, remedy);
     } else if (!encoding(read).equals(encoding(written))) {
       String rule = isMessage(read) ? "FIELD_NAMED_TYPE_CHANGED" : "FIELD_SCALAR_KIND_CHANGED";
-      add(rule, path, problem, remedy);
+      addProblem(rule, path, problem, remedy);
     } else if (isMessage(read)) {
       schedule(read.getMessageType(), written.getMessageType());
     } else if (read.isPackable() != written.isPackable()) {
-      add("FIELD_NUMERIC_LABEL_CHANGED", path, problem, remedy);
+      addProblem("FIELD_NUMERIC_LABEL_CHANGED", path, problem, remedy);
     }
   }
 
@@ -182,7 +184,7 @@ final class ProtoComparison {
         + switch (field.getJavaType()) {
           case MESSAGE -> field.getMessageType().getFullName();
           case ENUM -> field.getEnumType().getFullName();
-          default -> ProtoNames.scalar(field.getType().toProto());
+          default -> ProtoNames.scalarTypeName(field.getType().toProto());
         };
   }
 
@@ -198,7 +200,7 @@ final class ProtoComparison {
             .toList();
     if (hasNamesake || removed.size() < written.getFieldCount()) {
       for (FieldDescriptor field : removed) {
-        add(
+        addProblem(
             "ONEOF_FIELD_REMOVED",
             field.getFullName(),
             "%s lacks this field of the oneof %s, and would find the oneof unset"
@@ -218,7 +220,7 @@ final class ProtoComparison {
             .distinct()
             .count();
     if (settable > 1) {
-      add(
+      addProblem(
           hasNamesake ? "FIELD_MOVED_TO_EXISTING_ONEOF" : "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
           read.getFullName(),
           "%s may set several fields of which %s keeps one"
@@ -227,12 +229,12 @@ final class ProtoComparison {
     }
   }
 
-  private String differs(String read, String written) {
+  private String describeDifference(String read, String written) {
     return "%s has %s, but %s has %s"
         .formatted(direction.writer(), written, direction.reader(), read);
   }
 
-  private void add(String rule, String path, String problem, String remedy) {
+  private void addProblem(String rule, String path, String problem, String remedy) {
     if (problems.size() < Incompatibility.MAX_COUNT) {
       problems.add(new Incompatibility(rule, path, problem, remedy));
     }

@@ -56,7 +56,7 @@ final class ProtoDecoder {
     try {
       return JsonOutput.write(
           maxCharacters,
-          out -> new ProtoDecoder(out, new Steps(maxCharacters)).message(type, bytes, 0));
+          out -> new ProtoDecoder(out, new Steps(maxCharacters)).decodeMessage(type, bytes, 0));
     } catch (Steps.ExhaustedException e) {
       throw new MismatchException(
           "it has more than %s values".formatted(maxCharacters / VALUE_STEPS));
@@ -64,7 +64,8 @@ final class ProtoDecoder {
   }
 
   /** The occurrences of each field, by its number. */
-  private SortedMap<Integer, List<Raw>> read(Descriptor type, ByteString bytes) throws IOException {
+  private SortedMap<Integer, List<Raw>> readFields(Descriptor type, ByteString bytes)
+      throws IOException {
     SortedMap<Integer, List<Raw>> fields = new TreeMap<>();
     IdentityHashMap<OneofDescriptor, Integer> chosen = new IdentityHashMap<>(2);
     CodedInputStream in = bytes.newCodedInput();
@@ -75,11 +76,11 @@ final class ProtoDecoder {
       List<Raw> values = fields.computeIfAbsent(number, _ -> new ArrayList<>(1));
       FieldDescriptor field = type.findFieldByNumber(number);
       if (field == null || wireType == ProtoValues.wireType(field)) {
-        values.add(raw(in, wireType));
+        values.add(readRaw(in, wireType));
       } else if (field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         CodedInputStream packed = in.readBytes().newCodedInput();
         while (!packed.isAtEnd()) {
-          values.add(raw(packed, ProtoValues.wireType(field)));
+          values.add(readRaw(packed, ProtoValues.wireType(field)));
         }
       } else {
         throw new MismatchException("it has another type for " + field.getFullName());
@@ -94,8 +95,8 @@ final class ProtoDecoder {
     return fields;
   }
 
-  private Raw raw(CodedInputStream in, int wireType) throws IOException {
-    steps.take(VALUE_STEPS);
+  private Raw readRaw(CodedInputStream in, int wireType) throws IOException {
+    steps.consume(VALUE_STEPS);
     return switch (wireType) {
       case WireFormat.WIRETYPE_VARINT -> new Raw(in.readInt64(), ByteString.EMPTY);
       case WireFormat.WIRETYPE_FIXED64 -> new Raw(in.readFixed64(), ByteString.EMPTY);
@@ -105,25 +106,25 @@ final class ProtoDecoder {
     };
   }
 
-  private void message(Descriptor type, ByteString bytes, int outerDepth) throws IOException {
-    int depth = SchemaLimits.deeper(outerDepth);
-    SortedMap<Integer, List<Raw>> fields = read(type, bytes);
+  private void decodeMessage(Descriptor type, ByteString bytes, int outerDepth) throws IOException {
+    int depth = SchemaLimits.incrementDepth(outerDepth);
+    SortedMap<Integer, List<Raw>> fields = readFields(type, bytes);
     ProtoValues.Shape shape = ProtoValues.shape(type);
-    Optional<String> time = time(shape, fields);
+    Optional<String> time = formatTime(shape, fields);
     if (time.isPresent()) {
       out.writeString(time.get());
     } else if (shape == ProtoValues.Shape.ONLY_FIELD) {
-      field(type.findFieldByNumber(1), fields.getOrDefault(1, List.of()), depth);
+      decodeField(type.findFieldByNumber(1), fields.getOrDefault(1, List.of()), depth);
     } else if (shape == ProtoValues.Shape.ANY_JSON) {
       // The field 1 stands for null.
       FieldDescriptor set = fields.isEmpty() ? null : type.findFieldByNumber(fields.firstKey());
       if (set == null || set.getNumber() == 1) {
         out.writeNull();
       } else {
-        field(set, fields.firstEntry().getValue(), depth);
+        decodeField(set, fields.firstEntry().getValue(), depth);
       }
     } else {
-      object(type, fields, depth);
+      decodeObject(type, fields, depth);
     }
   }
 
@@ -131,7 +132,8 @@ final class ProtoDecoder {
    * Formats a Timestamp or Duration message as its JSON string. Returns empty for other messages
    * and for invalid values.
    */
-  private static Optional<String> time(ProtoValues.Shape shape, Map<Integer, List<Raw>> fields) {
+  private static Optional<String> formatTime(
+      ProtoValues.Shape shape, Map<Integer, List<Raw>> fields) {
     long seconds = last(fields.getOrDefault(1, List.of())).bits();
     long nanos = last(fields.getOrDefault(2, List.of())).bits();
     boolean isInRange =
@@ -156,15 +158,15 @@ final class ProtoDecoder {
     return values.isEmpty() ? Raw.ABSENT : values.getLast();
   }
 
-  private void object(Descriptor type, Map<Integer, List<Raw>> fields, int depth)
+  private void decodeObject(Descriptor type, Map<Integer, List<Raw>> fields, int depth)
       throws IOException {
-    steps.take(type.getFields().size() / 4);
+    steps.consume(type.getFields().size() / 4);
     out.writeStartObject();
     for (FieldDescriptor field : type.getFields()) {
       List<Raw> values = fields.remove(field.getNumber());
       if (values != null || !field.hasPresence()) {
         out.writeFieldName(field.getName());
-        field(field, values == null ? List.of() : values, depth);
+        decodeField(field, values == null ? List.of() : values, depth);
       }
     }
     for (Map.Entry<Integer, List<Raw>> unknown : fields.entrySet()) {
@@ -181,40 +183,41 @@ final class ProtoDecoder {
     out.writeEndObject();
   }
 
-  private void field(FieldDescriptor field, List<Raw> values, int depth) throws IOException {
+  private void decodeField(FieldDescriptor field, List<Raw> values, int depth) throws IOException {
     if (ProtoValues.isMap(field)) {
       out.writeStartObject();
       for (Raw value : values) {
-        Map<Integer, List<Raw>> entry = read(field.getMessageType(), value.bytes());
-        out.writeFieldName(text(ProtoValues.key(field), last(entry.getOrDefault(1, List.of()))));
-        field(ProtoValues.value(field), entry.getOrDefault(2, List.of()), depth);
+        Map<Integer, List<Raw>> entry = readFields(field.getMessageType(), value.bytes());
+        out.writeFieldName(
+            formatScalar(ProtoValues.key(field), last(entry.getOrDefault(1, List.of()))));
+        decodeField(ProtoValues.value(field), entry.getOrDefault(2, List.of()), depth);
       }
       out.writeEndObject();
     } else if (field.isRepeated()) {
       out.writeStartArray();
       for (Raw value : values) {
-        single(field, value, depth);
+        decodeSingleValue(field, value, depth);
       }
       out.writeEndArray();
     } else if (values.size() > 1 && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
       // The occurrences of one message are merged, as if they were one.
       ByteString joined = ByteString.copyFrom(values.stream().map(Raw::bytes).toList());
-      steps.take(joined.size());
-      message(field.getMessageType(), ByteString.copyFrom(joined.toByteArray()), depth);
+      steps.consume(joined.size());
+      decodeMessage(field.getMessageType(), ByteString.copyFrom(joined.toByteArray()), depth);
     } else {
-      single(field, last(values), depth);
+      decodeSingleValue(field, last(values), depth);
     }
   }
 
-  private void single(FieldDescriptor field, Raw value, int depth) throws IOException {
+  private void decodeSingleValue(FieldDescriptor field, Raw value, int depth) throws IOException {
     switch (field.getJavaType()) {
-      case MESSAGE -> message(field.getMessageType(), value.bytes(), depth);
+      case MESSAGE -> decodeMessage(field.getMessageType(), value.bytes(), depth);
       case BYTE_STRING -> out.writeBinary(value.bytes().toByteArray());
       case FLOAT -> out.writeNumber(Float.intBitsToFloat((int) value.bits()));
       case DOUBLE -> out.writeNumber(Double.longBitsToDouble(value.bits()));
       case BOOLEAN -> out.writeBoolean(value.bits() != 0);
-      case INT -> out.writeNumber(text(field, value));
-      case LONG, STRING -> out.writeString(text(field, value));
+      case INT -> out.writeNumber(formatScalar(field, value));
+      case LONG, STRING -> out.writeString(formatScalar(field, value));
       case ENUM -> {
         EnumValueDescriptor constant = field.getEnumType().findValueByNumber((int) value.bits());
         if (constant == null) {
@@ -230,10 +233,10 @@ final class ProtoDecoder {
    * Formats a value as text. Only for the types that a map's key can have: integers, booleans and
    * strings.
    */
-  private static String text(FieldDescriptor field, Raw value) {
+  private static String formatScalar(FieldDescriptor field, Raw value) {
     long bits = value.bits();
     return switch (field.getType()) {
-      case STRING -> JsonOutput.text(value.bytes().asReadOnlyByteBuffer());
+      case STRING -> JsonOutput.decodeUtf8(value.bytes().asReadOnlyByteBuffer());
       case BOOL -> Boolean.toString(bits != 0);
       case INT32, SFIXED32 -> Integer.toString((int) bits);
       case UINT32, FIXED32 -> Integer.toUnsignedString((int) bits);

@@ -56,13 +56,13 @@ final class ProtoEncoder {
   static ByteString encode(Descriptor type, String json) {
     try {
       return new ProtoEncoder(new Steps((long) MAX_STEPS + json.length()))
-          .message(type, JsonTrees.value(json), "");
+          .encodeMessage(type, JsonTrees.parseValue(json), "");
     } catch (Steps.ExhaustedException e) {
       throw new MismatchException("it takes too many steps to encode");
     }
   }
 
-  static ByteString written(Content content) {
+  static ByteString toBytes(Content content) {
     ByteString.Output bytes = ByteString.newOutput(BUFFER_BYTES);
     CodedOutputStream out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
     try {
@@ -74,15 +74,15 @@ final class ProtoEncoder {
     return bytes.toByteString();
   }
 
-  private ByteString message(Descriptor type, JsonNode json, String path) {
-    return written(out -> {
+  private ByteString encodeMessage(Descriptor type, JsonNode json, String path) {
+    return toBytes(out -> {
       switch (ProtoValues.shape(type)) {
-        case OBJECT -> object(type, json, path, out);
-        case ONLY_FIELD -> field(type.findFieldByNumber(1), json, path, out);
-        case TIMESTAMP -> timestamp(json, path, out);
-        case DURATION -> duration(json, path, out);
+        case OBJECT -> encodeObject(type, json, path, out);
+        case ONLY_FIELD -> encodeField(type.findFieldByNumber(1), json, path, out);
+        case TIMESTAMP -> encodeTimestamp(json, path, out);
+        case DURATION -> encodeDuration(json, path, out);
         case ANY_JSON ->
-            tagged(
+            encodeWithTag(
                 type.findFieldByName(kind(json)),
                 json.isNull() ? TextNode.valueOf("NULL_VALUE") : json,
                 path,
@@ -102,20 +102,20 @@ final class ProtoEncoder {
     };
   }
 
-  private static void timestamp(JsonNode json, String path, CodedOutputStream out)
+  private static void encodeTimestamp(JsonNode json, String path, CodedOutputStream out)
       throws IOException {
     try {
       Instant time = Instant.parse(json.asText());
       if (!ProtoValues.isTimestamp(time.getEpochSecond())) {
         throw MismatchException.expected(path, "in the years 1 to 9999");
       }
-      time(time.getEpochSecond(), time.getNano(), out);
+      writeSecondsAndNanos(time.getEpochSecond(), time.getNano(), out);
     } catch (DateTimeException e) {
       throw MismatchException.expected(path, "a time such as \"2026-11-21T13:00:00Z\"");
     }
   }
 
-  private static void duration(JsonNode json, String path, CodedOutputStream out)
+  private static void encodeDuration(JsonNode json, String path, CodedOutputStream out)
       throws IOException {
     if (!json.asText().matches("-?[0-9]{1,12}(\\.[0-9]{1,9})?s")) {
       throw MismatchException.expected(path, "a duration such as \"1.5s\"");
@@ -124,10 +124,12 @@ final class ProtoEncoder {
     if (Math.abs(seconds.longValue()) > ProtoValues.MAX_DURATION_SECONDS) {
       throw MismatchException.expected(path, "at most 10,000 years long");
     }
-    time(seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).intValue(), out);
+    writeSecondsAndNanos(
+        seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).intValue(), out);
   }
 
-  private static void time(long seconds, int nanos, CodedOutputStream out) throws IOException {
+  private static void writeSecondsAndNanos(long seconds, int nanos, CodedOutputStream out)
+      throws IOException {
     if (seconds != 0) {
       out.writeInt64(1, seconds);
     }
@@ -136,13 +138,13 @@ final class ProtoEncoder {
     }
   }
 
-  private void object(Descriptor type, JsonNode json, String path, CodedOutputStream out)
+  private void encodeObject(Descriptor type, JsonNode json, String path, CodedOutputStream out)
       throws IOException {
     if (!json.isObject()) {
       throw MismatchException.expected(path, "an object");
     }
-    steps.take(type.getFields().size() / 16);
-    Map<FieldDescriptor, JsonNode> given = given(type, json);
+    steps.consume(type.getFields().size() / 16);
+    Map<FieldDescriptor, JsonNode> given = fieldsSetBy(type, json);
     for (FieldDescriptor field : type.getFields()) {
       if (field.isRequired() && !given.containsKey(field)) {
         throw new MismatchException(SchemaLimits.path(path, ".", field.getName()) + " is required");
@@ -150,12 +152,12 @@ final class ProtoEncoder {
     }
     for (Map.Entry<FieldDescriptor, JsonNode> each : given.entrySet()) {
       FieldDescriptor field = each.getKey();
-      field(field, each.getValue(), SchemaLimits.path(path, ".", field.getName()), out);
+      encodeField(field, each.getValue(), SchemaLimits.path(path, ".", field.getName()), out);
     }
   }
 
   /** The fields that an object sets, in the order of their numbers. */
-  private Map<FieldDescriptor, JsonNode> given(Descriptor type, JsonNode json) {
+  private Map<FieldDescriptor, JsonNode> fieldsSetBy(Descriptor type, JsonNode json) {
     Map<FieldDescriptor, JsonNode> given = new TreeMap<>();
     Set<String> taken = new HashSet<>();
     for (Map.Entry<String, JsonNode> each : json.properties()) {
@@ -188,14 +190,14 @@ final class ProtoEncoder {
     return fields;
   }
 
-  private void field(FieldDescriptor field, JsonNode json, String path, CodedOutputStream out)
+  private void encodeField(FieldDescriptor field, JsonNode json, String path, CodedOutputStream out)
       throws IOException {
     if (ProtoValues.isMap(field)) {
-      entries(field, json, path, out);
+      encodeMapEntries(field, json, path, out);
     } else if (field.isRepeated()) {
-      elements(field, json, path, out);
+      encodeElements(field, json, path, out);
     } else {
-      ByteString value = single(field, json, path);
+      ByteString value = encodeSingleValue(field, json, path);
       if (field.hasPresence() || !isZero(value)) {
         out.writeTag(field.getNumber(), ProtoValues.wireType(field));
         out.writeRawBytes(value);
@@ -212,8 +214,8 @@ final class ProtoEncoder {
         && IntStream.range(0, value.size()).allMatch(i -> value.byteAt(i) == 0);
   }
 
-  private void entries(FieldDescriptor field, JsonNode json, String path, CodedOutputStream out)
-      throws IOException {
+  private void encodeMapEntries(
+      FieldDescriptor field, JsonNode json, String path, CodedOutputStream out) throws IOException {
     if (!json.isObject()) {
       throw MismatchException.expected(path, "an object");
     }
@@ -225,16 +227,16 @@ final class ProtoEncoder {
               ? BooleanNode.valueOf(each.getKey().equals("true"))
               : TextNode.valueOf(each.getKey());
       ByteString entry =
-          written(inner -> {
-            tagged(key, name, "the key of " + below, inner);
-            tagged(ProtoValues.value(field), each.getValue(), below, inner);
+          toBytes(inner -> {
+            encodeWithTag(key, name, "the key of " + below, inner);
+            encodeWithTag(ProtoValues.value(field), each.getValue(), below, inner);
           });
       out.writeBytes(field.getNumber(), entry);
     }
   }
 
-  private void elements(FieldDescriptor field, JsonNode json, String path, CodedOutputStream out)
-      throws IOException {
+  private void encodeElements(
+      FieldDescriptor field, JsonNode json, String path, CodedOutputStream out) throws IOException {
     if (!json.isArray()) {
       throw MismatchException.expected(path, "an array");
     }
@@ -242,9 +244,9 @@ final class ProtoEncoder {
     for (int i = 0; i < json.size(); i++) {
       String below = SchemaLimits.path(path, ".", Integer.toString(i));
       if (field.isPacked()) {
-        single(field, json.get(i), below).writeTo(packed);
+        encodeSingleValue(field, json.get(i), below).writeTo(packed);
       } else {
-        tagged(field, json.get(i), below, out);
+        encodeWithTag(field, json.get(i), below, out);
       }
     }
     if (packed.size() > 0) {
@@ -252,38 +254,39 @@ final class ProtoEncoder {
     }
   }
 
-  private void tagged(FieldDescriptor field, JsonNode json, String path, CodedOutputStream out)
-      throws IOException {
+  private void encodeWithTag(
+      FieldDescriptor field, JsonNode json, String path, CodedOutputStream out) throws IOException {
     out.writeTag(field.getNumber(), ProtoValues.wireType(field));
-    out.writeRawBytes(single(field, json, path));
+    out.writeRawBytes(encodeSingleValue(field, json, path));
   }
 
   /** Encodes one value of a field, without its tag. */
-  private ByteString single(FieldDescriptor field, JsonNode json, String path) {
-    return written(out -> {
+  private ByteString encodeSingleValue(FieldDescriptor field, JsonNode json, String path) {
+    return toBytes(out -> {
       switch (field.getType()) {
-        case MESSAGE, GROUP -> out.writeBytesNoTag(message(field.getMessageType(), json, path));
-        case STRING -> out.writeByteArrayNoTag(JsonTrees.utf8(json, path));
-        case BYTES -> out.writeByteArrayNoTag(JsonTrees.bytes(json, path));
-        case BOOL -> out.writeBoolNoTag(JsonTrees.bool(json, path));
-        case ENUM -> out.writeEnumNoTag(constant(field.getEnumType(), json, path));
-        case FLOAT -> out.writeFloatNoTag((float) JsonTrees.real(json, path, 32));
-        case DOUBLE -> out.writeDoubleNoTag(JsonTrees.real(json, path, 64));
-        case INT32 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 32, true));
-        case INT64 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 64, true));
-        case UINT32 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 32, false));
-        case UINT64 -> out.writeInt64NoTag(JsonTrees.integer(json, path, 64, false));
-        case SINT32 -> out.writeSInt64NoTag(JsonTrees.integer(json, path, 32, true));
-        case SINT64 -> out.writeSInt64NoTag(JsonTrees.integer(json, path, 64, true));
-        case FIXED32 -> out.writeFixed32NoTag((int) JsonTrees.integer(json, path, 32, false));
-        case SFIXED32 -> out.writeFixed32NoTag((int) JsonTrees.integer(json, path, 32, true));
-        case FIXED64 -> out.writeFixed64NoTag(JsonTrees.integer(json, path, 64, false));
-        case SFIXED64 -> out.writeFixed64NoTag(JsonTrees.integer(json, path, 64, true));
+        case MESSAGE, GROUP ->
+            out.writeBytesNoTag(encodeMessage(field.getMessageType(), json, path));
+        case STRING -> out.writeByteArrayNoTag(JsonTrees.readUtf8(json, path));
+        case BYTES -> out.writeByteArrayNoTag(JsonTrees.readBase64(json, path));
+        case BOOL -> out.writeBoolNoTag(JsonTrees.readBoolean(json, path));
+        case ENUM -> out.writeEnumNoTag(enumNumber(field.getEnumType(), json, path));
+        case FLOAT -> out.writeFloatNoTag((float) JsonTrees.readFloatingPoint(json, path, 32));
+        case DOUBLE -> out.writeDoubleNoTag(JsonTrees.readFloatingPoint(json, path, 64));
+        case INT32 -> out.writeInt64NoTag(JsonTrees.readInteger(json, path, 32, true));
+        case INT64 -> out.writeInt64NoTag(JsonTrees.readInteger(json, path, 64, true));
+        case UINT32 -> out.writeInt64NoTag(JsonTrees.readInteger(json, path, 32, false));
+        case UINT64 -> out.writeInt64NoTag(JsonTrees.readInteger(json, path, 64, false));
+        case SINT32 -> out.writeSInt64NoTag(JsonTrees.readInteger(json, path, 32, true));
+        case SINT64 -> out.writeSInt64NoTag(JsonTrees.readInteger(json, path, 64, true));
+        case FIXED32 -> out.writeFixed32NoTag((int) JsonTrees.readInteger(json, path, 32, false));
+        case SFIXED32 -> out.writeFixed32NoTag((int) JsonTrees.readInteger(json, path, 32, true));
+        case FIXED64 -> out.writeFixed64NoTag(JsonTrees.readInteger(json, path, 64, false));
+        case SFIXED64 -> out.writeFixed64NoTag(JsonTrees.readInteger(json, path, 64, true));
       }
     });
   }
 
-  private static int constant(EnumDescriptor type, JsonNode json, String path) {
+  private static int enumNumber(EnumDescriptor type, JsonNode json, String path) {
     if (json.isInt() && (!type.isClosed() || type.findValueByNumber(json.intValue()) != null)) {
       return json.intValue();
     }

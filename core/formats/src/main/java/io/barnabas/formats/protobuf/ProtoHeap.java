@@ -24,11 +24,11 @@ public final class ProtoHeap {
    * Estimates the heap in bytes that parsing these Protobuf files takes, not counting the
    * characters themselves.
    */
-  public static long bytes(List<String> texts) {
-    return texts.stream().mapToLong(ProtoHeap::bytes).sum();
+  public static long estimateBytes(List<String> texts) {
+    return texts.stream().mapToLong(ProtoHeap::estimateBytes).sum();
   }
 
-  private static long bytes(String text) {
+  private static long estimateBytes(String text) {
     if (ProtoSource.isDescriptor(text)) {
       byte[] bytes = ProtoSource.decoded(text);
       long parts = IntStream.range(0, bytes.length).filter(i -> bytes[i] == NAME_TAG).count();

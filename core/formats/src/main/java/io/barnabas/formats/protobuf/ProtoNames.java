@@ -20,18 +20,19 @@ final class ProtoNames {
 
   /**
    * Joins a scope and a name into a full name.
+   *
    * @throws InvalidSchemaException if the full name is too long
    */
-  static String within(String scope, String name) {
-    return SchemaLimits.name(scope.isEmpty() ? name : scope + "." + name);
+  static String qualifiedName(String scope, String name) {
+    return SchemaLimits.checkName(scope.isEmpty() ? name : scope + "." + name);
   }
 
-  static String scalar(FieldDescriptorProto.Type type) {
+  static String scalarTypeName(FieldDescriptorProto.Type type) {
     return type.name().substring("TYPE_".length()).toLowerCase(Locale.ROOT);
   }
 
   /** A field's name in JSON, unless it declares another. */
-  static String json(String field) {
+  static String jsonName(String field) {
     StringBuilder name = new StringBuilder();
     for (int i = 0; i < field.length(); i++) {
       char letter = field.charAt(i);
@@ -43,8 +44,8 @@ final class ProtoNames {
   }
 
   /** The message type that holds a key and a value of a map. */
-  static String mapEntry(String field) {
-    return json("_" + field) + "Entry";
+  static String mapEntryName(String field) {
+    return jsonName("_" + field) + "Entry";
   }
 
   /** The text of a string that Wire has read as bytes. */
@@ -75,7 +76,7 @@ final class ProtoNames {
     return literal.append('"').toString();
   }
 
-  static InvalidSchemaException groupIn(String message) {
+  static InvalidSchemaException unsupportedGroupError(String message) {
     return new InvalidSchemaException(
         "%s has a group, which is not supported: use a nested message.".formatted(message));
   }

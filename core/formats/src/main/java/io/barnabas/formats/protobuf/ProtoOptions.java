@@ -169,7 +169,7 @@ final class ProtoOptions {
   }
 
   /** A descriptor without the options that stayed text, which clients' libraries refuse. */
-  static Message declared(Message descriptor) {
+  static Message withoutUninterpretedOptions(Message descriptor) {
     Message.Builder copy = descriptor.toBuilder();
     descriptor
         .getAllFields()
@@ -177,10 +177,12 @@ final class ProtoOptions {
           if (field.getNumber() == UNINTERPRETED) {
             copy.clearField(field);
           } else if (value instanceof Message part) {
-            copy.setField(field, declared(part));
+            copy.setField(field, withoutUninterpretedOptions(part));
           } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             copy.setField(
-                field, ((List<?>) value).stream().map(it -> declared((Message) it)).toList());
+                field,
+                ((List<?>) value)
+                    .stream().map(it -> withoutUninterpretedOptions((Message) it)).toList());
           }
         });
     return copy.buildPartial();

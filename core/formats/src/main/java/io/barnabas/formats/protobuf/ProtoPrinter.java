@@ -51,7 +51,7 @@ final class ProtoPrinter {
   }
 
   static String print(FileDescriptorProto file, ExtensionRegistry extensions) {
-    return new ProtoPrinter(file, extensions, Form.CANONICAL).file(file);
+    return new ProtoPrinter(file, extensions, Form.CANONICAL).printFile(file);
   }
 
   /**
@@ -59,7 +59,7 @@ final class ProtoPrinter {
    * ranges are sorted.
    */
   static String printSorted(FileDescriptorProto file, ExtensionRegistry extensions) {
-    return new ProtoPrinter(file, extensions, Form.NORMALIZED).file(file);
+    return new ProtoPrinter(file, extensions, Form.NORMALIZED).printFile(file);
   }
 
   /**
@@ -67,25 +67,25 @@ final class ProtoPrinter {
    * even if that changes the indexes of nested messages.
    */
   static String printForLookUp(FileDescriptorProto file, ExtensionRegistry extensions) {
-    return new ProtoPrinter(file, extensions, Form.LOOK_UP).file(file);
+    return new ProtoPrinter(file, extensions, Form.LOOK_UP).printFile(file);
   }
 
-  private String file(FileDescriptorProto file) {
+  private String printFile(FileDescriptorProto file) {
     if (file.getSyntax().equals("editions")) {
       throw new InvalidSchemaException("Editions are not supported: use proto2 or proto3.");
     }
     if (file.hasSyntax() || form != Form.CANONICAL) {
-      line("syntax = " + ProtoNames.quoted(ProtoSource.syntax(file)) + ";");
+      printLine("syntax = " + ProtoNames.quoted(ProtoSource.syntax(file)) + ";");
     }
     if (!file.getPackage().isEmpty()) {
-      line("package " + file.getPackage() + ";");
+      printLine("package " + file.getPackage() + ";");
     }
-    section(sorted(imports(file), Comparator.naturalOrder()), this::line);
+    printSection(sorted(imports(file), Comparator.naturalOrder()), this::printLine);
     declareOptions(file.getOptions());
-    section(file.getMessageTypeList(), this::message);
-    enums(file.getEnumTypeList());
+    printSection(file.getMessageTypeList(), this::printMessage);
+    printEnums(file.getEnumTypeList());
     extensions(file.getExtensionList());
-    section(file.getServiceList(), this::service);
+    printSection(file.getServiceList(), this::printService);
     return text.toString();
   }
 
@@ -102,8 +102,8 @@ final class ProtoPrinter {
     return byKind.values().stream().flatMap(List::stream).toList();
   }
 
-  private void message(DescriptorProto message) {
-    Map<String, DescriptorProto> maps = maps(message);
+  private void printMessage(DescriptorProto message) {
+    Map<String, DescriptorProto> maps = mapEntryTypes(message);
     Map<Integer, List<FieldDescriptorProto>> byOneof =
         sorted(message.getFieldList(), Comparator.comparingInt(FieldDescriptorProto::getNumber))
             .stream()
@@ -112,27 +112,28 @@ final class ProtoPrinter {
                     it -> it.hasOneofIndex() && !it.getProto3Optional() ? it.getOneofIndex() : -1,
                     LinkedHashMap::new,
                     Collectors.toList()));
-    open("message " + message.getName());
-    reserved(
+    openBlock("message " + message.getName());
+    printReserved(
         message.getReservedRangeList().stream()
             .map(it -> range(it.getStart(), it.getEnd() - 1, ProtoReader.MAX_FIELD_NUMBER)),
         message.getReservedNameList());
     declareOptions(message.getOptions());
-    section(byOneof.getOrDefault(-1, List.of()), it -> field(it, typeWithLabel(it, maps)));
-    section(
+    printSection(
+        byOneof.getOrDefault(-1, List.of()), it -> printField(it, typeWithLabel(it, maps)));
+    printSection(
         byOneof.entrySet().stream().filter(it -> it.getKey() != -1).toList(),
-        it -> oneof(message, it.getKey(), it.getValue()));
-    section(
+        it -> printOneof(message, it.getKey(), it.getValue()));
+    printSection(
         message.getExtensionRangeList().stream()
             .map(it -> range(it.getStart(), it.getEnd() - 1, ProtoReader.MAX_FIELD_NUMBER))
             .toList(),
-        range -> line("extensions " + range + ";"));
-    section(
+        range -> printLine("extensions " + range + ";"));
+    printSection(
         message.getNestedTypeList().stream().filter(it -> !maps.containsKey(it.getName())).toList(),
-        this::message);
-    enums(message.getEnumTypeList());
+        this::printMessage);
+    printEnums(message.getEnumTypeList());
     extensions(message.getExtensionList());
-    close();
+    closeBlock();
   }
 
   /**
@@ -141,11 +142,11 @@ final class ProtoPrinter {
    * records name it. The normalized form waives that only for a single nested message, which cannot
    * be mistaken for another.
    */
-  private Map<String, DescriptorProto> maps(DescriptorProto message) {
+  private Map<String, DescriptorProto> mapEntryTypes(DescriptorProto message) {
     Set<String> used =
         message.getFieldList().stream()
             .filter(it -> it.getLabel() == Label.LABEL_REPEATED && namesItsEntry(it))
-            .map(it -> ProtoNames.mapEntry(it.getName()))
+            .map(it -> ProtoNames.mapEntryName(it.getName()))
             .collect(Collectors.toSet());
     boolean keepsIndexes =
         switch (form) {
@@ -171,22 +172,22 @@ final class ProtoPrinter {
   }
 
   private static boolean namesItsEntry(FieldDescriptorProto field) {
-    return ("." + field.getTypeName()).endsWith("." + ProtoNames.mapEntry(field.getName()));
+    return ("." + field.getTypeName()).endsWith("." + ProtoNames.mapEntryName(field.getName()));
   }
 
-  private void oneof(DescriptorProto message, int index, List<FieldDescriptorProto> fields) {
+  private void printOneof(DescriptorProto message, int index, List<FieldDescriptorProto> fields) {
     if (index < 0 || index >= message.getOneofDeclCount()) {
       throw new InvalidSchemaException(
           "A field of %s is in no oneof.".formatted(message.getName()));
     }
-    open("oneof " + message.getOneofDecl(index).getName());
+    openBlock("oneof " + message.getOneofDecl(index).getName());
     declareOptions(message.getOneofDecl(index).getOptions());
-    section(fields, it -> field(it, type(it)));
-    close();
+    printSection(fields, it -> printField(it, type(it)));
+    closeBlock();
   }
 
   private String typeWithLabel(FieldDescriptorProto field, Map<String, DescriptorProto> maps) {
-    DescriptorProto entry = maps.get(ProtoNames.mapEntry(field.getName()));
+    DescriptorProto entry = maps.get(ProtoNames.mapEntryName(field.getName()));
     if (entry != null && namesItsEntry(field)) {
       return "map<" + type(entry.getField(0)) + ", " + type(entry.getField(1)) + ">";
     }
@@ -200,12 +201,12 @@ final class ProtoPrinter {
 
   private static String type(FieldDescriptorProto field) {
     if (field.getType() == FieldDescriptorProto.Type.TYPE_GROUP) {
-      throw ProtoNames.groupIn("The schema");
+      throw ProtoNames.unsupportedGroupError("The schema");
     }
-    return field.hasTypeName() ? field.getTypeName() : ProtoNames.scalar(field.getType());
+    return field.hasTypeName() ? field.getTypeName() : ProtoNames.scalarTypeName(field.getType());
   }
 
-  private void field(FieldDescriptorProto field, String type) {
+  private void printField(FieldDescriptorProto field, String type) {
     List<String> all = new ArrayList<>(optionTexts(field.getOptions()));
     if (field.hasDefaultValue()) {
       String value = field.getDefaultValue();
@@ -218,27 +219,27 @@ final class ProtoPrinter {
                 default -> value.replace("+", "");
               });
     }
-    if (field.hasJsonName() && !field.getJsonName().equals(ProtoNames.json(field.getName()))) {
+    if (field.hasJsonName() && !field.getJsonName().equals(ProtoNames.jsonName(field.getName()))) {
       all.add("json_name = " + ProtoNames.quoted(field.getJsonName()));
     }
-    numbered(type + " " + field.getName(), field.getNumber(), all);
+    printNumbered(type + " " + field.getName(), field.getNumber(), all);
   }
 
-  private void numbered(String name, int number, List<String> all) {
+  private void printNumbered(String name, int number, List<String> all) {
     String suffix =
         switch (all.size()) {
           case 0 -> "";
           case 1 -> " [" + all.getFirst() + "]";
           default -> ProtoOptions.bracketed(" [", all, "]");
         };
-    line(name + " = " + number + suffix + ";");
+    printLine(name + " = " + number + suffix + ";");
   }
 
-  private void enums(List<EnumDescriptorProto> types) {
+  private void printEnums(List<EnumDescriptorProto> types) {
     for (EnumDescriptorProto type :
         sorted(types, Comparator.comparing(EnumDescriptorProto::getName))) {
-      open("enum " + type.getName());
-      reserved(
+      openBlock("enum " + type.getName());
+      printReserved(
           type.getReservedRangeList().stream()
               .map(it -> range(it.getStart(), it.getEnd(), Integer.MAX_VALUE)),
           type.getReservedNameList());
@@ -247,10 +248,10 @@ final class ProtoPrinter {
       Comparator<EnumValueDescriptorProto> order =
           Comparator.comparingLong(it ->
               it.getNumber() == type.getValue(0).getNumber() ? Long.MIN_VALUE : it.getNumber());
-      section(
+      printSection(
           sorted(type.getValueList(), order),
-          it -> numbered(it.getName(), it.getNumber(), optionTexts(it.getOptions())));
-      close();
+          it -> printNumbered(it.getName(), it.getNumber(), optionTexts(it.getOptions())));
+      closeBlock();
     }
   }
 
@@ -260,21 +261,21 @@ final class ProtoPrinter {
             Collectors.groupingBy(
                 FieldDescriptorProto::getExtendee, LinkedHashMap::new, Collectors.toList()))
         .forEach((extendee, own) -> {
-          gap();
-          open("extend " + extendee);
-          own.forEach(it -> field(it, typeWithLabel(it, Map.of())));
-          close();
+          printGap();
+          openBlock("extend " + extendee);
+          own.forEach(it -> printField(it, typeWithLabel(it, Map.of())));
+          closeBlock();
         });
   }
 
-  private void service(ServiceDescriptorProto service) {
-    open("service " + service.getName());
+  private void printService(ServiceDescriptorProto service) {
+    openBlock("service " + service.getName());
     declareOptions(service.getOptions());
-    section(service.getMethodList(), this::method);
-    close();
+    printSection(service.getMethodList(), this::printMethod);
+    closeBlock();
   }
 
-  private void method(MethodDescriptorProto method) {
+  private void printMethod(MethodDescriptorProto method) {
     String head =
         "rpc %s(%s) returns (%s)"
             .formatted(
@@ -282,11 +283,11 @@ final class ProtoPrinter {
                 (method.getClientStreaming() ? "stream " : "") + method.getInputType(),
                 (method.getServerStreaming() ? "stream " : "") + method.getOutputType());
     if (optionTexts(method.getOptions()).isEmpty()) {
-      line(head + ";");
+      printLine(head + ";");
     } else {
-      open(head);
+      openBlock(head);
       declareOptions(method.getOptions());
-      close();
+      closeBlock();
     }
   }
 
@@ -294,13 +295,13 @@ final class ProtoPrinter {
     return first == last ? "" + first : first + " to " + (last == max ? "max" : "" + last);
   }
 
-  private void reserved(Stream<String> ranges, List<String> names) {
+  private void printReserved(Stream<String> ranges, List<String> names) {
     for (List<String> values :
         List.of(ranges.toList(), names.stream().map(ProtoNames::quoted).toList())) {
       if (!values.isEmpty()) {
         Comparator<String> order =
             Comparator.comparingInt((String it) -> (it + " ").indexOf(' ')).thenComparing(it -> it);
-        line("reserved " + String.join(", ", sorted(values, order)) + ";");
+        printLine("reserved " + String.join(", ", sorted(values, order)) + ";");
       }
     }
   }
@@ -310,39 +311,39 @@ final class ProtoPrinter {
   }
 
   private void declareOptions(Message all) {
-    section(optionTexts(all), option -> line("option " + option + ";"));
+    printSection(optionTexts(all), option -> printLine("option " + option + ";"));
   }
 
   private <T> List<T> sorted(List<T> items, Comparator<T> order) {
     return form == Form.CANONICAL ? items : items.stream().sorted(order).toList();
   }
 
-  private <T> void section(List<T> items, Consumer<T> print) {
+  private <T> void printSection(List<T> items, Consumer<T> print) {
     if (!items.isEmpty()) {
-      gap();
+      printGap();
       items.forEach(print);
     }
   }
 
-  private void gap() {
+  private void printGap() {
     if (needsGap) {
       text.append('\n');
       needsGap = false;
     }
   }
 
-  private void open(String head) {
-    line(head + " {");
+  private void openBlock(String head) {
+    printLine(head + " {");
     depth++;
     needsGap = false;
   }
 
-  private void close() {
+  private void closeBlock() {
     depth--;
-    line("}");
+    printLine("}");
   }
 
-  private void line(String lines) {
+  private void printLine(String lines) {
     for (String line : lines.split("\n", -1)) {
       text.repeat("  ", depth).append(line).append('\n');
       if (text.length() > SchemaLimits.MAX_SCHEMA_BYTES) {

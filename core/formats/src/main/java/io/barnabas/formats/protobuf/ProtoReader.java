@@ -50,7 +50,7 @@ final class ProtoReader {
                   FieldDescriptorProto.Type.TYPE_MESSAGE,
                   FieldDescriptorProto.Type.TYPE_ENUM))
           .stream()
-          .collect(Collectors.toUnmodifiableMap(ProtoNames::scalar, type -> type));
+          .collect(Collectors.toUnmodifiableMap(ProtoNames::scalarTypeName, type -> type));
 
   /** A range of field or enum numbers, including both ends. */
   private record Range(int first, int last) {
@@ -93,7 +93,7 @@ final class ProtoReader {
       throw new InvalidSchemaException("The Protobuf schema is invalid", e);
     }
     try {
-      return new ProtoReader(file.getSyntax() == Syntax.PROTO_3, declarations).file(file);
+      return new ProtoReader(file.getSyntax() == Syntax.PROTO_3, declarations).convertFile(file);
     } catch (Steps.ExhaustedException e) {
       throw ProtoSource.tooManyParts();
     }
@@ -104,18 +104,18 @@ final class ProtoReader {
    * because each declaration keeps that name in the heap.
    */
   private String fullName(String scope, String name) {
-    String full = ProtoNames.within(scope, name);
-    declarations.take(full.length() / CHARACTERS_PER_DECLARATION);
+    String full = ProtoNames.qualifiedName(scope, name);
+    declarations.consume(full.length() / CHARACTERS_PER_DECLARATION);
     return full;
   }
 
-  private FileDescriptorProto file(ProtoFileElement element) {
+  private FileDescriptorProto convertFile(ProtoFileElement element) {
     FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
     if (element.getSyntax() != null) {
       file.setSyntax(isProto3 ? "proto3" : "proto2");
     }
     if (element.getPackageName() != null) {
-      file.setPackage(SchemaLimits.name(element.getPackageName()));
+      file.setPackage(SchemaLimits.checkName(element.getPackageName()));
     }
     element.getImports().forEach(name -> file.addDependency(ProtoNames.text(name)));
     for (String name : element.getPublicImports()) {
@@ -127,28 +127,28 @@ final class ProtoReader {
     String scope = file.getPackage();
     for (TypeElement type : element.getTypes()) {
       if (type instanceof MessageElement message) {
-        file.addMessageType(message(message, scope));
+        file.addMessageType(convertMessage(message, scope));
       } else {
-        file.addEnumType(enumeration((EnumElement) type, scope));
+        file.addEnumType(convertEnum((EnumElement) type, scope));
       }
     }
     file.addAllExtension(extensions(element.getExtendDeclarations(), scope));
-    element.getServices().forEach(service -> file.addService(service(service)));
+    element.getServices().forEach(service -> file.addService(convertService(service)));
     return WrittenOptions.add(file, element.getOptions()).build();
   }
 
-  private DescriptorProto.Builder message(MessageElement element, String outer) {
-    String scope = ProtoNames.within(outer, element.getName());
+  private DescriptorProto.Builder convertMessage(MessageElement element, String outer) {
+    String scope = ProtoNames.qualifiedName(outer, element.getName());
     if (!element.getGroups().isEmpty()
         || element.getOneOfs().stream().anyMatch(it -> !it.getGroups().isEmpty())) {
-      throw ProtoNames.groupIn(scope);
+      throw ProtoNames.unsupportedGroupError(scope);
     }
     DescriptorProto.Builder message = DescriptorProto.newBuilder().setName(element.getName());
     for (TypeElement type : element.getNestedTypes()) {
       if (type instanceof MessageElement nested) {
-        message.addNestedType(message(nested, scope));
+        message.addNestedType(convertMessage(nested, scope));
       } else {
-        message.addEnumType(enumeration((EnumElement) type, scope));
+        message.addEnumType(convertEnum((EnumElement) type, scope));
       }
     }
     addFields(message, element, scope);
@@ -174,12 +174,14 @@ final class ProtoReader {
 
   private void addFields(DescriptorProto.Builder message, MessageElement element, String scope) {
     for (FieldElement each : element.getFields()) {
-      FieldDescriptorProto.Builder field = field(each, scope);
+      FieldDescriptorProto.Builder field = convertField(each, scope);
       message.addField(field.getTypeName().startsWith("map<") ? asMap(field, message) : field);
     }
     for (OneOfElement oneof : element.getOneOfs()) {
       int index = message.getOneofDeclCount();
-      oneof.getFields().forEach(each -> message.addField(field(each, scope).setOneofIndex(index)));
+      oneof
+          .getFields()
+          .forEach(each -> message.addField(convertField(each, scope).setOneofIndex(index)));
       message.addOneofDecl(
           WrittenOptions.add(
               OneofDescriptorProto.newBuilder().setName(oneof.getName()), oneof.getOptions()));
@@ -192,7 +194,7 @@ final class ProtoReader {
       if (field.getProto3Optional()) {
         String name = field.getName().startsWith("_") ? field.getName() : "_" + field.getName();
         while (!taken.add(name)) {
-          name = SchemaLimits.name("X" + name);
+          name = SchemaLimits.checkName("X" + name);
         }
         field.setOneofIndex(message.getOneofDeclCount());
         message.addOneofDeclBuilder().setName(name);
@@ -213,30 +215,30 @@ final class ProtoReader {
               .formatted(field.getName()));
     }
     DescriptorProto.Builder entry =
-        message.addNestedTypeBuilder().setName(ProtoNames.mapEntry(field.getName()));
+        message.addNestedTypeBuilder().setName(ProtoNames.mapEntryName(field.getName()));
     entry.getOptionsBuilder().setMapEntry(true);
-    entry.addField(typed("key", 1, types[0])).addField(typed("value", 2, types[1]));
+    entry.addField(newField("key", 1, types[0])).addField(newField("value", 2, types[1]));
     return field.setLabel(Label.LABEL_REPEATED).setTypeName(entry.getName());
   }
 
-  private static FieldDescriptorProto.Builder typed(String name, int number, String type) {
+  private static FieldDescriptorProto.Builder newField(String name, int number, String type) {
     FieldDescriptorProto.Builder field =
         FieldDescriptorProto.newBuilder()
             .setName(name)
             .setNumber(number)
             .setLabel(Label.LABEL_OPTIONAL);
     FieldDescriptorProto.Type scalar = SCALARS.get(type);
-    return scalar == null ? field.setTypeName(SchemaLimits.name(type)) : field.setType(scalar);
+    return scalar == null ? field.setTypeName(SchemaLimits.checkName(type)) : field.setType(scalar);
   }
 
-  private FieldDescriptorProto.Builder field(FieldElement element, String scope) {
+  private FieldDescriptorProto.Builder convertField(FieldElement element, String scope) {
     String name = fullName(scope, element.getName());
     if (element.getTag() < 1 || element.getTag() > MAX_FIELD_NUMBER) {
       throw new InvalidSchemaException(
           "The number of %s must be from 1 to %s.".formatted(name, MAX_FIELD_NUMBER));
     }
     FieldDescriptorProto.Builder field =
-        typed(element.getName(), element.getTag(), element.getType());
+        newField(element.getName(), element.getTag(), element.getType());
     if (element.getLabel() == Field.Label.REPEATED) {
       field.setLabel(Label.LABEL_REPEATED);
     } else if (element.getLabel() == Field.Label.REQUIRED) {
@@ -260,14 +262,16 @@ final class ProtoReader {
   private List<FieldDescriptorProto> extensions(List<ExtendElement> blocks, String scope) {
     List<FieldDescriptorProto> fields = new ArrayList<>();
     for (ExtendElement block : blocks) {
-      String extendee = SchemaLimits.name(block.getName());
-      block.getFields().forEach(it -> fields.add(field(it, scope).setExtendee(extendee).build()));
+      String extendee = SchemaLimits.checkName(block.getName());
+      block
+          .getFields()
+          .forEach(it -> fields.add(convertField(it, scope).setExtendee(extendee).build()));
     }
     return fields;
   }
 
-  private EnumDescriptorProto.Builder enumeration(EnumElement element, String outer) {
-    String scope = ProtoNames.within(outer, element.getName());
+  private EnumDescriptorProto.Builder convertEnum(EnumElement element, String outer) {
+    String scope = ProtoNames.qualifiedName(outer, element.getName());
     EnumDescriptorProto.Builder type = EnumDescriptorProto.newBuilder().setName(element.getName());
     for (EnumConstantElement each : element.getConstants()) {
       var _ = fullName(scope, each.getName());
@@ -291,15 +295,15 @@ final class ProtoReader {
     return WrittenOptions.add(type, element.getOptions());
   }
 
-  private static ServiceDescriptorProto.Builder service(ServiceElement element) {
+  private static ServiceDescriptorProto.Builder convertService(ServiceElement element) {
     ServiceDescriptorProto.Builder service =
-        ServiceDescriptorProto.newBuilder().setName(SchemaLimits.name(element.getName()));
+        ServiceDescriptorProto.newBuilder().setName(SchemaLimits.checkName(element.getName()));
     for (RpcElement rpc : element.getRpcs()) {
       MethodDescriptorProto.Builder method =
           MethodDescriptorProto.newBuilder()
-              .setName(SchemaLimits.name(rpc.getName()))
-              .setInputType(SchemaLimits.name(rpc.getRequestType()))
-              .setOutputType(SchemaLimits.name(rpc.getResponseType()));
+              .setName(SchemaLimits.checkName(rpc.getName()))
+              .setInputType(SchemaLimits.checkName(rpc.getRequestType()))
+              .setOutputType(SchemaLimits.checkName(rpc.getResponseType()));
       if (rpc.getRequestStreaming()) {
         method.setClientStreaming(true);
       }

@@ -90,6 +90,7 @@ final class ProtoSource {
   /**
    * Returns Protobuf source without its comments and with the same line numbers. Non-ASCII
    * characters in strings become escaped UTF-8 bytes, which Wire reads as one character each.
+   *
    * @throws InvalidSchemaException if the source has too many parts
    */
   static String withoutComments(String text, Steps declarations) {
@@ -182,13 +183,13 @@ final class ProtoSource {
     switch (letter) {
       case '{', '[', '<' -> depth++;
       case '}', ']', '>' -> depth--;
-      case ',', ':' -> optionValues.take(1);
-      case ';' -> declarations.take(1);
+      case ',', ':' -> optionValues.consume(1);
+      case ';' -> declarations.consume(1);
       default -> {}
     }
     if (letter == '{') {
-      blocks.take(1);
-      declarations.take(1);
+      blocks.consume(1);
+      declarations.consume(1);
     }
     if (depth > MAX_DEPTH) {
       throw new InvalidSchemaException(

@@ -76,7 +76,8 @@ public final class ProtobufSchema implements Schema {
 
   @Override
   public String serialized() {
-    return Base64.getEncoder().encodeToString(ProtoOptions.declared(file.toProto()).toByteArray());
+    return Base64.getEncoder()
+        .encodeToString(ProtoOptions.withoutUninterpretedOptions(file.toProto()).toByteArray());
   }
 
   @Override
@@ -90,7 +91,7 @@ public final class ProtobufSchema implements Schema {
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
     return writer instanceof ProtobufSchema other
-        ? ProtoComparison.problems(file, other.file, direction)
+        ? ProtoComparison.findIncompatibilities(file, other.file, direction)
         : Incompatibility.ofTypes(this, writer, direction);
   }
 
@@ -103,6 +104,6 @@ public final class ProtobufSchema implements Schema {
   @Override
   public byte[] encode(String json, Optional<String> message) {
     Descriptor type = MessageIndexes.find(file, message);
-    return MessageIndexes.of(type).concat(ProtoEncoder.encode(type, json)).toByteArray();
+    return MessageIndexes.encodePathTo(type).concat(ProtoEncoder.encode(type, json)).toByteArray();
   }
 }

@@ -43,7 +43,7 @@ final class WrittenOptions {
     while (option.getNameCount() < MAX_NAME_PARTS) {
       option
           .addNameBuilder()
-          .setNamePart(SchemaLimits.name(part.getName()))
+          .setNamePart(SchemaLimits.checkName(part.getName()))
           .setIsExtension(part.isParenthesized());
       if (!(part.getValue() instanceof OptionElement inner)) {
         boolean isWord =

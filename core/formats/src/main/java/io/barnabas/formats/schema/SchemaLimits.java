@@ -70,7 +70,7 @@ public final class SchemaLimits {
    * Returns the heap that a comparison of schemas of this total length may use for cached results.
    * The rest of its heap is for compiled patterns.
    */
-  public static long rememberedBytes(long characters) {
+  public static long maxCachedBytes(long characters) {
     return COMPARISON_BYTES / 2 + COMPARISON_BYTES_PER_CHARACTER * characters;
   }
 
@@ -78,7 +78,7 @@ public final class SchemaLimits {
    * Returns the maximum size of the record encoded from JSON of this length. A double takes eight
    * bytes for two characters.
    */
-  public static int encodedBytes(int characters) {
+  public static int maxEncodedBytes(int characters) {
     return (int) Math.min(MAX_ENCODED_BYTES, (1 << 20) + 4L * characters);
   }
 
@@ -98,9 +98,10 @@ public final class SchemaLimits {
 
   /**
    * Checks a name's length, and returns the name.
+   *
    * @throws InvalidSchemaException if it is too long
    */
-  public static String name(String name) {
+  public static String checkName(String name) {
     if (name.length() > MAX_NAME_CHARACTERS) {
       throw new InvalidSchemaException(
           "A name may have at most %s characters: %s".formatted(MAX_NAME_CHARACTERS, name));
@@ -110,9 +111,10 @@ public final class SchemaLimits {
 
   /**
    * Returns the given nesting depth plus one.
+   *
    * @throws MismatchException if that exceeds the limit
    */
-  public static int deeper(int depth) {
+  public static int incrementDepth(int depth) {
     if (depth >= MAX_DEPTH) {
       throw new MismatchException("it is nested more than %s levels deep".formatted(MAX_DEPTH));
     }

@@ -16,7 +16,7 @@ public final class Steps {
   }
 
   /** Deducts steps from the budget if enough are left, and returns whether it did. */
-  public boolean tryTake(long steps) {
+  public boolean tryConsume(long steps) {
     boolean fits = steps <= left;
     left -= fits ? steps : 0;
     return fits;
@@ -24,9 +24,10 @@ public final class Steps {
 
   /**
    * Deducts steps from the budget.
+   *
    * @throws ExhaustedException if the budget is exceeded
    */
-  public void take(long steps) {
+  public void consume(long steps) {
     left -= steps;
     if (left < 0) {
       throw new ExhaustedException();

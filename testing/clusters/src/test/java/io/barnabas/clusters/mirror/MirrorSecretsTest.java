@@ -54,7 +54,7 @@ class MirrorSecretsTest {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     String password = reference.replace("DIR", directory.toString());
     return new SourceResources(world, NodeCatalog.SETTINGS.parse(node))
-        .resolved(new MirrorSource(servers, Map.of("sasl.password", password)));
+        .withSecretsResolved(new MirrorSource(servers, Map.of("sasl.password", password)));
   }
 
   @Test
@@ -89,8 +89,9 @@ class MirrorSecretsTest {
     SourceResources sources = new SourceResources(world, NodeCatalog.SETTINGS.parse(node));
     String reference = "${file:%s/mirror/secrets:password}".formatted(directory);
 
-    assertThatThrownBy(
-            () -> sources.resolved(new MirrorSource(SOURCE, Map.of("sasl.username", reference))))
+    assertThatThrownBy(() ->
+            sources.withSecretsResolved(
+                new MirrorSource(SOURCE, Map.of("sasl.username", reference))))
         .isInstanceOf(InvalidConfigurationException.class)
         .hasMessageContaining("sasl.username cannot refer")
         .hasMessageNotContaining(SECRET);

@@ -75,7 +75,7 @@ class TakeoverStepsTest {
   private static final String TOPIC = "orders";
   private static final Map<String, String> SETTINGS = new HashMap<>();
   private static final SimulatedCopy.Step<Outcome> TAKE_OVER =
-      (world, node) -> new Takeover(world, node).applyAlone(SimulatedCopy.OWN_METADATA);
+      (world, node) -> new Takeover(world, node).planAndApplySingleNode(SimulatedCopy.OWN_METADATA);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path directory;

@@ -28,7 +28,7 @@ final class BalancerRules {
             "A new broker does not get a partition's only replica",
             "all copies on new brokers",
             Mutation.replaceBody(
-                "balancer.plan.PlannedPartition", "keepsProvenCopy", "return true;"),
+                "balancer.plan.PlannedPartition", "keepsReplicaOnOldBroker", "return true;"),
             "single replicas",
             "a broker joins"));
   }
