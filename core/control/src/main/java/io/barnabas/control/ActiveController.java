@@ -19,10 +19,13 @@ public final class ActiveController {
   public sealed interface Destination {
     record Here() implements Destination {}
 
-    /** Another node, at its listener for nodes. */
+    /** The active controller is another node, which this node reaches at the given address. */
     record There(InetSocketAddress address) implements Destination {}
 
-    /** This node knows no leader of the quorum, or lacks its address. */
+    /**
+     * The destination is unknown, because this node knows no leader of the quorum or lacks the
+     * leader's address.
+     */
     record Unknown() implements Destination {}
   }
 
@@ -33,9 +36,8 @@ public final class ActiveController {
   private final Function<ApiMessage, CompletableFuture<? extends ApiMessage>> here;
 
   /**
-   * Sends nothing yet.
-   *
-   * @param peerListener the name of the listener that nodes use among each other
+   * Creates a router for requests to the active controller.
+   * @param peerListener the name of the inter-broker listener
    * @param peers the connections to other nodes
    * @param here handles requests while this node leads the quorum
    */
@@ -53,10 +55,10 @@ public final class ActiveController {
   }
 
   /**
-   * Every request goes to the leader of the quorum, even before that leader is active. Its
-   * controller then queues the request or returns NOT_CONTROLLER, for its own node as for others.
-   *
-   * @param peerListener the name of the listener that nodes use among each other
+   * Returns where to send a request for the active controller: to the leader of the quorum, even
+   * before that leader is active. The leader's controller queues the request or returns
+   * NOT_CONTROLLER, also to its own node.
+   * @param peerListener the name of the inter-broker listener
    */
   public static Destination destination(
       Leadership leadership, ClusterImage image, int nodeId, String peerListener) {
@@ -73,11 +75,11 @@ public final class ActiveController {
   }
 
   /**
-   * Sends a request once.
-   *
+   * Sends a request to the active controller, without retries.
    * @param timeoutMs the time limit for another node's response
-   * @return the response; or a {@link NotSentException} if no active controller is known or the
-   *     request was not sent; or another {@link java.io.IOException} if the outcome is unknown
+   * @return the response. The future fails with a {@link NotSentException} if no active controller
+   * is known or the request was not sent, and with another {@link java.io.IOException} if the
+   * outcome is unknown
    */
   public CompletableFuture<? extends ApiMessage> ask(ApiMessage request, int timeoutMs) {
     ApiKeys api = ApiKeys.forId(request.apiKey());

@@ -14,8 +14,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Requests of brokers for their partitions and producers, decided by this node's controller. The
- * response is NOT_CONTROLLER while that is not active. Thread-safe; never waits.
+ * Handles the brokers' AlterPartition, AssignReplicasToDirs and AllocateProducerIds requests by
+ * submitting them to this node's controller. The response is NOT_CONTROLLER while this controller
+ * is not active. Thread-safe; never blocks.
  */
 public final class BrokerRequests {
   private final Controller controller;
@@ -24,7 +25,10 @@ public final class BrokerRequests {
     this.controller = controller;
   }
 
-  /** The response to any of the requests below. */
+  /**
+   * Handles an AlterPartition, AssignReplicasToDirs or AllocateProducerIds request, and returns the
+   * future of its response.
+   */
   public CompletableFuture<? extends ApiMessage> respond(ApiMessage request) {
     return switch (request) {
       case AlterPartitionRequestData changes -> alterPartition(changes);
@@ -34,7 +38,7 @@ public final class BrokerRequests {
     };
   }
 
-  /** A leader proposes the in-sync replicas of its partitions. */
+  /** Handles AlterPartition, by which a leader proposes new ISRs for its partitions. */
   public CompletableFuture<AlterPartitionResponseData> alterPartition(
       AlterPartitionRequestData request) {
     return decide(
@@ -43,7 +47,10 @@ public final class BrokerRequests {
         error -> new AlterPartitionResponseData().setErrorCode(error.code()));
   }
 
-  /** A broker reports in which of its log directories its replicas are. */
+  /**
+   * Handles AssignReplicasToDirs, by which a broker reports the data directory of each of its
+   * replicas.
+   */
   public CompletableFuture<AssignReplicasToDirsResponseData> assignReplicasToDirs(
       AssignReplicasToDirsRequestData request) {
     return decide(

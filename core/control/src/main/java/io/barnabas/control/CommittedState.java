@@ -19,22 +19,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The image and the history that all committed entries lead to. The image's version is the index of
- * the last entry. Each change wakes the threads that wait on the monitor. An entry that cannot be
- * applied is a permanent failure.
+ * Applies the committed entries of the metadata log, and holds the resulting metadata image and
+ * event history. The image's version is the index of the last entry. Each change wakes the threads
+ * that wait on the monitor. An entry that cannot be applied is a permanent failure.
  */
 final class CommittedState implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedState.class);
 
-  /** The outcome of an entry that this node proposed. */
+  /** The outcome of a metadata log entry that this node proposed. */
   enum Fate {
-    /** The outcome is not known yet. */
+    /** The outcome of the proposed entry is not known yet. */
     OPEN,
-    /** The entry was committed. */
+    /** The proposed entry was committed. */
     COMMITTED,
-    /** Another entry was committed in its place. */
+    /** Another entry was committed at the index of the proposed entry. */
     LOST,
-    /** A snapshot covered the entry, so its outcome stays unknown. */
+    /**
+     * A snapshot that covers the proposed entry's index was loaded, so the outcome can no longer be
+     * observed.
+     */
     UNKNOWN
   }
 
@@ -42,7 +45,10 @@ final class CommittedState implements CommitListener {
     private final long index;
     private final byte[] entry;
 
-    /** As they were decided: with their causes, even where the entry has none. */
+    /**
+     * The entry's metadata records as they were decided. They include their causes, even if the
+     * encoded entry omits the causes.
+     */
     private final List<MetadataRecord> records;
 
     Expected(long index, byte[] entry, List<MetadataRecord> records) {
@@ -52,12 +58,11 @@ final class CommittedState implements CommitListener {
     }
   }
 
-  /** Is told the events of each committed entry. Must neither wait nor throw. */
+  /** Is notified of the events of each committed entry. Must neither block nor throw. */
   interface EventListener {
     /**
-     * Takes the events of one entry.
-     *
-     * @param isOwn whether this process decided them
+     * Receives the cluster events of one committed entry.
+     * @param isOwn whether this process decided the entry
      */
     void happened(List<ClusterEvent> events, boolean isOwn);
   }
@@ -85,17 +90,26 @@ final class CommittedState implements CommitListener {
     return image;
   }
 
-  /** Has all events up to the image that was read before. */
+  /**
+   * Returns the event history. It includes all events up to any image that the caller has read
+   * before this call.
+   */
   ClusterHistory history() {
     return history.get();
   }
 
-  /** The permanent failure of the quorum or the image, if there is one. */
+  /**
+   * Returns the permanent failure of the quorum or of applying an entry, or empty if there has been
+   * none.
+   */
   Optional<IOException> failure() {
     return failure;
   }
 
-  /** Refuses a metadata log that could not be replayed, or that is of another cluster. */
+  /**
+   * Throws if the metadata log could not be replayed, or belongs to another cluster than the given
+   * one.
+   */
   void checkReplayed(String clusterId) throws IOException {
     if (failure.isPresent()) {
       throw failure.get();
@@ -107,13 +121,16 @@ final class CommittedState implements CommitListener {
     }
   }
 
-  /** Makes {@link #fate} report the outcome of this entry, which is about to be proposed. */
+  /**
+   * Starts tracking an entry that is about to be proposed, so that {@link #fate} reports its
+   * outcome.
+   */
   void expect(long index, byte[] entry, List<MetadataRecord> records) {
     fate = Fate.OPEN;
     expected = Optional.of(new Expected(index, entry, records));
   }
 
-  /** The outcome of the entry that was proposed last. */
+  /** Returns the outcome of the entry that this node proposed last. */
   Fate fate() {
     return fate;
   }
@@ -179,8 +196,9 @@ final class CommittedState implements CommitListener {
   }
 
   /**
-   * Publishes the image first, so that a failover does not wait for its history. A reader that
-   * comes in between computes the same history for itself.
+   * Publishes a new image, adds the entry's events to the history, and notifies the event listener.
+   * The image comes first, so that a failover does not wait for its history. A thread that reads
+   * the history in between computes the same history itself.
    */
   private void change(
       ClusterImage after, List<MetadataRecord> records, long timeMs, boolean isOwn) {
@@ -194,7 +212,8 @@ final class CommittedState implements CommitListener {
       history = () -> later;
       listener.happened(events.events(), isOwn);
     } catch (RuntimeException e) {
-      // Every node would fail at the same entry, and no cluster should stop for its history.
+      // Every node would fail at the same entry, and a bug in the history must not stop the
+      // cluster.
       history = () -> earlier;
       LOG.error("A defect: the history lacks entry {} of the metadata log", after.version(), e);
     }
@@ -210,10 +229,9 @@ final class CommittedState implements CommitListener {
   }
 
   /**
-   * Encodes the image and the history. Refuses after a failure: the image lacks the entry that
-   * could not be applied, and a snapshot would replace that entry, which a later release may be
-   * able to apply.
-   *
+   * Encodes the image and the history as a snapshot. This is refused after a failure: the image
+   * lacks the entry that could not be applied, and a snapshot would replace that entry, which a
+   * later release may be able to apply.
    * @throws IllegalStateException after a failure
    */
   @Override

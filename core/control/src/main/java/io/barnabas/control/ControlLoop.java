@@ -30,13 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work of the controller's thread. While this node leads the quorum, it takes requests from two
- * bounded queues, those of members first. It decides them one after the other on the newest image,
- * and proposes their metadata records to the quorum as one entry. If there are no metadata records,
- * the quorum must confirm that the image is the newest. Then the loop tells the listeners and
- * responds to the requests. Only one entry is in flight; requests of a refused one are decided
- * again. The first entry of each epoch names the new active controller. Any thread may call the
- * methods except {@link #run}.
+ * The main loop of the controller's thread. While this node leads the quorum, it takes requests
+ * from two bounded queues, with those of cluster nodes before those of clients. It decides them one
+ * after the other on the newest image, and proposes their metadata records to the quorum as one
+ * entry. If there are no records, the quorum must instead confirm that the image is the newest. The
+ * loop then notifies the listeners and responds to the requests.
+ * <p>Only one entry is in flight, and the requests of a refused entry are decided again. The first
+ * entry of each epoch names the new active controller. Any thread may call the methods, except
+ * {@link #run}.
  */
 final class ControlLoop {
   static final int MAX_ENTRY_BYTES = 4 << 20;
@@ -44,15 +45,19 @@ final class ControlLoop {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
   private static final int THROTTLE_MS = 1_000;
 
-  /** The pause after the quorum has refused an entry. */
+  /** How long the loop pauses after the quorum has refused an entry. */
   private static final long PAUSE_NANOS = 50_000_000;
 
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** The time limit to learn a past epoch's outcome, which the next epoch's first entry shows. */
+  /**
+   * How long the loop waits for the outcome of an entry in flight after the entry's epoch has
+   * ended, or after the controller was told to stop. The next epoch's first entry usually reveals
+   * the outcome.
+   */
   private static final long LOST_NANOS = 1_000 * MILLISECOND_NANOS;
 
-  /** The time limit for the quorum's confirmation that the image is the newest. */
+  /** How long the loop waits for the quorum to confirm that the image is the newest. */
   private static final long CONFIRM_NANOS = 1_000 * MILLISECOND_NANOS;
 
   private final World world;
@@ -63,20 +68,23 @@ final class ControlLoop {
   private final Function<ClusterImage, List<MetadataRecord>> firstRecords;
   private final ImageListeners listeners;
 
-  /** Requests that are not decided yet. Guarded by the monitor. */
+  /** The requests that are not decided yet. Guarded by the monitor. */
   private final RequestQueues waiting = new RequestQueues();
 
   private volatile OptionalLong closedNanos = OptionalLong.empty();
 
-  /** The batch that is decided but has no response. Only the loop changes it. */
+  /**
+   * The batch of requests that has been decided but not responded to, or null if there is none.
+   * Only the control thread changes this field.
+   */
   private volatile @Nullable PendingBatch pending;
 
-  // Only the loop uses these.
+  // Only the control thread uses the following fields.
   private final ImageMemory memory;
   private boolean pausing;
   private long pausedUntilNanos;
 
-  /** The time since which the pending batch belongs to a past epoch. */
+  /** When the loop noticed that the pending batch's epoch had ended; empty if it has not ended. */
   private OptionalLong lostNanos = OptionalLong.empty();
 
   ControlLoop(
@@ -97,14 +105,20 @@ final class ControlLoop {
     memory = new ImageMemory(world.clock(), world.heap()::of, ImageBytes::of);
   }
 
-  /** As {@link Controller#leadership}. */
+  /**
+   * Returns the quorum's leader and epoch. The leadership counts as active only once the listeners
+   * have the image that contains the epoch's first entry.
+   */
   Leadership leadership() {
     Leadership now = state.leadership();
     boolean active = now.active() && isActivated(listeners.image(), now);
     return new Leadership(now.leaderId(), now.epoch(), active);
   }
 
-  /** Queues a request, or refuses it. */
+  /**
+   * Queues a request for a decision. Fails it instead if the controller is stopping or not active,
+   * or if too many requests are pending.
+   */
   void add(ControllerRequest<?> request) {
     Optional<ApiException> refusal =
         monitor.locked(() -> {
@@ -137,7 +151,7 @@ final class ControlLoop {
     return Optional.empty();
   }
 
-  /** Stops deciding; {@link #run} ends soon. */
+  /** Tells the loop to stop deciding requests, so that {@link #run} returns soon. */
   void stop() {
     if (closedNanos.isEmpty()) {
       closedNanos = OptionalLong.of(world.clock().nanoTime());
@@ -145,7 +159,10 @@ final class ControlLoop {
     wake();
   }
 
-  /** Runs until {@link #stop} or a failure of the quorum. */
+  /**
+   * Runs the loop on the calling thread until {@link #stop} is called or the quorum fails, and then
+   * fails all remaining requests.
+   */
   void run() {
     for (Runnable step = nextStep(); step != null; step = nextStep()) {
       step.run();
@@ -159,7 +176,10 @@ final class ControlLoop {
     state.failure().ifPresent(onFailure);
   }
 
-  /** Waits for the next step; null at the end. */
+  /**
+   * Blocks until the loop has work to do, and returns that work. Returns null when the loop must
+   * end.
+   */
   private @Nullable Runnable nextStep() {
     monitor.lock();
     try {
@@ -183,13 +203,19 @@ final class ControlLoop {
     }
   }
 
-  /** Whether the loop must end. Waits for an entry in flight while its outcome can arrive. */
+  /**
+   * Returns whether the loop must end, because of a permanent failure or a stop. After a stop, the
+   * loop continues while the outcome of an entry in flight can still arrive.
+   */
   private boolean isOver() {
     return state.failure().isPresent()
         || (closedNanos.isPresent() && !mayStillEnd(pending, closedNanos.getAsLong()));
   }
 
-  /** Has a time limit, because a hung disk must not keep the node from stopping. */
+  /**
+   * Returns whether a stopping controller should keep waiting for the outcome of the entry in
+   * flight. The wait has a time limit, because a hung disk must not keep the node from stopping.
+   */
   private boolean mayStillEnd(@Nullable PendingBatch decided, long sinceNanos) {
     return decided instanceof PendingWrite proposed
         && !proposed.isUnclear()
@@ -197,7 +223,10 @@ final class ControlLoop {
         && world.clock().nanoTime() - sinceNanos < LOST_NANOS;
   }
 
-  /** The next time at which a step may become due without an event. */
+  /**
+   * Returns the earliest deadline or end of a pause, at which the loop must wake even without a
+   * signal; empty if there is none.
+   */
   private OptionalLong wakeNanos() {
     LongStream deadlines =
         Stream.concat(waiting.all(), decided())
@@ -220,7 +249,7 @@ final class ControlLoop {
     return decided == null ? Stream.empty() : decided.requests().stream();
   }
 
-  /** The next step, if one is due now. */
+  /** Returns the next action of the loop, or empty if none is due now. */
   private Optional<Runnable> step(long nowNanos) {
     Leadership now = state.leadership();
     if (hasNews()) {
@@ -254,7 +283,8 @@ final class ControlLoop {
     } else if (lostNanos.isEmpty()) {
       return Optional.of(() -> lostNanos = OptionalLong.of(nowNanos));
     }
-    // If this node leads again, the next entry is its own and does not show the outcome.
+    // If this node leads again, it must propose the next entry itself, so waiting would not reveal
+    // the outcome.
     boolean over = nowNanos - lostNanos.getAsLong() >= LOST_NANOS;
     return over || state.leadership().active()
         ? Optional.of(() -> giveUp(proposed))
@@ -268,7 +298,7 @@ final class ControlLoop {
         : Optional.empty();
   }
 
-  /** Whether the batch's epoch is over. */
+  /** Returns whether the quorum leadership under which the batch was decided has ended. */
   private boolean isLost(PendingBatch batch) {
     Leadership now = state.leadership();
     return !now.active() || now.epoch() != batch.decided().epoch();
@@ -285,7 +315,10 @@ final class ControlLoop {
         : Optional.empty();
   }
 
-  /** Whether the image contains the start of this leadership. */
+  /**
+   * Returns whether the image contains the entry that activated the controller of this leadership's
+   * epoch.
+   */
   private static boolean isActivated(ClusterImage image, Leadership leadership) {
     return image.activeController().epoch() == leadership.epoch();
   }
@@ -382,7 +415,10 @@ final class ControlLoop {
     }
   }
 
-  /** Called when the outcome of an entry cannot be learnt in time. */
+  /**
+   * Fails the requests of a proposed entry with "outcome unknown", because the outcome could not be
+   * learnt in time.
+   */
   private void giveUp(PendingWrite proposed) {
     pendingIs(null);
     pauseIf(false);
@@ -431,7 +467,10 @@ final class ControlLoop {
     monitor.locked(() -> waiting.take(which)).forEach(request -> request.fail(cause));
   }
 
-  /** Queues requests for another decision, before all others. Drops those that have timed out. */
+  /**
+   * Puts requests back at the front of their queues to be decided again. Drops those that have
+   * already timed out.
+   */
   private void putBack(List<ControllerRequest<?>> requests) {
     List<ControllerRequest<?>> again =
         requests.stream().filter(each -> !each.hasResponded()).toList();

@@ -32,10 +32,13 @@ import org.apache.kafka.common.errors.TimeoutException;
 public final class Controller implements AutoCloseable {
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** The time limit of commands that are submitted without one. */
+  /** The time limit of a command that is submitted without a time limit. */
   private static final int MOST_WAIT_MS = 30_000;
 
-  /** The shortest time limit, because the quorum needs some time. */
+  /**
+   * The lowest time limit of a command. Shorter limits are raised to it, because a commit takes
+   * some time.
+   */
   private static final int LEAST_WAIT_MS = 1_000;
 
   private final World world;
@@ -67,11 +70,11 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * Replays the metadata log, then accepts commands. The controller closes the quorum, also if this
-   * method fails. Must run on a platform thread, because the quorum may fsync files.
-   *
-   * @param onFailure called once if the quorum fails for good or a committed entry cannot be
-   *     applied. The control thread calls it, so it must neither wait nor close the controller
+   * Starts a controller, which replays the metadata log and then accepts commands. The controller
+   * closes the quorum, also if this method fails. Must run on a platform thread, because the quorum
+   * may fsync files.
+   * @param onFailure called once if the quorum fails permanently or a committed entry cannot be
+   * applied. The control thread calls it, so it must neither block nor close the controller
    * @throws IOException with a message for the operator
    */
   public static Controller start(
@@ -80,18 +83,23 @@ public final class Controller implements AutoCloseable {
     return start(world, quorum, clusterId, _ -> _ -> List.of(), onFailure);
   }
 
-  /** Looks at the replayed metadata before the controller adds to it. */
+  /**
+   * A startup hook that inspects the replayed metadata before the controller appends anything to
+   * it.
+   */
   public interface Preparation {
     /**
-     * Returns the first decisions of this controller whenever it becomes active. That function must
-     * not wait.
-     *
-     * @throws IOException if the node must not go on with this metadata
+     * Inspects the replayed metadata, and returns a function that yields extra records for the
+     * first entry each time this controller becomes active. That function must not block.
+     * @throws IOException if the node must not start with this metadata
      */
     Function<ClusterImage, List<MetadataRecord>> after(ClusterImage replayed) throws IOException;
   }
 
-  /** Starts a controller with first decisions of its own. */
+  /**
+   * Starts a controller, which replays the metadata log and then accepts commands. The preparation
+   * supplies extra records for the first entry of each epoch in which this controller is active.
+   */
   public static Controller start(
       World world,
       Quorum quorum,
@@ -114,37 +122,44 @@ public final class Controller implements AutoCloseable {
     return new Controller(world, quorum, monitor, state, changeLog, first, onFailure);
   }
 
-  /** The newest committed image. Never waits. */
+  /** Returns the newest committed metadata image on this node. Never blocks. */
   public ClusterImage image() {
     return state.image();
   }
 
-  /** The events up to the newest committed image. Never waits. */
+  /** Returns the history of cluster events up to the newest committed image. Never blocks. */
   public ClusterHistory history() {
     return state.history();
   }
 
   /**
-   * From now on logs the events of all nodes, and those of this node's replicas. Until then only
-   * this controller's own decisions are logged, so that a replay repeats no line.
+   * Starts logging the events of all nodes and of the given node's replicas. Before this call only
+   * this controller's own decisions are logged, so that a replay of the metadata log repeats no
+   * line.
    */
   public void logEventsFor(int nodeId) {
     changeLog.follow(nodeId);
   }
 
-  /** From now on counts the image, and the replicas that it gives this node, against the heap. */
+  /**
+   * Starts counting the metadata image, and the replicas that it assigns to the given node, against
+   * the node's heap shares.
+   */
   public void countHeapFor(int nodeId, HeapAccount heap) {
     ImageMemory.countOn(nodeId, heap, this::image);
   }
 
-  /** Whether this node is the active controller, as far as it knows, and has announced that. */
+  /**
+   * Returns whether this node is the active controller as far as it knows, and has committed the
+   * entry that announces this.
+   */
   public boolean isActive() {
     return leadership().active();
   }
 
   /**
-   * The leader of the quorum. It counts as active once it decides and the listeners have the image
-   * with all earlier decisions.
+   * Returns the quorum's leader and epoch. The leadership counts as active once this node decides
+   * commands and its listeners have the image with all earlier decisions.
    */
   public Leadership leadership() {
     return loop.leadership();
@@ -156,15 +171,15 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * Decides a command, commits its records, tells the listeners, and responds. Never waits.
-   *
-   * @param timeoutMs the time limit to begin with the command and to learn its outcome; at least a
-   *     second
-   * @return the response; or an {@link ApiException}. Nothing has changed if that is the command's
-   *     own refusal, {@link ThrottlingQuotaExceededException} (too many commands wait), {@link
-   *     KafkaStorageException} (the disk is full) or {@link NotControllerException} (another node
-   *     decides, or this one stops). The outcome is unknown after a {@link TimeoutException}. The
-   *     control thread completes it, so callbacks must not block
+   * Submits a command. The control thread decides it, commits its records, notifies the listeners,
+   * and completes the future, so callbacks must not block. This method never blocks.
+   * @param timeoutMs the time limit to begin deciding the command and to learn its outcome; raised
+   * to at least a second
+   * @return the response, or a failure with an {@link ApiException}. Nothing has changed after the
+   * command's own refusal, a {@link ThrottlingQuotaExceededException} (too many commands wait), a
+   * {@link KafkaStorageException} (the disk is full) or a {@link NotControllerException} (another
+   * node is active, or this one is stopping). The outcome is unknown after a {@link
+   * TimeoutException}
    */
   public <A> CompletableFuture<A> submit(Command<A> command, int timeoutMs) {
     long waitNanos = Math.max(LEAST_WAIT_MS, timeoutMs) * MILLISECOND_NANOS;
@@ -175,65 +190,72 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * Calls the listener with the present image now, on this thread, then with each newer image on
-   * the control thread. The listener may miss all but the last of several quick changes. It may
-   * wait for disks, but delays the responses until it returns. It must not throw.
+   * Registers a listener for metadata images. It is called with the current image on this thread,
+   * and later with each newer image on the control thread. It may miss all but the last of several
+   * quick changes. It may block on disks, but that delays the controller's responses. It must not
+   * throw.
    */
   public void onImage(Consumer<ClusterImage> listener) {
     listeners.onImage(listener);
   }
 
   /**
-   * Calls the listener with {@link #leadership} now, on this thread, then after each change on the
-   * control thread, after the image that belongs to it. The listener must neither wait nor throw.
+   * Registers a listener for the quorum's leadership. It is called with the current {@link
+   * #leadership} on this thread, and after each change on the control thread, once the image
+   * listeners have the matching image. It must neither block nor throw.
    */
   public void onLeadership(Consumer<Leadership> listener) {
     listeners.onLeadership(listener);
   }
 
   /**
-   * Completes when the listeners have an image of this version or a newer one. Never waits.
-   *
-   * @return fails with a {@link TimeoutException} if the controller stops before. The control
-   *     thread or the caller completes it
+   * Returns a future that completes when the listeners have received an image of at least this
+   * version. The control thread or the caller completes it. It fails with a {@link
+   * TimeoutException} if the controller stops first.
    */
   public CompletableFuture<Void> awaitVersion(long version) {
     return listeners.awaitVersion(version);
   }
 
   /**
-   * Completes when this node has every change that any client of the cluster was told of before
-   * this call. Fails as {@link #awaitVersion} does, or with an {@link IOException} if the quorum
-   * does not respond.
+   * Returns a future that completes when this node has applied every metadata change that was
+   * acknowledged to any client before this call. It fails with a timeout if the controller stops
+   * first, or with an {@link IOException} if the quorum does not respond.
    */
   public CompletableFuture<Void> readBarrier() {
     return quorum.readIndex().thenCompose(this::awaitVersion);
   }
 
-  /** The voters and observers, with the progress of each if this node leads. */
+  /**
+   * Returns the quorum's voters and observers, with the replication progress of each if this node
+   * is the leader.
+   */
   public QuorumStatus quorumStatus() {
     return quorum.status();
   }
 
-  /** As {@link Quorum#addVoter}. */
+  /** Adds a voter to the quorum; see {@link Quorum#addVoter}. */
   public CompletableFuture<Void> addVoter(QuorumMember member) {
     return quorum.addVoter(member);
   }
 
-  /** As {@link Quorum#removeVoter}. */
+  /** Removes a voter from the quorum; see {@link Quorum#removeVoter}. */
   public CompletableFuture<Void> removeVoter(int nodeId, UUID directoryId) {
     return quorum.removeVoter(nodeId, directoryId);
   }
 
   /**
-   * Hands the leadership of the quorum to another voter, if there is one, as {@link
-   * Quorum#handOver} does.
+   * Transfers the leadership of the quorum to another voter, if there is one; see {@link
+   * Quorum#handOver}.
    */
   public boolean handOver() {
     return quorum.handOver();
   }
 
-  /** Raises the cluster's release level when all nodes run the new release. */
+  /**
+   * Returns the component that finalizes the cluster's feature level once all nodes run the new
+   * release.
+   */
   public UpgradeClock upgrade() {
     return upgrade;
   }

@@ -10,39 +10,54 @@ import java.util.Optional;
 /** Finds the address of a node from the cluster metadata. */
 public final class ControllerEndpoints {
   /**
-   * The name under which a controller registers its controller listener, whatever its settings call
-   * it. Those names are in capital letters. It is also the inter-broker listener's name on a
-   * controller that has no other listener.
+   * The name under which a controller registers its controller listener, whatever the settings call
+   * that listener. It cannot collide with configured names, which are upper case. It also serves as
+   * the inter-broker listener's name on a controller that has no other listener.
    */
   public static final String CONTROLLER_LISTENER = "controller";
 
-  /** The listener, without a port, at which a broker serves its reverse connections. */
+  /**
+   * The name of the portless listener at which a broker serves reverse connections: those that the
+   * broker opens so that a controller can send it requests.
+   */
   public static final String REVERSE_LISTENER = "reverse";
 
-  /** No host has a name in this domain (RFC 2606). */
+  /**
+   * The domain of the placeholder addresses of reverse connections. No real host has a name in it
+   * (RFC 2606).
+   */
   private static final String REVERSE_DOMAIN = ".broker.invalid";
 
   private ControllerEndpoints() {}
 
-  /** Stands for a connection that this broker opens to the controller which wants to reach it. */
+  /**
+   * Returns a placeholder address for a broker. A controller that sends to this address uses a
+   * connection that the broker has opened to the controller.
+   */
   public static InetSocketAddress reverse(int broker) {
     return InetSocketAddress.createUnresolved(broker + REVERSE_DOMAIN, 1);
   }
 
-  /** Whether the address is a {@link #reverse} one, or in the domain of one. */
+  /**
+   * Returns whether the address is in the domain of the placeholder addresses that stand for {@link
+   * #reverse} connections.
+   */
   public static boolean isReverse(InetSocketAddress address) {
     return address.getHostString().endsWith(REVERSE_DOMAIN);
   }
 
-  /** The address of a controller listener; empty if its release takes no Kafka requests there. */
+  /**
+   * Returns the address of a controller's controller listener, or empty if the controller's release
+   * accepts no Kafka requests there.
+   */
   public static Optional<InetSocketAddress> controllerListener(ControllerImage controller) {
     return address(controller.endpoints(), CONTROLLER_LISTENER);
   }
 
   /**
-   * The address of a broker for the requests of another node.
-   *
-   * @param listener that node's inter-broker listener
+   * Returns the address at which another node sends requests to a broker, or empty if the broker is
+   * not registered with that listener.
+   * @param listener the name of the sending node's inter-broker listener
    */
   public static Optional<InetSocketAddress> ofBroker(
       ClusterImage image, int node, String listener) {
@@ -55,12 +70,11 @@ public final class ControllerEndpoints {
   }
 
   /**
-   * The address of the active controller. Taken from its registration as a controller, or else from
-   * that as a broker, which also has the listeners that the controller does not use itself. Its
-   * controller listener comes last.
-   *
-   * @param node the id of the active controller
-   * @param listener the name of the listener that nodes use among each other
+   * Returns the address of the active controller. It comes from the node's registration as a
+   * controller, or else from its registration as a broker, which also has the listeners that the
+   * controller does not use itself. The controller listener is the last resort.
+   * @param node the ID of the active controller
+   * @param listener the name of the inter-broker listener
    */
   public static Optional<InetSocketAddress> of(ClusterImage image, int node, String listener) {
     ControllerImage controller = image.controllers().get(node);
@@ -70,7 +84,10 @@ public final class ControllerEndpoints {
         .or(() -> Optional.ofNullable(controller).flatMap(ControllerEndpoints::controllerListener));
   }
 
-  /** The unresolved address of the endpoint with this listener name. */
+  /**
+   * Returns the unresolved address of the endpoint with this listener name, or empty if there is no
+   * such endpoint.
+   */
   public static Optional<InetSocketAddress> address(List<Endpoint> endpoints, String listener) {
     // Not a stream, because followers call this for every fetch.
     for (Endpoint each : endpoints) {

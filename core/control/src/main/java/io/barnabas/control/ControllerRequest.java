@@ -8,12 +8,14 @@ import io.barnabas.metadata.partition.AlterPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A command with the future of its response. */
+/**
+ * A command that was submitted to the controller, with its deadline and the future of its response.
+ */
 final class ControllerRequest<A> {
   enum Kind {
-    /** A node of the cluster, including the controller itself. */
+    /** The request comes from a node of the cluster, which may be the controller itself. */
     MEMBER,
-    /** A client. */
+    /** The request comes from a client, not from a node of the cluster. */
     CLIENT
   }
 
@@ -23,10 +25,9 @@ final class ControllerRequest<A> {
   private final CompletableFuture<A> response = new CompletableFuture<>();
 
   /**
-   * Waits for a response.
-   *
-   * @param queuedNanos the present time
-   * @param deadlineNanos the end of the requester's time limit
+   * Creates a request that has no response yet.
+   * @param queuedNanos the current time
+   * @param deadlineNanos when the requester's time limit ends
    */
   ControllerRequest(Command<A> command, long queuedNanos, long deadlineNanos) {
     this.command = command;
@@ -38,7 +39,10 @@ final class ControllerRequest<A> {
     return command.isMembers() ? Kind.MEMBER : Kind.CLIENT;
   }
 
-  /** Whether a partition's leader proposes its ISR. That elects no leader without records. */
+  /**
+   * Returns whether this is an AlterPartition command, by which a partition's leader proposes its
+   * ISR. Such a command never causes an unclean election.
+   */
   boolean isOfLeader() {
     return command instanceof AlterPartition;
   }
@@ -51,7 +55,7 @@ final class ControllerRequest<A> {
     return deadlineNanos;
   }
 
-  /** Whether the time limit has passed without a response. */
+  /** Returns whether the request's deadline has passed without a response. */
   boolean isOverdue(long nowNanos) {
     return !response.isDone() && nowNanos - deadlineNanos >= 0;
   }

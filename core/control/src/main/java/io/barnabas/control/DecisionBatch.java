@@ -46,9 +46,8 @@ final class DecisionBatch {
   }
 
   /**
-   * Decides as many requests as fit into an entry, in order, and at least one.
-   *
-   * @param maxBytes the limit for all encoded metadata records
+   * Decides as many of the requests as fit into one metadata log entry, in order, and at least one.
+   * @param maxBytes the size limit of all encoded metadata records together
    */
   static DecisionBatch decide(
       World world,
@@ -67,8 +66,8 @@ final class DecisionBatch {
   }
 
   /**
-   * Decides a request. Returns false if its metadata records do not fit; a later batch must decide
-   * it again.
+   * Decides a request and adds its result to this batch. Returns false if its metadata records do
+   * not fit, in which case a later batch must decide it again.
    */
   private boolean take(ControllerRequest<?> request) {
     try {
@@ -111,7 +110,10 @@ final class DecisionBatch {
     return RecordCodec.encode(more, Features.release(image, more)).length;
   }
 
-  /** The metadata records to propose; none if all requests can be completed without a change. */
+  /**
+   * Returns the metadata records to propose. The list is empty if no request of the batch changes
+   * anything.
+   */
   List<MetadataRecord> records() {
     return records;
   }
@@ -121,7 +123,8 @@ final class DecisionBatch {
   }
 
   /**
-   * Completes the responses, in order. Must be called only if the metadata records were committed.
+   * Records the batch's metrics and completes the responses in order. Must be called only after the
+   * metadata records were committed.
    */
   void respond() {
     Counters counters = world.counters();

@@ -21,8 +21,8 @@ import org.apache.kafka.common.message.AssignReplicasToDirsResponseData.TopicDat
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Translates reports of the replicas' log directories between the protocol's messages and the
- * command. In the messages, a corrupt replica is in Kafka's directory for lost replicas.
+ * Converts between the AssignReplicasToDirs messages and the controller's command. In the messages,
+ * a corrupt replica is assigned to Kafka's special directory ID for lost replicas.
  */
 public final class DirectoryAssignments {
   private static final Uuid LOST = Uuid.ONE_UUID;
@@ -61,7 +61,10 @@ public final class DirectoryAssignments {
         .setDirectories(directories);
   }
 
-  /** The reports that a response refuses, with their errors. */
+  /**
+   * Returns those of the sent assignments that the controller's response refuses, each with its
+   * error.
+   */
   public static Map<Assignment, Errors> refusals(
       List<Assignment> sent, AssignReplicasToDirsResponseData response) {
     record Key(Uuid topicId, int partition) {}

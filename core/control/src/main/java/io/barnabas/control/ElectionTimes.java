@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Counts each time in which this node knew no leader of the quorum, as {@code quorum-election}. For
- * one thread at a time.
+ * Measures each period in which this node knew no leader of the quorum, as the metric {@code
+ * quorum-election}. Not thread-safe.
  */
 final class ElectionTimes implements Consumer<Leadership> {
   private final World world;

@@ -14,7 +14,10 @@ public final class FutureFailures {
 
   private FutureFailures() {}
 
-  /** The error for a client or another node. A failure without one is a defect, and logged. */
+  /**
+   * Returns the Kafka error code with which to report a future's failure to a client or another
+   * node. A failure that has no error code is a bug, and is logged.
+   */
   public static Errors error(Throwable failure) {
     Throwable cause = cause(failure);
     Errors error = Errors.forException(cause);
@@ -24,7 +27,11 @@ public final class FutureFailures {
     return error;
   }
 
-  /** The sentence that goes with {@link #error}. A defect's own message stays in the log. */
+  /**
+   * Returns the error message with which to report a future's failure to a client. For an
+   * unexpected exception this is a generic text; the exception's own message appears only in the
+   * log.
+   */
   public static @Nullable String message(Throwable failure) {
     Throwable cause = cause(failure);
     return cause instanceof ApiException refusal
@@ -32,7 +39,10 @@ public final class FutureFailures {
         : Errors.forException(cause).message();
   }
 
-  /** The original exception, without the wrapping that later stages add. */
+  /**
+   * Returns the original exception of a failed future, without the CompletionException that
+   * dependent stages wrap it in.
+   */
   public static Throwable cause(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()

@@ -26,13 +26,19 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Estimates of the heap that the metadata image takes on a node. */
 final class ImageBytes {
-  /** A partition, a config or the like with its entries in maps, without its texts. */
+  /**
+   * The estimated heap size of one partition, setting or similar item of the image, including its
+   * map entries but not its strings.
+   */
   private static final int ENTRY_BYTES = 400;
 
-  /** An open replica with one segment, as measured. */
+  /** The measured heap size of an open replica with one segment. */
   private static final int REPLICA_BYTES = 4_500;
 
-  /** The paths of a replica's files repeat the name of its topic. */
+  /**
+   * How many copies of the topic's name an open replica keeps on the heap, in the paths of its
+   * files.
+   */
   private static final int COPIES_OF_NAME = 8;
 
   private static final int PIN_BYTES = 150;
@@ -41,7 +47,10 @@ final class ImageBytes {
 
   private ImageBytes() {}
 
-  /** The bytes of all that counts against one share on the active controller's node. */
+  /**
+   * Returns the estimated bytes that the image takes of one heap share on the active controller's
+   * node.
+   */
   static long of(HeapShare share, ClusterImage image) {
     return of(share, image, image.activeController().id());
   }
@@ -65,13 +74,16 @@ final class ImageBytes {
     throw new IllegalArgumentException("The image has no " + share);
   }
 
-  /** The bytes of the queued and the running moves. */
+  /** Returns the estimated heap bytes of the queued and the running replica moves. */
   static long ofMoves(ClusterImage image) {
     BalancerImage balancer = image.balancer();
     return (long) ManagedMove.HEAP_BYTES * (balancer.queued().size() + balancer.running().size());
   }
 
-  /** The bytes that some records add to each share. Some deletions are not subtracted. */
+  /**
+   * Returns the estimated bytes that the records add to each heap share. Some deletions are not
+   * subtracted.
+   */
   static Map<HeapShare, Long> growth(
       ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     Map<HeapShare, Long> growth = new HashMap<>();
@@ -87,7 +99,10 @@ final class ImageBytes {
     return growth;
   }
 
-  /** The bytes that an image has for the one entry that a record is about. */
+  /**
+   * Returns the estimated heap bytes that the image uses for the one item (topic, setting, ACL and
+   * so on) that the record changes.
+   */
   private static long ofSubject(MetadataRecord record, ClusterImage image) {
     SecurityImage security = image.security();
     return switch (record) {
@@ -178,12 +193,18 @@ final class ImageBytes {
         + token.renewers().stream().mapToLong(ImageBytes::ofText).sum();
   }
 
-  /** Short values count the same, so that a config or a password can always be changed. */
+  /**
+   * Returns the estimated heap bytes of a value of this length. All short values count the same, so
+   * that a setting or a password can be changed even if the heap share is full.
+   */
   private static long ofValue(int length) {
     return 4L * Math.max(length, SHORT_VALUE);
   }
 
-  /** A snapshot of the image has several copies of each text while it is written or read. */
+  /**
+   * Returns the estimated heap bytes of a string, including the copies that exist while a snapshot
+   * of the image is written or read.
+   */
   private static long ofText(String text) {
     return HeapShare.bytesOf(text) + 2L * text.length();
   }

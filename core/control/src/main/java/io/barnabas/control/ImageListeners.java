@@ -12,13 +12,16 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * The parts of this node that follow the image and the leadership, with the newest values that they
- * have received.
+ * Holds this node's listeners for the metadata image and the quorum's leadership, notifies them,
+ * and remembers the newest values that they have received.
  */
 final class ImageListeners {
   private record Waiter(long version, CompletableFuture<Void> reached) {}
 
-  /** Held during calls to listeners, so that each gets all changes in order. */
+  /**
+   * The lock that is held during calls to listeners, so that each listener gets all changes in
+   * order.
+   */
   private final ReentrantLock telling = new ReentrantLock();
 
   private final List<Consumer<ClusterImage>> ofImages = new ArrayList<>();
@@ -26,7 +29,7 @@ final class ImageListeners {
 
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private final List<Waiter> waiters = new ArrayList<>();
   private boolean ended;
 
@@ -38,12 +41,12 @@ final class ImageListeners {
     this.image = image;
   }
 
-  /** The image that all listeners have received. */
+  /** Returns the newest image that all listeners have received. */
   ClusterImage image() {
     return image;
   }
 
-  /** The leadership that all listeners have received. */
+  /** Returns the newest quorum leadership that was passed to the listeners. */
   Leadership leadership() {
     return leadership;
   }
@@ -69,8 +72,8 @@ final class ImageListeners {
   }
 
   /**
-   * Calls all listeners. For one thread at a time.
-   *
+   * Notifies the listeners of a changed image or leadership, and completes the futures that wait
+   * for the image's version. Only one thread at a time may call this.
    * @param newLeadership evaluated after the listeners have the image
    */
   void tell(ClusterImage newImage, Supplier<Leadership> newLeadership) {
@@ -117,7 +120,7 @@ final class ImageListeners {
     return tooLate ? CompletableFuture.failedFuture(stopped()) : reached;
   }
 
-  /** Ends all waiting, because no more changes follow. */
+  /** Fails all current and future waits for a newer image, because the controller has stopped. */
   void end() {
     List<Waiter> left;
     monitor.lock();

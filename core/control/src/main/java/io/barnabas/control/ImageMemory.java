@@ -27,27 +27,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps clients from growing the metadata image beyond the active controller's heap. Only growth is
- * refused, so a larger image loads, and can be changed and shrunk. For the control thread.
+ * Refuses client requests that would grow the metadata image beyond the active controller's heap
+ * shares. Only growth is refused, so an image that is already too large still loads, and can be
+ * changed and shrunk. Only the control thread uses this class.
  */
 final class ImageMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ImageMemory.class);
 
-  /** Groups and transactions need their topics, however full the image is. */
+  /**
+   * A creation of internal topics up to this heap size is never refused, because groups and
+   * transactions need their topics however full the heap share is.
+   */
   private static final long INTERNAL_TOPIC_BYTES = 1 << 20;
 
   private static final List<HeapShare> SHARES = List.of(PARTITIONS, CONFIGS, DELEGATION_TOKENS);
 
-  /** How much of a share a change may use. */
+  /**
+   * The category of a metadata change, which determines how much of a heap share the change may
+   * use.
+   */
   private enum Claim {
     ORDINARY,
-    /** Never refused. */
+    /** The creation of an internal topic, which is never refused. */
     INTERNAL_TOPIC,
-    /** Settings of topics and groups, which any team can add. They leave a tenth of the share. */
+    /**
+     * Settings of topics and groups, which any tenant can add. They must leave a tenth of the heap
+     * share free.
+     */
     RESOURCE_CONFIG,
     /**
-     * ACLs, quotas, users and the brokers' settings, with which an administrator stops a team. They
-     * may use the declared limit even if teams have made the other shares borrow all free heap.
+     * ACLs, quotas, users and broker settings, which an administrator needs to restrain a tenant.
+     * They may use the share's full declared limit, even if other shares have borrowed all free
+     * heap.
      */
     CLUSTER_CONFIG;
 
@@ -64,10 +75,16 @@ final class ImageMemory {
   private final ToLongBiFunction<HeapShare, ClusterImage> count;
   private final RareLog refusals;
 
-  /** The last count, plus all growth since. Only a count notices what was deleted. */
+  /**
+   * The estimated use of each heap share: the last full count plus all growth since. Only a new
+   * full count notices deletions.
+   */
   private final Map<HeapShare, Long> usedBytes = new HashMap<>();
 
-  /** The image of each share's last refusal. Clients retry, and a count visits every entry. */
+  /**
+   * For each heap share, the image on which a change was last refused. This avoids recounting the
+   * same image, which visits every entry, each time a client retries.
+   */
   private final Map<HeapShare, ClusterImage> refusedAt = new HashMap<>();
 
   private ClusterImage.ActiveController countedUnder = ClusterImage.ActiveController.NONE;
@@ -81,7 +98,10 @@ final class ImageMemory {
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), SHARES.size());
   }
 
-  /** Has a node's account count its image and its replicas, now and at each recount. */
+  /**
+   * Makes a node's heap account count the image and the node's replicas, now and whenever the
+   * account is recounted.
+   */
   static void countOn(int node, HeapAccount account, Supplier<ClusterImage> images) {
     for (HeapShare share : SHARES) {
       HeapAllowance allowance = account.of(share);
@@ -92,11 +112,10 @@ final class ImageMemory {
   }
 
   /**
-   * Counts a client's change.
-   *
-   * @throws PolicyViolationException if the heap has no space for it
+   * Charges the growth that a client's change causes to the heap shares.
+   * @throws PolicyViolationException if a heap share has no room for the change
    */
-  @SuppressWarnings("ReferenceEquality") // To compare images costs more than to count them.
+  @SuppressWarnings("ReferenceEquality") // Comparing images by value would cost more than recounting them.
   void take(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     refusedAt.values().removeIf(image -> image != before);
     if (!before.activeController().equals(countedUnder)) {
@@ -115,8 +134,9 @@ final class ImageMemory {
   }
 
   /**
-   * An operator's moves may take a quarter of the partitions' share, even if that is full: such a
-   * cluster must be able to give up a broker. The balancer bounds its own plans.
+   * Refuses an operator's moves if the queued and running moves would exceed a quarter of the
+   * partitions' heap share. That quarter is available even if the share is full, so that a full
+   * cluster can still drain a broker. The balancer limits its own plans.
    */
   private void checkQueue(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     long bytes = ImageBytes.ofMoves(after);

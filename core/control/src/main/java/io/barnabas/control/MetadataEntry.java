@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One entry of the metadata log: metadata records, with the image that they were decided on. No
- * node applies them to any other image.
- *
- * @param epoch of the controller that decided
- * @param version of the image
+ * One entry of the metadata log: metadata records, and the identity of the image on which they were
+ * decided. No node applies the records to any other image.
+ * @param epoch the epoch of the controller that decided the records
+ * @param version the version of the image
  * @param digestFormat how the controller's release computes digests
- * @param digest of the image
- * @param timeMs of the decision; stored from {@link ReleaseLevels#HISTORY} on, and read as 0 below
+ * @param digest the digest of the image
+ * @param timeMs the time of the decision; stored from feature level {@link ReleaseLevels#HISTORY}
+ * on, and read as 0 below it
  */
 record MetadataEntry(
     int epoch,
@@ -32,7 +32,10 @@ record MetadataEntry(
   private static final int SHORT_HEAD_BYTES = 2 + Integer.BYTES + 2 * Long.BYTES;
   static final int HEAD_BYTES = SHORT_HEAD_BYTES + Long.BYTES;
 
-  /** Encodes an entry so that all nodes of the cluster's release level can read it. */
+  /**
+   * Encodes records that were decided on this image as an entry, in a format that all nodes can
+   * read at the cluster's feature level.
+   */
   static byte[] encoded(ClusterImage image, int epoch, long timeMs, List<MetadataRecord> records) {
     return new MetadataEntry(
             epoch, image.version(), ClusterImage.DIGEST_FORMAT, image.digest(), timeMs, records)
@@ -56,9 +59,8 @@ record MetadataEntry(
   }
 
   /**
-   * Decodes an entry.
-   *
-   * @throws UnreadableMetadataException if the bytes are no entry or come from a newer release
+   * Decodes an entry of the metadata log.
+   * @throws UnreadableMetadataException if the bytes are not an entry, or come from a newer release
    */
   static MetadataEntry decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -85,9 +87,9 @@ record MetadataEntry(
   }
 
   /**
-   * Whether the entry changes the image: only if the active controller decided it, or a new one
-   * that becomes active with it. Every node ignores all other entries, such as late ones of a
-   * former controller.
+   * Returns whether this entry may change the image. It may only if the image's active controller
+   * decided it, or a newer controller that this entry activates. Every node ignores all other
+   * entries, such as late ones of a former controller.
    */
   boolean isOfControllerInCharge(ClusterImage image) {
     int inCharge = image.activeController().epoch();
@@ -101,15 +103,15 @@ record MetadataEntry(
   }
 
   /**
-   * The image after the entry. An ignored entry changes only the version.
-   *
+   * Returns the image that results from applying this entry. An ignored entry changes only the
+   * version.
    * @throws IllegalStateException if the entry was decided on another image; the message is for the
-   *     operator
+   * operator
    */
   ClusterImage applyTo(ClusterImage image) {
     boolean comparable = digestFormat == ClusterImage.DIGEST_FORMAT;
     if (version == 0 && image.version() == 0 && comparable && digest != image.digest()) {
-      // The cluster id is all that an empty image has.
+      // An empty image has only the cluster ID, so a different digest means a different cluster.
       throw new IllegalStateException(
           "It is not of the cluster %s, which meta.properties names; put the right file back"
               .formatted(image.clusterId()));

@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.AlterPartitionResponseData.PartitionData;
 import org.apache.kafka.common.message.AlterPartitionResponseData.TopicData;
 
 /**
- * Translates changes of in-sync replicas from the protocol's message to a command, and the result
- * back.
+ * Converts an AlterPartition request, which proposes ISR changes, to the controller's command, and
+ * the command's result to the response.
  */
 final class PartitionChanges {
   private static final byte RECOVERED = 0;

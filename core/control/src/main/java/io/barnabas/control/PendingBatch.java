@@ -2,16 +2,18 @@ package io.barnabas.control;
 
 import java.util.List;
 
-/** The last batch that the controller has decided but not responded to. */
+/**
+ * A batch of requests that the controller has decided, and that waits for the quorum before the
+ * responses are sent.
+ */
 abstract sealed class PendingBatch permits PendingWrite, PendingRead {
   /**
-   * A decided batch.
-   *
-   * @param base the version of the image that it was decided on
-   * @param epoch in which it was decided
-   * @param requests in order; none for the controller's own entry
-   * @param respond completes their responses
-   * @param beganNanos when it first went to the quorum
+   * A batch of requests that the controller has decided.
+   * @param base the version of the image on which it was decided
+   * @param epoch the quorum's epoch in which it was decided
+   * @param requests the requests in order; empty for the entry that activates the controller
+   * @param respond completes the responses of the requests
+   * @param beganNanos when the batch was first passed to the quorum
    */
   record Decided(
       long base,

@@ -4,9 +4,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The responses of a batch without changes. They wait until the quorum confirms that the image they
- * were decided on is still the newest. Otherwise another controller has decided since, without this
- * one knowing.
+ * A decided batch that changes nothing. Its responses wait until the quorum confirms that the image
+ * on which they were decided is still the newest, because another controller may have taken over
+ * unnoticed.
  */
 final class PendingRead extends PendingBatch {
   private volatile Optional<OptionalLong> heard = Optional.empty();
@@ -15,7 +15,10 @@ final class PendingRead extends PendingBatch {
     super(decided);
   }
 
-  /** Takes the newest version, or none if the quorum could not state it. */
+  /**
+   * Records the quorum's response: the newest committed metadata version, or empty if the quorum
+   * could not determine it.
+   */
   void heard(OptionalLong version) {
     heard = Optional.of(version);
   }
@@ -24,12 +27,18 @@ final class PendingRead extends PendingBatch {
     return heard.isPresent();
   }
 
-  /** Whether the quorum has not stated a version. */
+  /**
+   * Returns whether the quorum has not reported the newest metadata version, because it has failed
+   * to or has not responded yet.
+   */
   boolean isUnknown() {
     return heard.filter(OptionalLong::isPresent).isEmpty();
   }
 
-  /** Whether the image is still the newest. */
+  /**
+   * Returns whether the quorum has confirmed that the image on which the batch was decided is still
+   * the newest.
+   */
   boolean holds() {
     return heard.filter(each -> each.equals(OptionalLong.of(decided().base()))).isPresent();
   }

@@ -5,11 +5,14 @@ import io.barnabas.quorum.NotLeadingException;
 import java.io.IOException;
 import java.util.Optional;
 
-/** A proposed entry, with the quorum's response so far. */
+/** A metadata log entry that has been proposed to the quorum, with the quorum's response so far. */
 final class PendingWrite extends PendingBatch {
   private final byte[] entry;
 
-  /** Whether the quorum may have accepted the entry at an earlier try. */
+  /**
+   * Whether this is a retry, so that the quorum may already have accepted the entry at an earlier
+   * attempt.
+   */
   private final boolean uncertain;
 
   private volatile Optional<Boolean> taken = Optional.empty();
@@ -22,8 +25,8 @@ final class PendingWrite extends PendingBatch {
   }
 
   /**
-   * The same entry for another try. It takes effect at most once, because it fits only the version
-   * that it was decided on.
+   * Returns a copy for proposing the same entry again. The entry takes effect at most once, because
+   * it applies only to the image version on which it was decided.
    */
   PendingWrite again() {
     return new PendingWrite(decided(), entry, true);
@@ -46,12 +49,18 @@ final class PendingWrite extends PendingBatch {
     return taken;
   }
 
-  /** Whether the quorum has refused every try. */
+  /**
+   * Returns whether the quorum has responded that it did not accept the entry, and there was no
+   * earlier attempt that it could have accepted.
+   */
   boolean isNotTaken() {
     return !uncertain && taken.filter(each -> !each).isPresent();
   }
 
-  /** The reason of the refusal. The cluster is unchanged then. */
+  /**
+   * Returns the exception with which the quorum has refused the entry, if it is certain that the
+   * metadata is unchanged.
+   */
   Optional<IOException> refusal() {
     return uncertain ? Optional.empty() : failure.filter(PendingWrite::isRefusal);
   }
@@ -60,7 +69,10 @@ final class PendingWrite extends PendingBatch {
     return cause instanceof NotAppendedException || cause instanceof NotLeadingException;
   }
 
-  /** Whether only the next committed entry can show the outcome. */
+  /**
+   * Returns whether the proposal has failed in a way that leaves its outcome unknown until the next
+   * entry is committed.
+   */
   boolean isUnclear() {
     return failure.isPresent() && refusal().isEmpty();
   }

@@ -27,24 +27,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns leaderships to their preferred replicas, while this node's controller is active. A
- * partition must have been still for some seconds with that replica in its ISR, and for longer if
- * the replica's broker has failed repeatedly. Runs on a thread of its own.
+ * Moves the leadership of partitions back to their preferred replicas while this node's controller
+ * is active. A partition must have been unchanged for some seconds with the preferred replica in
+ * its ISR, and for longer if that replica's broker has failed repeatedly. Runs on its own thread.
  */
 public final class PreferredLeaders implements AutoCloseable {
-  /** Limited, so that not all clients have to look for new leaders at once. */
+  /**
+   * The maximum number of partitions whose leader changes in one command, so that not all clients
+   * have to find new leaders at once.
+   */
   private static final int BATCH_PARTITIONS = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaders.class);
 
   private static final long STILL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Each recent failure of a broker after its first makes the wait this many times as long. */
+  /**
+   * Each recent failure of a broker after its first multiplies by this factor the wait before the
+   * broker gets its leaderships back.
+   */
   private static final int FLAPPING_FACTOR = 4;
 
   private static final long BATCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A scan visits all partitions, so it does not follow each change. */
+  /**
+   * The interval between scans for partitions that their preferred replica does not lead. A scan
+   * visits all partitions, so it is too costly to run after each metadata change.
+   */
   private static final long SCAN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long COMMIT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -56,14 +65,13 @@ public final class PreferredLeaders implements AutoCloseable {
   private final RareLog complaints;
   private final WorldThread thread;
 
-  // Only the thread uses these.
+  // Only the election thread uses the following fields.
   private Map<Candidate, Long> stillSinceNanos = Map.of();
   private long scannedVersion = -1;
 
   /**
-   * Starts the thread.
-   *
-   * @param maxWait the longest time for which a partition must be still
+   * Starts the thread that elects preferred leaders.
+   * @param maxWait the upper limit of the time for which a partition must be unchanged first
    */
   public PreferredLeaders(World world, Controller controller, Duration maxWait) {
     this.world = world;
@@ -129,7 +137,10 @@ public final class PreferredLeaders implements AutoCloseable {
                     Collectors.toList(), events -> waitNanos(failures(events)))));
   }
 
-  /** A broker with a hung disk is not fenced if it has the only replica of a partition. */
+  /**
+   * Counts a broker's failures among its events. Hung disks are counted separately, because a
+   * broker with a hung disk is not fenced if it has the only replica of a partition.
+   */
   private static long failures(List<ClusterEvent> events) {
     return Flapping.failures(events, it -> it.kind().name(), it -> it.cause().type().name()).size()
         + events.stream()
@@ -179,7 +190,10 @@ public final class PreferredLeaders implements AutoCloseable {
     return world.tasks().of(ControlDeclarations.PREFERRED_LEADERS);
   }
 
-  /** Returns when the thread has ended. A batch that was submitted before may still take effect. */
+  /**
+   * Stops the thread and waits for it to end. Elections that were already submitted may still take
+   * effect.
+   */
   @Override
   public void close() {
     signal.close();

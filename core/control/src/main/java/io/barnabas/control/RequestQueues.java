@@ -10,15 +10,21 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The requests that wait for a decision, with a bounded queue for each kind. Members of the cluster
- * come before clients. After a batch of members alone, the next batch begins with one client. Not
- * thread-safe.
+ * The requests that wait for the controller's decision, in one bounded queue for cluster nodes and
+ * one for clients. Requests of nodes come first. So that clients do not starve, a batch without
+ * clients is followed by one that begins with a client's request. Not thread-safe.
  */
 final class RequestQueues {
-  /** Further requests of a kind are refused while this many are pending. */
+  /**
+   * The maximum number of pending requests of each kind (node or client). Further requests are
+   * refused.
+   */
   static final int MOST = 1_000;
 
-  /** The most clients' requests in one batch, so that no member waits for more than these. */
+  /**
+   * The maximum number of client requests in one batch, which bounds how long a node's request
+   * waits behind clients.
+   */
   static final int MOST_CLIENTS_AT_ONCE = 100;
 
   private final Map<ControllerRequest.Kind, Deque<ControllerRequest<?>>> lanes =
@@ -47,7 +53,10 @@ final class RequestQueues {
     lane(request.kind()).add(request);
   }
 
-  /** The requests for the next batch, in order. They stay in the queues until {@link #remove}. */
+  /**
+   * Returns the requests for the next batch, in order. They stay in the queues until {@link
+   * #remove} is called.
+   */
   List<ControllerRequest<?>> next() {
     Deque<ControllerRequest<?>> members = lane(ControllerRequest.Kind.MEMBER);
     Deque<ControllerRequest<?>> clients = lane(ControllerRequest.Kind.CLIENT);
@@ -59,7 +68,10 @@ final class RequestQueues {
     return next;
   }
 
-  /** Removes requests from the queues: the first ones of {@link #next}. */
+  /**
+   * Removes decided requests from the queues. They must be a prefix of the list that {@link #next}
+   * returned.
+   */
   void remove(List<ControllerRequest<?>> decided) {
     decided.forEach(request -> lane(request.kind()).remove());
     boolean passedOver =
@@ -67,7 +79,7 @@ final class RequestQueues {
     clientFirst = passedOver && count(ControllerRequest.Kind.CLIENT) > 0;
   }
 
-  /** Puts requests back before all others of their kind. */
+  /** Puts requests back at the front of their queues, in the given order. */
   void putBack(List<ControllerRequest<?>> requests) {
     requests.reversed().forEach(request -> lane(request.kind()).addFirst(request));
   }

@@ -18,20 +18,26 @@ import java.util.stream.Gatherers;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs events, as Kafka's state-change.log does. A thread writes the lines, so that slow output
- * delays no commit; it runs only while there are any. Thread-safe.
+ * Logs cluster events, as Kafka's state-change.log does. A separate thread writes the lines, so
+ * that slow output delays no commit; that thread runs only while events wait. Thread-safe.
  */
 final class StateChangeLog implements CommittedState.EventListener {
-  /** An entry with more events than this gets one line for all partitions that changed alike. */
+  /**
+   * If a metadata entry has more events than this, all partitions that changed in the same way
+   * share a log line.
+   */
   static final int MAX_SINGLE_LINES = 200;
 
-  /** Nodes truncate lines at twice this length. */
+  /**
+   * The maximum number of characters of partition names in one log line. Nodes truncate lines at
+   * twice this length.
+   */
   static final int NAMES_CHARACTERS = 4_000;
 
-  /** An event with its transition and its partition's name, as an upper estimate. */
+  /** An upper estimate of the heap size of one event, including its partition's states and name. */
   private static final int EVENT_BYTES = 256;
 
-  /** The most events that wait to be written. */
+  /** The maximum number of events that wait to be logged. Further events are only counted. */
   static final int MAX_WAITING =
       (int) Math.min(8 << 20, ControlDeclarations.EVENT_LOG.bytes()) / EVENT_BYTES;
 
@@ -39,10 +45,10 @@ final class StateChangeLog implements CommittedState.EventListener {
   private final Consumer<String> output;
   private final Monitor monitor;
 
-  /** This node, once it has replayed the metadata log. */
+  /** This node's ID once the node has replayed the metadata log, and empty until then. */
   private volatile OptionalInt self = OptionalInt.empty();
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private final Queue<List<ClusterEvent>> waiting = new ArrayDeque<>();
   private int waitingEvents;
   private long skippedEvents;
@@ -58,7 +64,10 @@ final class StateChangeLog implements CommittedState.EventListener {
     monitor = threads.newMonitor();
   }
 
-  /** As {@link Controller#logEventsFor}. */
+  /**
+   * Starts logging the events of all nodes and of the given node's replicas, in addition to this
+   * controller's own decisions.
+   */
   void follow(int nodeId) {
     self = OptionalInt.of(nodeId);
   }
@@ -79,7 +88,10 @@ final class StateChangeLog implements CommittedState.EventListener {
             || each.transition().after().replicas().contains(node.getAsInt()));
   }
 
-  /** Returns whether a thread must be started. */
+  /**
+   * Queues as many of the events as fit, and returns whether the caller must start the writer
+   * thread.
+   */
   private boolean add(List<ClusterEvent> events) {
     int taken = Math.min(events.size(), MAX_WAITING - waitingEvents);
     if (taken > 0) {
@@ -100,7 +112,10 @@ final class StateChangeLog implements CommittedState.EventListener {
     }
   }
 
-  /** The next thing to write; empty if the thread is to end. */
+  /**
+   * Returns the action that logs the next waiting events, or empty if none wait and the writer
+   * thread must end.
+   */
   private Optional<Runnable> next() {
     List<ClusterEvent> events = waiting.poll();
     if (events != null) {
@@ -143,7 +158,7 @@ final class StateChangeLog implements CommittedState.EventListener {
         .forEach(output);
   }
 
-  /** Waits until all events are written. */
+  /** Blocks until all queued events have been logged. */
   void drain() {
     monitor.runLocked(() -> {
       while (writing) {

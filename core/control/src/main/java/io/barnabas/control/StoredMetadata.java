@@ -29,10 +29,9 @@ public final class StoredMetadata {
   private StoredMetadata() {}
 
   /**
-   * Reads the metadata.
-   *
-   * @throws IOException if it is corrupt, of a newer release or of another cluster; the message is
-   *     for the operator
+   * Replays a stopped node's metadata log, and returns the resulting image.
+   * @throws IOException if the log is corrupt, or belongs to a newer release or another cluster;
+   * the message is for the operator
    */
   public static ClusterImage read(World world, String clusterId, StoredEntries stored)
       throws IOException {
@@ -49,9 +48,9 @@ public final class StoredMetadata {
   }
 
   /**
-   * Adds topics to the metadata of a stopped standalone node that has files of their partitions.
-   *
-   * @param folder of the metadata; created if it is missing
+   * Adds topics to the metadata of a stopped standalone node whose data directories contain their
+   * partitions.
+   * @param folder the folder of the metadata log; created if it is missing
    */
   public static void add(
       World world, DirectoryIdentity node, Path folder, List<RecoveredTopic> topics)
@@ -81,16 +80,16 @@ public final class StoredMetadata {
   }
 
   /**
-   * The first image of a quorum that follows a standalone node. It unregisters the node's broker,
-   * which then registers anew: a standalone node notes no registration in its directories, so a
-   * cluster would take them for old copies.
+   * Returns the initial state of a quorum that replaces a standalone node. The node's broker is
+   * unregistered in it and must register again: a standalone node records no registration in its
+   * data directories, so a cluster would mistake them for old copies.
    */
   public static InitialState ofStandaloneNode(World world, String clusterId, StoredEntries stored)
       throws IOException {
     MetadataSnapshot replayed = replay(world, clusterId, stored);
     ClusterImage alone = replayed.image();
     // A standalone node begins an epoch at each start and writes an entry in it, so no epoch
-    // is above this.
+    // exceeds this value.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
     List<MetadataRecord> records = new ArrayList<>();
     alone
@@ -103,7 +102,10 @@ public final class StoredMetadata {
         image.version(), lastEpoch, new MetadataSnapshot(image, replayed.history()).encode());
   }
 
-  /** The first state of a cluster that is taken over from Kafka with this image. */
+  /**
+   * Returns the initial state of the quorum for a cluster that is taken over from Kafka with this
+   * image.
+   */
   public static InitialState ofTakeover(ClusterImage image) {
     return new InitialState(
         image.version(),
@@ -111,17 +113,20 @@ public final class StoredMetadata {
         new MetadataSnapshot(image, ClusterHistory.EMPTY).encode());
   }
 
-  /** Writes that state into a new folder, in the form of a standalone node's metadata. */
+  /**
+   * Writes the initial metadata of a cluster that is taken over from Kafka into a new folder, in
+   * the format of a standalone node's metadata.
+   */
   public static void createForTakeover(Disk disk, Path folder, ClusterImage image)
       throws IOException {
     SingleNodeQuorum.create(disk, folder, ofTakeover(image));
   }
 
   /**
-   * The first image of a cluster that is re-bootstrapped from one node's metadata, which may lack
-   * the last entries.
-   *
-   * @param givenUp the other nodes, if the operator has given them up
+   * Returns the initial state of a quorum that is re-bootstrapped from one node's metadata. That
+   * metadata may lack the last entries, so epochs and producer IDs are raised above any that may be
+   * in use.
+   * @param givenUp the nodes that the operator has declared permanently lost
    * @param restored whether the metadata comes from a backup
    */
   public static InitialState perhapsIncomplete(

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Raises {@code barnabas.version} to this release's level after all nodes have run the release for
  * the configured delay. Only the active controller does so. The delay starts again with a new
- * active controller, and when a broker is fenced or a voter stops responding. After an operator has
- * lowered the level, no node that has seen that raises it again until its restart. Thread-safe.
+ * active controller, and when a broker is fenced or a voter stops responding. A node that has seen
+ * an operator lower the level does not raise it again until the node restarts. Thread-safe.
  */
 public final class UpgradeClock {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeClock.class);
@@ -39,13 +39,16 @@ public final class UpgradeClock {
 
   private volatile Optional<Duration> delay = Optional.empty();
 
-  /** The highest level that the cluster had since the start of this node. */
+  /** The highest feature level that the cluster has had since this node started. */
   private volatile short highestLevel;
 
-  /** Whether the controller has not decided about the last raise yet. */
+  /** Whether a command to raise the feature level has been submitted and has no result yet. */
   private volatile boolean raising;
 
-  /** The time since which this controller is active and all nodes run this release. */
+  /**
+   * Since when this controller has been active with nothing preventing the upgrade; empty while the
+   * delay is not running.
+   */
   private volatile OptionalLong sinceNanos = OptionalLong.empty();
 
   UpgradeClock(World world, Controller controller) {
@@ -54,7 +57,10 @@ public final class UpgradeClock {
     this.controller = controller;
   }
 
-  /** Begins to check the nodes' releases. */
+  /**
+   * Starts the periodic check that raises the feature level once all nodes have run this release
+   * for the given time.
+   */
   public void start(Duration after) {
     delay = Optional.of(after);
     controller.onImage(
@@ -87,7 +93,10 @@ public final class UpgradeClock {
     return Features.release(image) >= Features.newestRelease();
   }
 
-  /** Why the level does not rise by itself; empty if it does. */
+  /**
+   * Returns a sentence that says why the feature level is not raised automatically, or an empty
+   * string if nothing prevents it.
+   */
   private String obstacle(ClusterImage image) {
     return Features.release(image) < highestLevel
         ? "An operator has lowered the version, so it does not rise by itself."
@@ -95,8 +104,9 @@ public final class UpgradeClock {
   }
 
   /**
-   * A dedicated controller is never fenced, so only the quorum shows that it has stopped. Like a
-   * fenced broker, it may have to go back to the previous release.
+   * Returns a sentence that names a voter that has stopped responding, if there is one. A dedicated
+   * controller is never fenced, so only the quorum shows that it has stopped. It blocks the upgrade
+   * because, like a fenced broker, it may have to go back to the previous release.
    */
   private Optional<String> silentVoter() {
     QuorumStatus quorum = controller.quorumStatus();
@@ -138,7 +148,10 @@ public final class UpgradeClock {
             });
   }
 
-  /** The progress of the upgrade, as the active controller knows it. */
+  /**
+   * Returns the progress towards raising the feature level. Only the active controller knows the
+   * remaining delay.
+   */
   public UpgradeProgress progress() {
     ClusterImage image = controller.image();
     String obstacle = isDone(image) ? "" : obstacle(image);

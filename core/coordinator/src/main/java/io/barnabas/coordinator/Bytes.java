@@ -3,7 +3,7 @@ package io.barnabas.coordinator;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes as a value. Its array must never change. */
+/** A byte array that is compared by its content. The array must never be modified. */
 public final class Bytes {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
@@ -13,12 +13,12 @@ public final class Bytes {
     this.array = array;
   }
 
-  /** These bytes, not copied. */
+  /** Wraps an array without copying it. The caller must not modify the array afterwards. */
   public static Bytes of(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array);
   }
 
-  /** The bytes, not copied. */
+  /** Returns the underlying array without copying it. The caller must not modify it. */
   public byte[] array() {
     return array;
   }

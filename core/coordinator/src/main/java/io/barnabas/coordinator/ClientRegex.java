@@ -5,15 +5,14 @@ import com.google.re2j.PatternSyntaxException;
 import io.barnabas.world.regex.RegexSize;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
-/** Regular expressions of requests. */
+/** Compiles regular expressions that clients send in requests, with a limit on their size. */
 public final class ClientRegex {
   private ClientRegex() {}
 
   /**
-   * Compiles a regular expression. A match takes time in proportion to the expression's size times
-   * the input's length.
-   *
-   * @param field of the request, for the error message
+   * Compiles a client's regular expression with RE2, so that a match takes time proportional to the
+   * expression's size times the input's length.
+   * @param field the name of the request's field, for the error message
    * @throws InvalidRegularExpression if the expression is invalid or too large
    */
   public static Pattern compile(String field, String regex) {

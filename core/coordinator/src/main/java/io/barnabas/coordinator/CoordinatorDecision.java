@@ -4,14 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of one step of a state machine.
- *
- * @param records to be appended, all of them or none
- * @param transaction in which the records are written, if they are in one. They count when {@link
- *     StateMachine#ended} says so
- * @param state after the step. Replaying the records gives the same lasting part
- * @param effects in order, once the records are appended
- * @param <T> names the timers
+ * The result of one step of a coordinator's state machine.
+ * @param records the records to append to the internal topic, atomically
+ * @param transaction the transaction in which the records are written, if any. They then take
+ * effect only when {@link StateMachine#ended} commits it
+ * @param state the state after the step. Replaying the records yields the same persistent part
+ * @param effects the actions to perform in order, once the records are appended
+ * @param <T> the type that identifies timers
  */
 public record CoordinatorDecision<S, T>(
     List<CoordinatorRecord> records,
@@ -23,7 +22,7 @@ public record CoordinatorDecision<S, T>(
     effects = List.copyOf(effects);
   }
 
-  /** With records that count at once. */
+  /** Creates a decision whose records are not part of a transaction, and so take effect at once. */
   public CoordinatorDecision(List<CoordinatorRecord> records, S state, List<Effect<T>> effects) {
     this(records, Optional.empty(), state, effects);
   }

@@ -9,17 +9,16 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * Reads fields of a message, in the compact encoding or the one before it. Throws a {@link
- * RuntimeException} if the bytes end too early.
+ * Reads the fields of a message in Kafka's compact encoding or its older, non-compact one. Throws a
+ * {@link RuntimeException} if the bytes end too early.
  */
 public final class FieldReader {
   private final ByteBufferAccessor in;
   private final boolean compact;
 
   /**
-   * Of these bytes.
-   *
-   * @param compactFrom the first version of the message in the compact encoding
+   * Creates a reader for a message of the given version.
+   * @param compactFrom the first version of the message that uses the compact encoding
    */
   public FieldReader(ByteBuffer bytes, int version, int compactFrom) {
     in = new ByteBufferAccessor(bytes);
@@ -50,18 +49,18 @@ public final class FieldReader {
     return compact ? in.readUnsignedVarint() - 1 : before;
   }
 
-  /** A text that must not be missing. */
+  /** Reads a string, and throws if it is null. */
   public String string() {
     return optional().orElseThrow(() -> new IllegalArgumentException("a string is missing"));
   }
 
-  /** A text; empty if it is missing. */
+  /** Reads a nullable string; empty if it is null. */
   public Optional<String> optional() {
     int length = compact ? length(0) : in.readShort();
     return length < 0 ? Optional.empty() : Optional.of(in.readString(length));
   }
 
-  /** Bytes that must not be missing. */
+  /** Reads a length-prefixed byte array, and throws if it is null. */
   public Bytes bytes() {
     int length = compact ? length(0) : in.readInt();
     if (length < 0) {
@@ -70,7 +69,10 @@ public final class FieldReader {
     return Bytes.of(in.readArray(length));
   }
 
-  /** How many elements follow; 0 if the array is missing. */
+  /**
+   * Reads the length of an array, which is the number of elements that follow; 0 if the array is
+   * null.
+   */
   public int countIfAny() {
     int count = compact ? length(0) : in.readInt();
     if (count > in.remaining()) {
@@ -87,7 +89,7 @@ public final class FieldReader {
     return count;
   }
 
-  /** An array of ints; empty if it is missing. */
+  /** Reads an array of 32-bit integers; the list is empty if the array is null. */
   public List<Integer> ints() {
     return IntStream.range(0, countIfAny()).mapToObj(_ -> int32()).toList();
   }
@@ -105,7 +107,10 @@ public final class FieldReader {
     }
   }
 
-  /** Reads all tagged fields, and returns the one with this tag. */
+  /**
+   * Reads all tagged fields, and returns a reader for the value of the field with this tag; empty
+   * if there is no such field.
+   */
   public Optional<FieldReader> tagged(int wanted) {
     List<FieldReader> found = new ArrayList<>();
     tagged((tag, value) -> {

@@ -34,7 +34,7 @@ public final class FieldWriter {
     return int32((int) (value >>> 32)).int32((int) value);
   }
 
-  /** At most 32767 bytes. */
+  /** Writes a UTF-8 string with a 16-bit length prefix. Throws if it has more than 32767 bytes. */
   public FieldWriter string(String value) {
     byte[] utf8 = value.getBytes(UTF_8);
     if (utf8.length > Short.MAX_VALUE) {
@@ -45,7 +45,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** Writes a text, or the mark of a missing text. */
+  /** Writes a nullable string with a 16-bit length prefix, which is -1 for an empty Optional. */
   public FieldWriter optional(Optional<String> value) {
     return value.map(this::string).orElseGet(() -> int16(-1));
   }
@@ -56,7 +56,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** Lengths and tags of the compact encoding. */
+  /** Writes an unsigned varint, as the compact encoding uses for lengths and tags. */
   public FieldWriter varint(int value) {
     int left = value;
     while ((left & ~0x7f) != 0) {
@@ -67,7 +67,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** A text of any length. */
+  /** Writes a UTF-8 string of any length in the compact encoding. */
   public FieldWriter compactString(String value) {
     byte[] utf8 = value.getBytes(UTF_8);
     varint(utf8.length + 1);
@@ -75,7 +75,10 @@ public final class FieldWriter {
     return this;
   }
 
-  /** Writes a text of any length, or the mark of a missing text. */
+  /**
+   * Writes a nullable string of any length in the compact encoding. An empty Optional is written as
+   * null.
+   */
   public FieldWriter compactOptional(Optional<String> value) {
     return value.map(this::compactString).orElseGet(() -> varint(0));
   }
@@ -100,19 +103,21 @@ public final class FieldWriter {
     return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
   }
 
-  /** Writes bytes that are encoded already as the only tagged field. */
+  /**
+   * Writes a section of tagged fields that has exactly one field, with an already encoded value.
+   */
   public FieldWriter onlyTagged(int tag, Bytes value) {
     return varint(1).tagged(tag, value);
   }
 
-  /** Writes one of the tagged fields, after their number. */
+  /** Writes one tagged field. The caller must have written the number of tagged fields before. */
   public FieldWriter tagged(int tag, Bytes value) {
     varint(tag).varint(value.size());
     out.writeBytes(value.array());
     return this;
   }
 
-  /** A hash of all that was written. */
+  /** Returns a 64-bit hash of all bytes written so far. */
   public long hash() {
     byte[] bytes = out.toByteArray();
     return Hash64.of(bytes, bytes.length);

@@ -3,8 +3,7 @@ package io.barnabas.coordinator;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic by its name and its id: another topic may get the same name after it.
- *
- * @param id zero if it is not known
+ * Identifies a topic by both name and ID, because a later topic may reuse the name.
+ * @param id the topic's ID; zero if it is not known
  */
 public record NamedTopic(String name, Uuid id) {}

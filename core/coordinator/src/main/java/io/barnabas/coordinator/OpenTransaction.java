@@ -4,9 +4,8 @@ import io.barnabas.log.producer.VerificationGuard;
 import java.util.Optional;
 
 /**
- * The transaction that records are written in.
- *
- * @param guard if the records may be the first of the transaction in this partition: its
- *     coordinator has confirmed that the partition is in it
+ * The transaction in which a coordinator's records are written.
+ * @param guard present if the records may be the transaction's first in this partition. It proves
+ * that the transaction coordinator has confirmed that the partition is part of the transaction
  */
 public record OpenTransaction(Producer producer, Optional<VerificationGuard> guard) {}

@@ -1,4 +1,4 @@
 package io.barnabas.coordinator;
 
-/** The producer of a transaction. */
+/** The producer ID and producer epoch of a transaction. */
 public record Producer(long id, short epoch) {}

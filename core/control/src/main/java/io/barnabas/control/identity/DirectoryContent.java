@@ -11,22 +11,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The kinds of data in a data directory. Looking changes and creates no file.
- *
+ * Describes what kinds of data a data directory contains. Finding this out changes and creates no
+ * file.
  * @param folders the names of all folders, such as partitions, except those of the cluster metadata
  * @param hasMetadata whether the directory has cluster metadata, of a standalone node or a cluster;
- *     an empty folder does not count
+ * an empty folder does not count
  * @param isKafkas whether an Apache Kafka broker has used the directory, and no Barnabas node since
  */
 public record DirectoryContent(List<String> folders, boolean hasMetadata, boolean isKafkas) {
-  /** The folders of the cluster metadata: of a standalone node, a cluster and a takeover. */
+  /**
+   * The names of the folders that can hold cluster metadata: for a standalone node, for a cluster
+   * and for a takeover.
+   */
   private static final Set<String> METADATA =
       Set.of("quorum", "raft", TakeoverStage.INITIAL_METADATA);
 
   private static final String KAFKAS_METADATA = "__cluster_metadata-0";
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
-  /** Only Barnabas writes this file, and this mark into the checkpoint. */
+  /**
+   * The name of a checkpoint copy that only Barnabas writes. Like the checksum mark in the recovery
+   * point checkpoint, it tells a Barnabas directory from Kafka's.
+   */
   private static final String STARTS_COPY = "log-start-offset-checkpoint.copy";
 
   private static final String CHECKSUM = "#crc32c#";
@@ -52,7 +58,10 @@ public record DirectoryContent(List<String> folders, boolean hasMetadata, boolea
         all.stream().filter(name -> !METADATA.contains(name)).toList(), hasMetadata, isKafkas);
   }
 
-  /** New file systems have such folders. They are no data. */
+  /**
+   * Returns whether the name is that of a hidden entry or {@code lost+found}. New file systems have
+   * such folders, so they do not count as data.
+   */
   private static boolean isOfTheDisk(String name) {
     return name.startsWith(".") || name.equals("lost+found");
   }
@@ -61,14 +70,20 @@ public record DirectoryContent(List<String> folders, boolean hasMetadata, boolea
     return disk.list(folder).stream().anyMatch(name -> !isOfTheDisk(name.toString()));
   }
 
-  /** A topic could have the same name, but its partition would have none of these files. */
+  /**
+   * Returns whether a folder holds Kafka's KRaft metadata log. A topic's partition could have the
+   * same folder name, but would have no quorum-state or snapshot file.
+   */
   private static boolean isKafkasMetadata(Disk disk, Path folder) throws IOException {
     return disk.list(folder).stream()
         .map(Path::toString)
         .anyMatch(name -> name.equals("quorum-state") || name.endsWith(".checkpoint"));
   }
 
-  /** Recognises a Kafka broker whose metadata.log.dir is elsewhere by its checkpoint file. */
+  /**
+   * Returns whether the directory's recovery point checkpoint was written by Kafka. This recognises
+   * a Kafka broker whose metadata.log.dir is elsewhere.
+   */
   private static boolean hasKafkasCheckpoint(Disk disk, Path directory) throws IOException {
     Path checkpoint = directory.resolve(RECOVERY_POINTS);
     if (!disk.exists(checkpoint) || disk.exists(directory.resolve(STARTS_COPY))) {

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * States in a data directory's {@code meta.properties} whether it has a journal. Releases without
- * journals refuse such a directory. Once the journal is removed, they open it again.
+ * Records in a data directory's {@code meta.properties} whether the directory has a journal.
+ * Releases without journals refuse such a directory, and accept it again once the journal is
+ * removed.
  */
 public record DirectoryFormat(Disk disk, Path directory) implements JournalMarker {
   @Override
@@ -19,7 +20,8 @@ public record DirectoryFormat(Disk disk, Path directory) implements JournalMarke
 
   @Override
   public void clear() throws IOException {
-    // Kafka refuses this format too, and must not start here by mistake.
+    // While Kafka's files are kept, the journalled format stays: Kafka refuses it too, and must not
+    // start here by mistake.
     if (!KafkaFiles.existIn(disk, directory)) {
       write(MetaProperties.PLAIN);
     }

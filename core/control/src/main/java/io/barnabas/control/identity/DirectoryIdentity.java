@@ -15,15 +15,15 @@ import org.apache.kafka.common.Uuid;
  */
 public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid directoryId) {
   /**
-   * Reads the identity of a directory. An empty directory first becomes this node's, and part of a
-   * new cluster if the settings name none. The identity survives a power loss when this method
-   * returns. Must run on a platform thread while the directory is locked.
-   *
+   * Returns the identity of a data directory, and writes one if the directory is empty. An empty
+   * directory is assigned to this node, and to a new cluster if the settings name none. The
+   * identity is durable when this method returns. Must run on a platform thread while the directory
+   * is locked.
    * @param directory must exist
    * @param clusterId the cluster that the node must belong to, if the settings name one
    * @throws ForeignDirectoryException if the directory belongs to another node or cluster
    * @throws IOException if the directory has data but no identity, or if the disk fails; the
-   *     message is for the operator
+   * message is for the operator
    */
   public static DirectoryIdentity establish(
       World world, Path directory, int nodeId, Optional<String> clusterId)
@@ -43,8 +43,9 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   }
 
   /**
-   * Like {@link #establish}, for a node that learns its cluster from other nodes. An empty
-   * directory gets only its own id; {@link #in} adds the cluster later.
+   * Returns the identity of a data directory, and writes one if the directory is empty, for a node
+   * that learns its cluster ID from other nodes. A new identity has no cluster ID; {@link #in} adds
+   * it later.
    */
   public static DirectoryIdentity establishMember(
       World world, Path directory, int nodeId, Optional<String> clusterId)
@@ -54,9 +55,9 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   }
 
   /**
-   * Reads the identity without changing anything; empty if the directory is new. Refuses the same
-   * directories as {@link #establish}. The directory id is {@link Uuid#ZERO_UUID} if an old release
-   * of Kafka wrote none.
+   * Reads and checks a data directory's identity without changing anything; empty if the directory
+   * is new. Throws if the directory belongs to another node or cluster, or has data but no
+   * identity. The directory ID is {@link Uuid#ZERO_UUID} if an old release of Kafka wrote none.
    */
   public static Optional<DirectoryIdentity> look(
       Disk disk, Path directory, int nodeId, Optional<String> clusterId)
@@ -74,12 +75,18 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
         found.clusterId(), found.nodeId(), found.directoryId().orElse(Uuid.ZERO_UUID));
   }
 
-  /** Whether Apache Kafka wrote the identity, and no Barnabas node has changed it since. */
+  /**
+   * Returns whether Apache Kafka wrote the directory's meta.properties, and no Barnabas node has
+   * changed the file since.
+   */
   public static boolean isWrittenByKafka(Disk disk, Path directory) throws IOException {
     return MetaProperties.hasDate(disk, directory);
   }
 
-  /** Whether the identity is that of a Kafka broker whose cluster metadata is in ZooKeeper. */
+  /**
+   * Returns whether the directory's meta.properties belongs to a Kafka broker whose cluster
+   * metadata is in ZooKeeper.
+   */
   public static boolean isOfZooKeeper(Disk disk, Path directory) throws IOException {
     return MetaProperties.load(disk, directory.resolve(MetaProperties.NAME))
         .containsKey("broker.id");
@@ -130,8 +137,8 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   }
 
   /**
-   * Adds the cluster to this identity if it has none yet.
-   *
+   * Returns this identity with the given cluster ID, and writes the ID to meta.properties if the
+   * identity had none yet.
    * @throws ForeignDirectoryException if the directory belongs to another cluster
    */
   public DirectoryIdentity in(Disk disk, Path directory, String cluster)
@@ -172,8 +179,8 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   }
 
   /**
-   * Only folders count as data: partitions and the metadata log have folders, locks and checkpoints
-   * are files.
+   * Throws if a directory without meta.properties contains data. Only folders count as data:
+   * partitions and the metadata log are folders, while locks and checkpoints are files.
    */
   private static void refuseIfDataIsThere(Disk disk, Path directory) throws IOException {
     DirectoryContent content = DirectoryContent.of(disk, directory);

@@ -15,10 +15,9 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's file {@code meta.properties} with the data format of the directory. A release whose data
- * this one cannot read must raise both the format and the version: the first releases ignore the
- * format, but refuse another version.
- *
+ * The content of Kafka's file {@code meta.properties}, extended by the directory's data format. A
+ * release whose data this release cannot read must raise both the format and the file's version,
+ * because the first releases ignore the format but refuse another version.
  * @param clusterId empty until the node has first reached its cluster
  * @param directoryId empty in files of old Kafka releases
  * @param format {@link #UNSTATED}, {@link #PLAIN} or {@link #JOURNALLED}
@@ -27,10 +26,13 @@ record MetaProperties(
     Optional<String> clusterId, int nodeId, Optional<Uuid> directoryId, int format) {
   static final String NAME = "meta.properties";
 
-  /** The file does not state the format. Files of Kafka and of the first releases do not. */
+  /**
+   * The data format value for a file that states no format, as in files of Kafka and of the first
+   * Barnabas releases.
+   */
   static final int UNSTATED = 0;
 
-  /** The format of a directory that all releases read. */
+  /** The data format of a directory without a journal, which all releases can read. */
   static final int PLAIN = 1;
 
   /**
@@ -44,10 +46,9 @@ record MetaProperties(
   private static final int MOST_BYTES = 64 * 1024;
 
   /**
-   * Reads the file of a directory, if it exists.
-   *
+   * Reads a data directory's meta.properties; empty if the file does not exist.
    * @throws IOException if the file is corrupt or of another version; the message is for the
-   *     operator
+   * operator
    */
   static Optional<MetaProperties> read(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
@@ -77,8 +78,9 @@ record MetaProperties(
   }
 
   /**
-   * Reads the format, if there is one. Must come first, because a newer format may change the
-   * meaning of everything else.
+   * Returns the data format that the properties state, or {@link #UNSTATED}, and throws if it is
+   * too new. Must be checked before the other properties, because a newer format may change their
+   * meaning.
    */
   private static int format(Path directory, Path path, Properties properties) throws IOException {
     String format = properties.getProperty(FORMAT_NAME);
@@ -106,7 +108,7 @@ record MetaProperties(
     return new MetaProperties(clusterId, nodeId, directoryId, other);
   }
 
-  /** Whether the file begins with a date comment, which only Kafka writes. */
+  /** Returns whether meta.properties begins with a date comment, which only Kafka writes. */
   static boolean hasDate(Disk disk, Path directory) throws IOException {
     try (DiskFile file = disk.openForRead(directory.resolve(NAME))) {
       ByteBuffer first = ByteBuffer.allocate(1);
@@ -138,7 +140,10 @@ record MetaProperties(
     return value;
   }
 
-  /** Replaces the file. The change survives a power loss when this method returns. */
+  /**
+   * Atomically replaces the directory's meta.properties with these values. The change is durable
+   * when this method returns.
+   */
   void write(Disk disk, Path directory) throws IOException {
     replace(disk, directory, content());
   }
@@ -154,7 +159,7 @@ record MetaProperties(
     disk.fsyncDirectory(directory);
   }
 
-  /** The lines in order, without the date that the JDK adds. */
+  /** Returns the text of the file: sorted lines, without the date comment that the JDK adds. */
   private String content() throws IOException {
     Properties properties = new Properties();
     properties.setProperty("version", version(format));

@@ -3,13 +3,13 @@ package io.barnabas.control.identity;
 import io.barnabas.world.Randomness;
 import org.apache.kafka.common.Uuid;
 
-/** Draws unique ids. */
+/** Generates random unique IDs. */
 public final class NewIds {
   private NewIds() {}
 
   /**
-   * Draws an id as Kafka does: version 4, not reserved, and without a leading dash, which would
-   * look like an option on a command line.
+   * Generates a random ID as Kafka does: a version 4 UUID that is not reserved and has no leading
+   * dash, which would look like an option on a command line.
    */
   public static Uuid draw(Randomness randomness) {
     Uuid id;

@@ -9,29 +9,39 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * How far a data directory is on its way from Apache Kafka to Barnabas, or back. While it is half
- * done, its {@code meta.properties} names the stage, and has a version that both refuse.
+ * The stage of a data directory's conversion from Apache Kafka to Barnabas, or back. While the
+ * conversion is half done, {@code meta.properties} names the stage, and has a version that both
+ * Kafka and Barnabas refuse.
  */
 public enum TakeoverStage {
-  /** The directory has no identity, or does not exist. */
+  /** The data directory has no meta.properties, or does not exist. */
   UNUSED,
-  /** Kafka has formatted it. */
+  /** Kafka has formatted the data directory, and no takeover has begun. */
   KAFKAS,
-  /** Some of Kafka's files are in {@link KafkaFiles#FOLDER}, and Barnabas has none. */
+  /**
+   * Some of Kafka's files have been moved to {@link KafkaFiles#FOLDER}, and Barnabas has no files
+   * in the data directory.
+   */
   MOVING,
-  /** All of Kafka's files are in that folder, and Barnabas's are incomplete. */
+  /**
+   * All of Kafka's files have been moved to {@link KafkaFiles#FOLDER}, and Barnabas's own files are
+   * incomplete.
+   */
   BUILDING,
-  /** It is a node's, and Kafka's files are kept. */
+  /** The data directory belongs to a Barnabas node, and Kafka's files are still kept in it. */
   TAKEN_OVER,
-  /** It is a node's, without files of Kafka. */
+  /** The data directory belongs to a Barnabas node, and contains no files of Kafka. */
   OWN;
 
-  /** A folder beside the cluster metadata, with the state that the first quorum begins with. */
+  /**
+   * The name of the folder, beside the cluster metadata, that holds the initial metadata of the
+   * first quorum after a takeover.
+   */
   public static final String INITIAL_METADATA = "takeover";
 
   private static final String PROPERTY = "barnabas.takeover";
 
-  /** Looks at a directory, and changes nothing. */
+  /** Determines the takeover stage of a data directory without changing anything. */
   public static TakeoverStage of(Disk disk, Path directory) throws IOException {
     if (!DirectoryIdentity.isIn(disk, directory)) {
       return UNUSED;
@@ -45,7 +55,7 @@ public enum TakeoverStage {
     if (properties.containsKey(MetaProperties.FORMAT_NAME)) {
       return KafkaFiles.existIn(disk, directory) ? TAKEN_OVER : OWN;
     }
-    // The first releases state no format either. Kafka's file begins with the date.
+    // The first Barnabas releases state no format either, but only Kafka's file begins with a date.
     DirectoryContent content = DirectoryContent.of(disk, directory);
     boolean isKafkas = content.isKafkas() || MetaProperties.hasDate(disk, directory);
     return isKafkas && !content.hasMetadata() ? KAFKAS : OWN;
@@ -55,7 +65,9 @@ public enum TakeoverStage {
     return this == MOVING || this == BUILDING;
   }
 
-  /** Replaces the directory's identity by this half-done stage, durably. */
+  /**
+   * Durably replaces the directory's meta.properties with a file that names this half-done stage.
+   */
   public void mark(Disk disk, Path directory) throws IOException {
     if (!isHalfDone()) {
       throw new IllegalStateException(this + " has no mark");
@@ -63,7 +75,10 @@ public enum TakeoverStage {
     MetaProperties.replace(disk, directory, "%s=%s\nversion=999\n".formatted(PROPERTY, name()));
   }
 
-  /** Makes a half-done directory {@link #TAKEN_OVER}, durably. */
+  /**
+   * Completes a takeover by durably writing the directory's final meta.properties, which makes its
+   * stage {@link #TAKEN_OVER}.
+   */
   public static void complete(Disk disk, Path directory, DirectoryIdentity identity)
       throws IOException {
     new MetaProperties(

@@ -7,47 +7,64 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/** The notes in a broker's data directories about its registrations. */
+/**
+ * Reads and writes what a broker's data directories record about its registrations, by which the
+ * controller detects crashes and old copies of the directories.
+ */
 public interface BrokerFiles {
-  /** The epoch of the broker that stopped cleanly with these files; -1 if none did. */
+  /** Returns the broker epoch at the last shutdown if that shutdown was clean, and otherwise -1. */
   long leftWithEpoch();
 
-  /** The epoch of the broker that used the files last; -1 if none did. */
+  /**
+   * Returns the epoch of the last broker registration that used the data directories, or -1 if none
+   * did.
+   */
   long usedWithEpoch();
 
   /**
-   * The incarnations that have begun to register since then, without these files noting an epoch.
+   * Returns the incarnation IDs of the broker processes that have begun to register since the data
+   * directories last recorded a broker epoch.
    */
   Set<Uuid> begunRegistrations();
 
-  /** The data directories that were last used with an earlier epoch than the others. */
+  /**
+   * Returns the data directories whose last recorded broker epoch is lower than that of the
+   * broker's other directories, by directory ID.
+   */
   Map<Uuid, DirectoryUse> usedEarlier();
 
-  /** The data directories that were restored from a backup. */
+  /** Returns the record of which data directories were restored from a backup. */
   RestoredFiles restored();
 
-  /** The data directories that take no new replicas, by the present settings. */
+  /**
+   * Returns the IDs of the data directories that the current settings cordon, so that they get no
+   * new replicas.
+   */
   List<Uuid> cordoned();
 
   /**
-   * Notes that this incarnation begins to register. Called before its first registration; as
-   * durable as {@link #useWithEpoch}.
-   *
+   * Durably records in the data directories that this broker process is about to register. Called
+   * before its first registration.
    * @throws IOException if the files cannot be written
    */
   void beginRegistration(Uuid incarnation) throws IOException;
 
-  /** The topics that may have lost acknowledged records in a crash; empty if any topic may. */
+  /**
+   * Returns the topics whose fsync was deferred, so that a crash may have lost their acknowledged
+   * records. An empty Optional means that this may apply to any topic.
+   */
   Optional<Set<Uuid>> deferredFsyncTopics();
 
   /**
-   * Notes that a broker with this epoch uses the files from now on. Survives a power loss. May wait
-   * for the disk.
-   *
+   * Durably records in the data directories that a broker with this epoch uses them from now on.
+   * May block on the disk.
    * @throws IOException if the files cannot be written
    */
   void useWithEpoch(long epoch) throws IOException;
 
-  /** The directories that have failed since the start. They take no notes. */
+  /**
+   * Returns the IDs of the data directories that have failed since the node started. Registrations
+   * are not recorded in them.
+   */
   Set<Uuid> failed();
 }

@@ -40,30 +40,33 @@ public final class BrokerLifecycle implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** The pause before another try, where no event announces that it may succeed. */
+  /** The pause before a failed registration or heartbeat is retried. */
   private static final long RETRY_NANOS = 50 * MILLISECOND_NANOS;
 
   /** The interval of heartbeats while the broker waits to be unfenced or to be allowed to stop. */
   private static final long IMPATIENT_NANOS = 20 * MILLISECOND_NANOS;
 
-  /** The time limit for handing over. */
+  /** How long a stopping broker waits for other brokers to take over its leaderships. */
   private static final long LEAVE_NANOS = 5_000 * MILLISECOND_NANOS;
 
   /**
-   * A broker leaves without handing over if it has had no response for its interval and this time.
+   * A stopping broker no longer waits to hand over its leaderships if the controller has not
+   * responded for one heartbeat interval plus this time.
    */
   private static final long NO_RESPONSE_NANOS = 1_000 * MILLISECOND_NANOS;
 
   private static final long REPEAT_LOG_NANOS = 5_000 * MILLISECOND_NANOS;
 
-  /** A cluster whose nodes start together may need this long to elect its active controller. */
+  /**
+   * For this long after startup, failed registrations are not logged, because nodes that start
+   * together may need this time to elect an active controller.
+   */
   private static final long PATIENCE_NANOS = 15_000 * MILLISECOND_NANOS;
 
   private static final long NONE = -1;
 
   /**
-   * The state of a broker's disks.
-   *
+   * The state of a broker's disks, as reported in its heartbeats.
    * @param isHung whether a hung disk should keep the broker from leading partitions
    * @param fullDirectories the directories without free space for more records
    */
@@ -92,24 +95,25 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   private volatile boolean wantShutDown;
 
-  /** The epoch of this incarnation's registration, or {@link #NONE}. */
+  /**
+   * The broker epoch of this process's registration, or {@link #NONE} while it is not registered.
+   */
   private volatile long epoch = NONE;
 
   private volatile Optional<BrokerImage> known = Optional.empty();
   private volatile List<Uuid> cordoned = List.of();
 
-  // Only the thread uses these.
+  // Only the lifecycle thread uses the following fields.
   private long previousEpoch;
   private long lastResponseNanos;
   private boolean waitsForSession;
   private final long beganNanos;
 
   /**
-   * Begins to register.
-   *
+   * Starts the thread that registers this broker and sends its heartbeats.
    * @param settings the intervals and time limits
-   * @param files the notes in this broker's data directories about earlier registrations
-   * @param health called for each heartbeat; must not wait
+   * @param files what this broker's data directories record about earlier registrations
+   * @param health called for each heartbeat; must not block
    */
   public BrokerLifecycle(
       World world,
@@ -138,21 +142,25 @@ public final class BrokerLifecycle implements AutoCloseable {
   }
 
   /**
-   * Completes with an empty value when this broker is unfenced and this node knows that. Completes
-   * with one sentence for the operator if the broker can never join.
+   * Returns a future that completes with an empty value when this node's image shows the broker as
+   * unfenced, or with a sentence for the operator if the broker can never join the cluster.
    */
   public CompletableFuture<Optional<String>> joined() {
     return joined;
   }
 
   /**
-   * Sends a heartbeat at once, without waiting for the next interval. For any thread; never waits.
+   * Makes the lifecycle thread send a heartbeat without waiting for the next interval. Any thread
+   * may call this; it never blocks.
    */
   public void report() {
     signal.wake();
   }
 
-  /** Called with each new image, which may change this broker's registration. */
+  /**
+   * Handles a new metadata image. Wakes the lifecycle thread if this broker's registration or
+   * cordoned directories have changed, and completes the join once the broker is unfenced.
+   */
   private void see(ClusterImage image) {
     Optional<BrokerImage> now = image.broker(self.id());
     if (!now.equals(known) || !files.cordoned().equals(cordoned)) {
@@ -189,9 +197,10 @@ public final class BrokerLifecycle implements AutoCloseable {
   // --- registering
 
   /**
-   * Notes the attempt in the files before registering. The cluster may accept the registration and
-   * this broker may die before it hears of that. Without the note, its next start would take its
-   * own files for an old copy.
+   * Makes one attempt to register this broker with the active controller. The attempt is recorded
+   * in the data directories first, because the broker may die after the controller has accepted it
+   * and before the response arrives. Without that record, the directories would look like an old
+   * copy at the next start.
    */
   private void register() {
     if (!isNoted(() -> files.beginRegistration(self.incarnation()))) {
@@ -224,8 +233,9 @@ public final class BrokerLifecycle implements AutoCloseable {
   }
 
   /**
-   * Another registration of this id is usually the previous process of this node, whose session has
-   * not ended yet. If it lasts, another process uses the id.
+   * Logs and pauses after a registration was refused as a duplicate. Usually the session of this
+   * node's previous process has not ended yet. If the refusals continue, another process uses the
+   * same node ID.
    */
   private void waitForEarlierSession() {
     long sessionNanos = settings.sessionTimeoutMs() * MILLISECOND_NANOS;
@@ -241,7 +251,8 @@ public final class BrokerLifecycle implements AutoCloseable {
   }
 
   /**
-   * Notes the epoch before the first heartbeat, because the broker may become a leader after that.
+   * Handles a successful registration. Records the new broker epoch in the data directories before
+   * the first heartbeat, after which the broker may become a leader.
    */
   private void registered(long newEpoch) {
     if (isNoted(() -> files.useWithEpoch(newEpoch))) {
@@ -321,8 +332,9 @@ public final class BrokerLifecycle implements AutoCloseable {
   }
 
   /**
-   * A directory that has failed has no note of this registration. If the cluster counted it as
-   * used, it would look like an old copy after its repair.
+   * Returns the data directories to list in the registration: those that have not failed. A failed
+   * directory cannot record this registration, so if it were listed, it would look like an old copy
+   * after its repair.
    */
   private List<Uuid> notedDirectories() {
     Set<Uuid> failed = files.failed();
@@ -331,7 +343,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     return noted.isEmpty() ? self.directories() : noted;
   }
 
-  // --- reporting
+  // --- heartbeats
 
   private void beat() {
     Health now = health.get();
@@ -373,7 +385,10 @@ public final class BrokerLifecycle implements AutoCloseable {
     }
   }
 
-  /** Returns the pause before the next heartbeat. */
+  /**
+   * Handles a successful heartbeat response, and returns the pause before the next heartbeat in
+   * nanoseconds.
+   */
   private long heard(BrokerHeartbeatResponseData response, Health reported) {
     if (response.shouldShutDown()) {
       released.complete(null);
@@ -398,11 +413,11 @@ public final class BrokerLifecycle implements AutoCloseable {
     return settings.sessionTimeoutMs() / 2;
   }
 
-  // --- leaving
+  // --- shutting down
 
   /**
-   * Has the cluster move this broker's leaderships to other brokers, for at most a few seconds,
-   * then ends the heartbeats.
+   * Performs a controlled shutdown: asks the controller to move this broker's leaderships to other
+   * brokers, waits a few seconds at most, and stops the heartbeats.
    */
   @Override
   public void close() {

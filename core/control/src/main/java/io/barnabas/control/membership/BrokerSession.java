@@ -11,13 +11,23 @@ import java.util.concurrent.TimeUnit;
  * end of the session. Not thread-safe.
  */
 final class BrokerSession {
-  /** Enough to read heartbeats that have arrived, or to open a new connection. */
+  /**
+   * The extra time that a broker gets before its session ends: enough for the controller to read
+   * heartbeats that have already arrived, or for the broker to open a new connection.
+   */
   static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-  /** Without a limit, a node whose threads are always late would never fence a broker. */
+  /**
+   * The maximum number of grace periods that a session gets between two heartbeats for pauses of
+   * the controller. Without a limit, a controller whose threads are always late would never fence a
+   * broker.
+   */
   private static final int MAX_GRACES = 5;
 
-  /** With the default timeout, the session then lasts as long as in Kafka. */
+  /**
+   * How many times a session may be extended by a whole timeout because most brokers are late at
+   * once. With the default timeout, the extended session lasts as long as a session in Kafka.
+   */
   private static final int MAX_DOUBTS = 2;
 
   private static final int REFUSALS_PER_WARNING = 100;
@@ -39,8 +49,7 @@ final class BrokerSession {
   private int refusals;
 
   /**
-   * Begins a session.
-   *
+   * Begins a session for the broker registration with this epoch.
    * @param timeoutNanos the time without a heartbeat after which the session ends
    */
   BrokerSession(long epoch, long nowNanos, long timeoutNanos) {
@@ -54,7 +63,7 @@ final class BrokerSession {
     return epoch;
   }
 
-  /** The time at which the session ends. */
+  /** Returns the time at which the session ends unless a heartbeat arrives. */
   long deadlineNanos() {
     return deadlineNanos;
   }
@@ -63,13 +72,16 @@ final class BrokerSession {
     return deadlineNanos - nowNanos <= 0;
   }
 
-  /** Why the session ends. */
+  /** Returns the cause to record when the broker is fenced at the end of this session. */
   Cause cause(int broker) {
     long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? (1 + doubts) * timeoutNanos : 0;
     return Cause.of(cause, broker, TimeUnit.NANOSECONDS.toMillis(silentNanos), 0);
   }
 
-  /** Where the broker accepts this node's connections; empty while that is not known. */
+  /**
+   * Returns the address at which the broker accepts this node's connections, or empty while that is
+   * not known.
+   */
   Optional<InetSocketAddress> address() {
     return address;
   }
@@ -82,27 +94,33 @@ final class BrokerSession {
     return heard;
   }
 
-  /** Whether the broker's process may have ended: it was never heard, or has disconnected since. */
+  /**
+   * Returns whether the broker's process may have ended: it has sent no heartbeat in this session,
+   * or has disconnected since its last heartbeat.
+   */
   boolean isOutOfTouch() {
     return !heard || disconnected;
   }
 
   /**
-   * Whether the broker has disconnected, or the session has lasted this long without a heartbeat.
+   * Returns whether the broker has disconnected, or has sent no heartbeat at all although the
+   * session is at least {@code nanos} old.
    */
   boolean isMissedAfter(long nanos, long nowNanos) {
     return disconnected || (!heard && nowNanos - heardNanos >= nanos);
   }
 
-  /** Whether the broker has been silent for half of the timeout, with no sign that it has ended. */
+  /**
+   * Returns whether the broker has sent no heartbeat for half of the session timeout, with no proof
+   * that its process has ended.
+   */
   boolean isLate(long nowNanos) {
     return cause == Cause.Type.SESSION_TIMEOUT && nowNanos - heardNanos > timeoutNanos / 2;
   }
 
   /**
-   * Notes a heartbeat.
-   *
-   * @param by the connection that it came over; empty if the broker is this node
+   * Records a heartbeat, which renews the session for a full timeout.
+   * @param by the ID of the heartbeat's connection; empty if the broker is this node
    */
   void hear(OptionalLong by, long nowNanos) {
     // A heartbeat may be read late from a connection that the broker has replaced.
@@ -118,14 +136,20 @@ final class BrokerSession {
     deadlineNanos = nowNanos + timeoutNanos;
   }
 
-  /** Notes the end of a connection. Returns whether it was the broker's newest one. */
+  /**
+   * Records that a connection has closed, and returns whether it was this broker's newest heartbeat
+   * connection.
+   */
   boolean disconnect(long connectionId) {
     boolean isOwn = connection.equals(OptionalLong.of(connectionId));
     disconnected |= isOwn;
     return isOwn;
   }
 
-  /** Ends the session at this time for this reason. Returns false if it ends earlier anyway. */
+  /**
+   * Moves the session's deadline forward to the given time, with the given cause. Returns false and
+   * changes nothing if the session ends by that time anyway.
+   */
   boolean endBy(long nanos, Cause.Type reason) {
     if (deadlineNanos - nanos <= 0) {
       return false;
@@ -135,7 +159,10 @@ final class BrokerSession {
     return true;
   }
 
-  /** Leaves out a time in which this node could not read heartbeats, and that has just ended. */
+  /**
+   * Postpones the session's deadline by a pause of this node that has just ended, during which no
+   * heartbeats could be read.
+   */
   void excuse(long pauseNanos, long nowNanos) {
     long leftNanos = Math.min(deadlineNanos - nowNanos + pauseNanos, timeoutNanos);
     if (leftNanos < GRACE_NANOS && graces < MAX_GRACES) {
@@ -145,7 +172,10 @@ final class BrokerSession {
     deadlineNanos = nowNanos + leftNanos;
   }
 
-  /** Adds another timeout, because the fault may be this node's. False if it has had enough. */
+  /**
+   * Extends the session by another timeout, because the missing heartbeats may be this controller's
+   * fault. Returns false if the session has already been extended the maximum number of times.
+   */
   boolean extend(long nowNanos) {
     if (doubts == MAX_DOUBTS) {
       return false;
@@ -156,10 +186,10 @@ final class BrokerSession {
   }
 
   /**
-   * Ends the session again at a later time, because the broker could not be fenced.
-   *
-   * @return whether to log the failure: not the first ones, because another controller may be
-   *     taking over, and then only rarely
+   * Sets a new deadline after a failed attempt to fence the broker, so that the attempt is
+   * repeated.
+   * @return whether to log the failure. The first failures are not logged, because another
+   * controller may be taking over, and later ones only rarely
    */
   boolean endAgain(long nanos) {
     deadlineNanos = nanos;

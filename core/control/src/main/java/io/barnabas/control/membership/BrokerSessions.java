@@ -25,24 +25,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the heartbeats of all brokers on the active controller, and fences brokers that are
- * silent for too long. Only proof that a broker's process has ended shortens its session. Time in
- * which this node could not listen does not count. There are no sessions while this node is not
- * active. When it becomes active, each broker gets a full session. Thread-safe.
+ * Tracks the heartbeats of all brokers on the active controller, and fences brokers that are silent
+ * for too long. Only proof that a broker's process has ended shortens its session, and pauses of
+ * this node do not count as silence. There are no sessions while this node is not active; when it
+ * becomes active, each unfenced broker gets a full session. Thread-safe.
  */
 public final class BrokerSessions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** Shorter pauses of the process are common while it starts, and clients hardly notice them. */
+  /**
+   * A pause of this process is logged if it lasts at least this long. Shorter pauses are common
+   * during startup, and clients hardly notice them.
+   */
   private static final long LONG_PAUSE_NANOS = 1_000 * MILLISECOND_NANOS;
 
   private static final long RETRY_NANOS = 100 * MILLISECOND_NANOS;
 
-  /** By then a living broker has usually sent a new controller a heartbeat, and is left alone. */
+  /**
+   * The delay between this controller's activation and the probe of a silent broker's port. By then
+   * a running broker has usually sent a heartbeat, and is not probed.
+   */
   private static final List<Integer> AFTER_ELECTION_MS = List.of(100);
 
-  /** An ending process may close its port last, and its container's address vanishes soon after. */
+  /**
+   * The delays of the probes of a broker's port after its heartbeat connection has closed. There
+   * are several, because an exiting process may close its port last, and its container's address
+   * vanishes soon after.
+   */
   private static final List<Integer> AFTER_DISCONNECT_MS = List.of(5, 20, 75);
 
   private final World world;
@@ -53,17 +63,17 @@ public final class BrokerSessions implements AutoCloseable {
   private final Monitor monitor;
   private final WorldThread thread;
 
-  // Only the thread uses this. Its checks must not be delayed by buffered writes of other threads.
+  // Only the session thread uses the pause detector. Its checks must not be delayed by buffered
+  // writes of other threads.
   private final PauseDetector standstill = new PauseDetector();
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private final Map<Integer, BrokerSession> sessions = new HashMap<>();
   private boolean active;
   private boolean closed;
 
   /**
-   * Begins to watch.
-   *
+   * Starts the thread that fences brokers whose sessions have ended.
    * @param sessionTimeoutMs the time without a heartbeat after which a broker is fenced
    */
   public BrokerSessions(
@@ -105,7 +115,8 @@ public final class BrokerSessions implements AutoCloseable {
     } finally {
       monitor.unlock();
     }
-    // A broker may have ended together with the previous active controller, such as in one process.
+    // A broker may have stopped together with the previous active controller, for example if both
+    // were one process.
     for (MetadataRecord.BrokerImage broker : unfenced) {
       self.peerAddress(broker.endpoints())
           .filter(_ -> broker.id() != self.id())
@@ -114,7 +125,10 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  /** Ends the broker's session soon, if its address refuses connections and it stays silent. */
+  /**
+   * Probes a broker's port in the background, and ends the broker's session early if the port
+   * refuses connections and no heartbeat arrives.
+   */
   private void probe(int broker, long epoch, InetSocketAddress address, Cause.Type cause) {
     long endNanos = world.clock().nanoTime() + BrokerSession.GRACE_NANOS;
     new PortProbe(world)
@@ -127,15 +141,19 @@ public final class BrokerSessions implements AutoCloseable {
                     () -> outOfTouch(broker, epoch).ifPresent(it -> it.endBy(endNanos, cause))));
   }
 
-  /** The caller holds the monitor. */
+  /**
+   * Returns the session of this broker registration if the broker has disconnected or has not sent
+   * a heartbeat yet. The caller holds the monitor.
+   */
   private Optional<BrokerSession> outOfTouch(int broker, long epoch) {
     return Optional.ofNullable(sessions.get(broker))
         .filter(session -> session.epoch() == epoch && session.isOutOfTouch());
   }
 
   /**
-   * A node that is only a controller does not know the brokers' listener for nodes, and a firewall
-   * may keep it from all of their listeners. The caller holds the monitor.
+   * Finds the address at which to probe a broker later, and stores it in the session. A dedicated
+   * controller may not know the inter-broker listener, and a firewall may block it from any
+   * listener, so it tests which endpoint accepts connections. The caller holds the monitor.
    */
   private void findAddress(MetadataRecord.BrokerImage broker, BrokerSession session) {
     self.peerAddress(broker.endpoints())
@@ -149,10 +167,10 @@ public final class BrokerSessions implements AutoCloseable {
   }
 
   /**
-   * Notes a heartbeat of a broker.
-   *
-   * @param broker its newest registration
-   * @param connection the connection that the heartbeat came over; empty if the broker is this node
+   * Records a broker's heartbeat, which begins or renews its session. Does nothing while this
+   * controller is not active.
+   * @param broker the broker's newest registration
+   * @param connection the ID of the heartbeat's connection; empty if the broker is this node
    */
   void heard(MetadataRecord.BrokerImage broker, OptionalLong connection) {
     long now = world.clock().nanoTime();
@@ -179,7 +197,7 @@ public final class BrokerSessions implements AutoCloseable {
     return new BrokerSession(epoch, now, sessionNanos);
   }
 
-  /** Whether this incarnation of a broker has a session. */
+  /** Returns whether the broker registration with this epoch has a session. */
   boolean isAlive(int broker, long epoch) {
     monitor.lock();
     try {
@@ -191,9 +209,10 @@ public final class BrokerSessions implements AutoCloseable {
   }
 
   /**
-   * Whether this incarnation of a broker has disconnected, or has sent no heartbeat since this
-   * controller became active although it had the time to. For this node's own id no time is needed:
-   * only this process can have its files and its address.
+   * Returns whether the broker registration with this epoch has a session but seems to be gone: it
+   * has disconnected, or has had time to send this controller a first heartbeat and has not. No
+   * time is allowed for this node's own ID, because only this process can have its files and its
+   * address.
    */
   boolean isMissed(int broker, long epoch) {
     long now = world.clock().nanoTime();
@@ -208,7 +227,10 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  /** The brokers with a session that have sent no heartbeat since this controller became active. */
+  /**
+   * Returns the brokers with a session that have sent no heartbeat since this controller became
+   * active.
+   */
   Set<Integer> unheard() {
     return monitor.locked(() ->
         sessions.entrySet().stream()
@@ -217,7 +239,9 @@ public final class BrokerSessions implements AutoCloseable {
             .collect(Collectors.toSet()));
   }
 
-  /** Ends the sessions of a broker's earlier registrations. */
+  /**
+   * Removes a broker's session if it belongs to a registration other than the one with this epoch.
+   */
   void replaced(int broker, long epoch) {
     monitor.lock();
     try {
@@ -230,7 +254,10 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  /** Checks whether the broker that used this connection has ended, if one did. */
+  /**
+   * Handles a closed connection. If it carried a broker's heartbeats, probes the broker's port to
+   * find out whether its process has ended.
+   */
   public void connectionGone(long connection) {
     monitor.runLocked(() ->
         sessions.forEach((broker, session) -> {
@@ -242,12 +269,13 @@ public final class BrokerSessions implements AutoCloseable {
         }));
   }
 
-  // --- the thread
+  // --- the session thread
 
   private void run() {
     while (awaitLook()) {
       if (monitor.locked(this::hasAnyEnded)) {
-        // Virtual threads read the heartbeats. If they do not get their turn, this is a pause too.
+        // Virtual threads read the heartbeats, so let one run first. Any delay in scheduling it
+        // counts as a pause of this node.
         world.threads().startVirtual("heartbeats-first", () -> {}).join();
       }
       long now = world.clock().nanoTime();
@@ -265,7 +293,10 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  /** Waits until a session may have ended, or a pause could be noticed. False once closed. */
+  /**
+   * Blocks until a session may have ended, or the next check for a pause of this process is due.
+   * Returns false once this object is closed.
+   */
   private boolean awaitLook() {
     monitor.lock();
     try {
@@ -302,7 +333,10 @@ public final class BrokerSessions implements AutoCloseable {
     return ended;
   }
 
-  /** Whether several brokers are late, and most of the others: one fault here is more likely. */
+  /**
+   * Returns whether at least two brokers, and more than half of those on other nodes, are late with
+   * their heartbeats. A fault of this controller is then more likely than faults of all of them.
+   */
   private boolean areMostLate(long now) {
     long late = sessions.values().stream().filter(session -> session.isLate(now)).count();
     int others = sessions.size() - (sessions.containsKey(self.id()) ? 1 : 0);
@@ -348,7 +382,7 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  /** Stops watching. Returns when the thread has ended. */
+  /** Stops tracking sessions, and waits for the session thread to end. */
   @Override
   public void close() {
     monitor.lock();

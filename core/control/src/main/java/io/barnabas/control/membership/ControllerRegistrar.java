@@ -40,7 +40,10 @@ public final class ControllerRegistrar implements AutoCloseable {
   private final TaskStatus status;
   private final WorldThread thread;
 
-  /** Begins to compare the cluster metadata with this node's registration. */
+  /**
+   * Starts the thread that registers this node as a controller whenever the cluster metadata lacks
+   * its current registration.
+   */
   public ControllerRegistrar(
       World world, NodeIdentity self, Controller controller, ActiveController activeController) {
     this.self = self.asController();
@@ -112,7 +115,7 @@ public final class ControllerRegistrar implements AutoCloseable {
         .setFeatures(features);
   }
 
-  /** Stops watching. Returns when the thread has ended. */
+  /** Stops the registration thread, and waits for it to end. */
   @Override
   public void close() {
     signal.close();

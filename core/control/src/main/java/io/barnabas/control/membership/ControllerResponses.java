@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Waits for the active controller's responses to one thread's requests. Keeps the reason if there
- * is none, for the log.
+ * Waits for the active controller's responses to the requests of one thread. If a request gets no
+ * response, it keeps the reason for a log message.
  */
 final class ControllerResponses {
   private static final String SILENCE = "no active controller responds";
@@ -25,9 +25,9 @@ final class ControllerResponses {
   }
 
   /**
-   * Sends a request and waits.
-   *
-   * @return empty if there is no response; see {@link #failure}
+   * Sends a request to the active controller, and blocks until the response arrives or the time
+   * limit ends.
+   * @return empty if there is no response; {@link #failure} then has the reason
    */
   <A> Optional<A> await(
       Supplier<CompletableFuture<? extends ApiMessage>> request, Class<A> response) {
@@ -43,7 +43,7 @@ final class ControllerResponses {
     return Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
   }
 
-  /** Why the last request got no response. */
+  /** Returns the reason why the last request got no response. */
   String failure() {
     return failure;
   }

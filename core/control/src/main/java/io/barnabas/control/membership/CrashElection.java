@@ -33,22 +33,25 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Compares the logs of a partition whose leader candidates may have lost records in a crash, and
- * elects the one that {@link LogComparison} chooses. Runs on the active controller.
- *
- * <p>It elects as soon as all replicas or two candidates have reported. Otherwise it waits for a
- * limited time after the first one, because the others may be gone for good.
+ * elects the replica that {@link LogComparison} chooses. Runs on the active controller.
+ * <p>It elects as soon as all replicas or two candidates have reported their logs. Otherwise it
+ * waits for a limited time after the first candidate's report, because the other candidates may be
+ * permanently gone.
  */
 public final class CrashElection implements AutoCloseable {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A replica that was out of sync seldom has more records, so it is awaited only so long. */
+  /**
+   * How long an election waits for the report of a replica that was out of sync. The wait is short,
+   * because such a replica seldom has more records.
+   */
   private static final long OUT_OF_SYNC_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int TIMEOUT_MS = 5_000;
   private static final int MAX_PARTITIONS_AT_ONCE = 5_000;
 
-  /** A log as one start of a broker has reported it. */
+  /** A replica's report about its log, with the broker epoch of the process that sent it. */
   private record Report(long brokerEpoch, ReplicaLog log) {}
 
   /** The comparison of one partition in one leader epoch, during which no log grows. */
@@ -57,7 +60,10 @@ public final class CrashElection implements AutoCloseable {
     private final Map<Integer, Report> reports = new HashMap<>();
     private OptionalLong firstReportNanos = OptionalLong.empty();
 
-    /** The number of the last request to each broker, so that all partitions get their turn. */
+    /**
+     * For each broker, the sequence number of the last request that asked it about this partition.
+     * The partitions asked least recently go first, so that none starves.
+     */
     private final Map<Integer, Long> askedIn = new HashMap<>();
 
     Comparison(Partition partition) {
@@ -78,16 +84,15 @@ public final class CrashElection implements AutoCloseable {
   private final WorldThread thread;
   private volatile boolean isActive;
 
-  // Only the thread uses these.
+  // Only the election thread uses the following fields.
   private ClusterImage image = ClusterImage.empty("");
   private final Map<TopicPartition, Comparison> comparisons = new LinkedHashMap<>();
   private final Map<Integer, Request> requests = new TreeMap<>();
   private long requestCount;
 
   /**
-   * Waits until a partition needs a comparison.
-   *
-   * @param waitMs how long the only candidate that has reported waits for a second one
+   * Starts the thread that compares logs and elects leaders after crashes.
+   * @param waitMs how long to wait for a second candidate's report after the first
    */
   public CrashElection(
       World world, Controller controller, ReplicaEndOffsets replicas, long waitMs) {
@@ -125,9 +130,10 @@ public final class CrashElection implements AutoCloseable {
   }
 
   /**
-   * Begins and ends comparisons as an image demands. Only topics that have changed are searched.
+   * Starts a comparison for each partition of the new image that needs one, and drops the
+   * comparisons that are obsolete. Only topics that have changed are searched.
    */
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  @SuppressWarnings("ReferenceEquality") // An unchanged topic is the same object in successive images.
   private void follow(ClusterImage next) {
     comparisons
         .values()
@@ -169,7 +175,10 @@ public final class CrashElection implements AutoCloseable {
     }
   }
 
-  /** The logs of the brokers that are still in the start in which they reported. */
+  /**
+   * Returns the reported logs by broker ID, without those of brokers that have been fenced or have
+   * registered again since their report.
+   */
   private Map<Integer, ReplicaLog> logsOf(Comparison comparison) {
     Map<Integer, ReplicaLog> logs = new HashMap<>();
     comparison.reports.forEach((broker, report) -> {
@@ -184,7 +193,10 @@ public final class CrashElection implements AutoCloseable {
     return image.broker(broker).filter(it -> !it.fenced());
   }
 
-  /** Asks each running broker for the logs that it has not reported as intact. */
+  /**
+   * Asks each unfenced broker about those logs under comparison that it has not reported as intact
+   * yet.
+   */
   private void ask() {
     Map<Integer, List<Comparison>> missing = new TreeMap<>();
     for (Comparison each : comparisons.values()) {
@@ -227,7 +239,10 @@ public final class CrashElection implements AutoCloseable {
         });
   }
 
-  /** Returns whether any partition has got a leader. */
+  /**
+   * Submits the elections that the reports so far allow, waits for the result, and returns whether
+   * any partition got a leader.
+   */
   private boolean elect() {
     List<ElectCompared.Choice> choices =
         comparisons.values().stream()
@@ -282,7 +297,7 @@ public final class CrashElection implements AutoCloseable {
                 partition.topic().id(), partition.number(), state.partitionEpoch(), newest));
   }
 
-  /** Returns when the thread has ended. */
+  /** Stops the election thread, and waits for it to end. */
   @Override
   public void close() {
     signal.close();

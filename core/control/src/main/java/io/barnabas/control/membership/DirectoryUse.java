@@ -4,11 +4,11 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A data directory's notes about its broker's registrations.
- *
- * @param epoch of the last registration that used it; -1 if there is none
- * @param begun the incarnations that have begun to register since then, without an epoch being
- *     noted
+ * What one data directory records about its broker's registrations.
+ * @param epoch the broker epoch of the last registration that used the directory; -1 if there is
+ * none
+ * @param begun the incarnation IDs of the processes that have begun to register since then, without
+ * recording an epoch
  */
 public record DirectoryUse(long epoch, Set<Uuid> begun) {
   public DirectoryUse {

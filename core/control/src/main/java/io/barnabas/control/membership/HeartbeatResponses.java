@@ -12,18 +12,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Responds to heartbeats, however slow the quorum is. The response may come from an outdated image,
- * which does no harm: a broker takes its roles from its own image. Only a refusal and the
- * permission to stop wait for the quorum. Thread-safe; never waits.
+ * Responds to broker heartbeats promptly, however slow the quorum is. The response may come from an
+ * outdated image, which does no harm, because a broker takes its roles from its own image. Only a
+ * refusal and the permission to shut down wait for the quorum. Thread-safe; never blocks.
  */
 final class HeartbeatResponses {
-  /** After this time a broker is told its present state, while its change is still under way. */
+  /**
+   * How long a heartbeat waits for its metadata change to be committed. After that the response
+   * reports the broker's current state, and the change continues.
+   */
   private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final Clock clock;
   private final Controller controller;
 
-  /** The brokers that have a change under way. Each heartbeat repeats it, so one is enough. */
+  /**
+   * The brokers whose heartbeat has caused a metadata change that is not committed yet. Later
+   * heartbeats would ask for the same change, so they submit no further command.
+   */
   private final Set<Integer> changing = ConcurrentHashMap.newKeySet();
 
   HeartbeatResponses(Clock clock, Controller controller) {

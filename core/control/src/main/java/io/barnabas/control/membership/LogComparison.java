@@ -17,13 +17,16 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The rules by which the controller chooses a leader from the replicas' logs, as pure functions.
- * Each takes the logs of the replicas that have reported, by their brokers.
+ * The rules by which the controller chooses a leader by comparing the replicas' logs, as pure
+ * functions. Each takes the reported logs in a map by broker ID.
  */
 public final class LogComparison {
   private LogComparison() {}
 
-  /** Whether a partition has no leader, and has replicas that may lead only after a comparison. */
+  /**
+   * Returns whether a partition needs a comparison of its logs: it has no leader, and its
+   * candidates have crashed or its whole ISR is corrupt.
+   */
   static boolean isDue(PartitionImage partition) {
     return partition.leader() == PartitionImage.NO_LEADER
         && !partition.trust().mayHaveOlderFiles()
@@ -38,11 +41,10 @@ public final class LogComparison {
   }
 
   /**
-   * The replicas that may lead a partition for which a comparison {@link #isDue}; empty if none may
-   * yet.
-   *
-   * @param areAllIn whether every replica has reported that may still have records
-   * @param isTimeUp whether the wait for further replicas is over
+   * Returns the replicas that may lead a partition whose logs are compared after a crash, or an
+   * empty list if none may yet.
+   * @param areAllIn whether every replica that may still have records has reported
+   * @param isTimeUp whether the wait for further reports is over
    * @param isMirrored whether the log has the leader epochs of another cluster
    */
   static List<Integer> newest(
@@ -69,9 +71,9 @@ public final class LogComparison {
       return List.of();
     }
     ReplicaLog bestLog = log(logs, withNewestRecord(candidates, logs).getFirst());
-    // Another replica may have records of a later epoch in place of committed ones. It is known to
-    // have all that the best candidate has only if it continues the same epoch. With an earlier
-    // start it has missed a deletion, and would serve the deleted records again.
+    // A replica outside the ISR may have records of a later epoch in place of committed ones. It is
+    // known to have all records of the best candidate only if it continues the same epoch. If its
+    // log starts earlier, it has missed a deletion, and would serve the deleted records again.
     List<Integer> longer =
         intact.stream()
             .filter(broker -> !isMirrored && partition.isCleanSince(bestLog.readableEnd().epoch()))
@@ -86,9 +88,10 @@ public final class LogComparison {
   }
 
   /**
-   * The replica that takes over from a last in-sync replica which has given way to a follower. A
-   * follower that has restarted since its proof may know an older high watermark, so its length
-   * suffices if no other replica can do better.
+   * Returns the replica that replaces a last in-sync replica which a follower has proved to lack
+   * committed records; empty if there is none. The replacement's high watermark should cover the
+   * proved offset. A follower that has restarted may know only an older high watermark, so once all
+   * replicas have reported, a long enough log suffices.
    */
   private static List<Integer> insteadOfOutdated(
       PartitionImage partition,
@@ -114,7 +117,10 @@ public final class LogComparison {
         .toList();
   }
 
-  /** Applies {@link #forUncleanElection(PartitionImage, Map)} to the partitions that have logs. */
+  /**
+   * Chooses the replica that an unclean election would elect, for each partition whose logs were
+   * reported.
+   */
   public static ElectLeaders.Comparison forUncleanElection(
       ClusterImage image, Map<TopicPartition, Map<Integer, ReplicaLog>> logs) {
     Map<TopicPartition, ElectLeaders.Choice> choices = new HashMap<>();
@@ -128,9 +134,9 @@ public final class LogComparison {
   }
 
   /**
-   * The replica that an unclean election takes: the one with the newest records. That may be a
-   * damaged one, because it fills its holes from the others before it leads. Empty if a replica
-   * serves the partition, or if no replica has reported a log.
+   * Returns the replica that an unclean election elects: the one with the newest records. That may
+   * be a damaged replica, because it copies its missing batches from the others before it leads.
+   * Empty if a replica serves the partition, or if no replica has reported a log.
    */
   public static Optional<ElectLeaders.Choice> forUncleanElection(
       PartitionImage partition, Map<Integer, ReplicaLog> logs) {
@@ -148,7 +154,10 @@ public final class LogComparison {
                 broker, log(logs, broker).readableEnd().epoch(), log(logs, broker).isDamaged()));
   }
 
-  /** Whether a partition has no leader, or one that waits for the comparison of its tail. */
+  /**
+   * Returns whether a partition is not served, because it has no leader or its leader waits to
+   * compare an ambiguous tail with other replicas.
+   */
   public static boolean isWaiting(PartitionImage partition, Map<Integer, ReplicaLog> logs) {
     ReplicaLog leaders = logs.get(partition.leader());
     return partition.leader() == PartitionImage.NO_LEADER
@@ -158,9 +167,9 @@ public final class LogComparison {
   }
 
   /**
-   * Those of some brokers whose logs end with the newest record, in their order. An emptied log of
-   * the ISR or the ELR has no leader epoch, but takes their place if they have only records that it
-   * has deleted.
+   * Returns those of the given brokers whose logs end with the newest record, in the given order. A
+   * log of the ISR or the ELR whose records were all deleted has no leader epoch, but is returned
+   * instead if the others have only those deleted records.
    */
   static List<Integer> best(
       PartitionImage partition, List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
@@ -180,7 +189,7 @@ public final class LogComparison {
       PartitionImage partition, ReplicaLog log, ReplicaLog other) {
     int epoch = other.readableEnd().epoch();
     int uncleanEpoch = partition.trust().uncleanEpoch();
-    // A restored log may be from before an unclean election, after which its offsets were reused.
+    // A restored log may predate an unclean election, after which its offsets were reused.
     boolean mayBeOlder =
         partition.trust().mayHaveOlderFiles()
             && ((uncleanEpoch > 0 && epoch >= uncleanEpoch) || epoch > partition.leaderEpoch());
@@ -190,7 +199,9 @@ public final class LogComparison {
         && other.knownEndOffset() <= log.startOffset();
   }
 
-  /** Those of some brokers whose logs end with the newest record, in their order. */
+  /**
+   * Returns those of the given brokers whose logs end with the newest record, in the given order.
+   */
   private static List<Integer> withNewestRecord(
       List<Integer> brokers, Map<Integer, ReplicaLog> logs) {
     Optional<EpochEnd> newest =

@@ -21,9 +21,10 @@ final class MembershipFields {
   private MembershipFields() {}
 
   /**
-   * States how old a broker's files are: the epoch of their last use, and the incarnations that
-   * have begun to register since. The cluster may have accepted such a registration without the
-   * broker hearing of it. Kafka's own field only covers brokers that stopped cleanly.
+   * Adds the age of a broker's data directories to its registration: the broker epoch of their last
+   * use, and the incarnations that have begun to register since. The controller may have accepted
+   * such a registration although the broker never got the response. Kafka's own field covers only
+   * brokers that stopped cleanly.
    */
   static BrokerRegistrationRequestData addUsedEpoch(
       BrokerRegistrationRequestData request, long epoch, Set<Uuid> begun) {
@@ -32,14 +33,17 @@ final class MembershipFields {
     return request;
   }
 
-  /** The epoch of the last use; empty if the registration lacks it. */
+  /**
+   * Returns the broker epoch with which the registering broker's data directories were last used;
+   * empty if the request lacks that field.
+   */
   static OptionalLong usedEpoch(BrokerRegistrationRequestData request) {
     return TaggedField.USED_EPOCH.findLong(request);
   }
 
   /**
-   * Whether the files belong to the last registered incarnation: used with its epoch, or unused
-   * since it began to register.
+   * Returns whether the registering broker has the data directories of the last registered
+   * incarnation: they were last used with its epoch, or record that it began to register.
    */
   static boolean hasFilesOf(BrokerRegistrationRequestData request, BrokerImage broker) {
     return usedEpoch(request).equals(OptionalLong.of(broker.epoch()))
@@ -49,19 +53,26 @@ final class MembershipFields {
   }
 
   /**
-   * Lists the topics that may have lost acknowledged records in a crash. Only the broker can tell:
-   * by a file of its own, and because settings may have changed since.
+   * Adds to a registration the topics that may have lost acknowledged records in a crash, because
+   * their fsync was deferred. Only the broker knows them, from a file of its own; the topics'
+   * settings may have changed since.
    */
   static void addUnflushedTopics(BrokerRegistrationRequestData request, Set<Uuid> topics) {
     addIds(request, TaggedField.UNFLUSHED_TOPICS, topics);
   }
 
-  /** Empty if any topic may be concerned. */
+  /**
+   * Returns the topics that the registering broker may have lost acknowledged records of in a
+   * crash. An empty Optional means that any topic may be affected.
+   */
   static Optional<Set<Uuid>> unflushedTopics(BrokerRegistrationRequestData request) {
     return ids(request, TaggedField.UNFLUSHED_TOPICS);
   }
 
-  /** Lists the data directories without free space. Kafka's brokers fail when a disk is full. */
+  /**
+   * Adds the data directories without free space to a heartbeat. Kafka has no such field, because
+   * its brokers fail when a disk is full.
+   */
   static void addFullDirectories(BrokerHeartbeatRequestData request, List<Uuid> directories) {
     if (!directories.isEmpty()) {
       addIds(request, TaggedField.FULL_DIRECTORIES, directories);
@@ -81,7 +92,9 @@ final class MembershipFields {
     tag.put(message, bytes.array());
   }
 
-  /** The ids in the field; empty if the message has no such field. */
+  /**
+   * Returns the IDs in a tagged field of the message; empty if the field is missing or malformed.
+   */
   private static Optional<Set<Uuid>> ids(ApiMessage message, TaggedField tag) {
     return tag.find(message)
         .filter(bytes -> bytes.length % ID_BYTES == 0)

@@ -42,13 +42,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides the membership requests of nodes on the active controller: registrations and heartbeats,
- * with Kafka's responses. Refuses them while this node is not active. Thread-safe; never waits.
+ * Handles the registrations of brokers and controllers and the brokers' heartbeats on the active
+ * controller, with Kafka's requests and responses. Refuses them while this node is not active.
+ * Thread-safe; never blocks.
  */
 public final class MembershipRequests {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipRequests.class);
 
-  /** Stands for the epoch of files that no broker has used. */
+  /** The broker epoch that stands for data directories that no broker has used yet. */
   private static final long UNUSED = -1;
 
   private final Controller controller;
@@ -56,7 +57,10 @@ public final class MembershipRequests {
   private final HeartbeatResponses responses;
   private final ReplicaEndOffsets replicas;
 
-  /** The epochs of brokers whose newest heartbeat said that their files were restored. */
+  /**
+   * The brokers whose latest heartbeat said that their files were restored from a backup, as a map
+   * from broker ID to broker epoch.
+   */
   private final Map<Integer, Long> restored = new ConcurrentHashMap<>();
 
   private volatile Runnable onNews = () -> {};
@@ -74,12 +78,15 @@ public final class MembershipRequests {
     });
   }
 
-  /** Asks brokers for the ends of their logs. */
+  /** Returns the client that asks brokers for the end offsets of their logs. */
   public ReplicaEndOffsets replicas() {
     return replicas;
   }
 
-  /** Handles any of the requests below for this node itself. */
+  /**
+   * Handles a broker registration, heartbeat or controller registration that this node sends to its
+   * own controller.
+   */
   public CompletableFuture<? extends ApiMessage> respond(ApiMessage request) {
     return switch (request) {
       case BrokerRegistrationRequestData registration -> register(registration);
@@ -89,7 +96,10 @@ public final class MembershipRequests {
     };
   }
 
-  /** A broker joins the cluster, or joins it again after a restart. */
+  /**
+   * Handles BrokerRegistration, which a broker sends when it joins the cluster or restarts. A
+   * successful response has the broker epoch.
+   */
   public CompletableFuture<BrokerRegistrationResponseData> register(
       BrokerRegistrationRequestData request) {
     return submitRegistration(request)
@@ -126,7 +136,10 @@ public final class MembershipRequests {
     }
   }
 
-  /** Existing topics without a value of their own use the new default too. */
+  /**
+   * Logs a warning if a registration has set the cluster's default min.insync.replicas, because
+   * that also affects existing topics without a value of their own.
+   */
   private static void warnOfNewMinimum(ClusterImage before, ClusterImage after) {
     Optional<String> minimum = ClusterDefaults.minInsyncReplicas(after);
     if (minimum.isPresent()
@@ -176,7 +189,8 @@ public final class MembershipRequests {
   }
 
   /**
-   * The directories that are not as the broker had them last, with the epochs of their last uses.
+   * Returns the registering broker's data directories that are older than its last registration,
+   * each with the broker epoch of its last use.
    */
   private static Map<Uuid, Long> old(
       BrokerRegistrationRequestData request,
@@ -193,10 +207,10 @@ public final class MembershipRequests {
   }
 
   /**
-   * Whether the request comes from a broker with the files and addresses of the last registered
-   * one. It may be the same broker after a restart, or a copy while the other one still runs. So it
-   * does not replace a broker that sends heartbeats. Restored files match too: the operator has
-   * declared that the newer ones are gone.
+   * Returns whether a registration comes from a broker with the same files and addresses as the
+   * registered one. It may be the same broker after a restart, or a copy while the original still
+   * runs, so it must not replace a broker that sends heartbeats. Restored files match too, because
+   * the operator has declared that the newer ones are gone.
    */
   static boolean isSuccessor(
       BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
@@ -206,7 +220,10 @@ public final class MembershipRequests {
         && before.endpoints().equals(endpoints(request));
   }
 
-  /** Logged once for each start, although a broker may have to register several times. */
+  /**
+   * Logs that a broker has registered with old, new or restored data directories. This is logged
+   * once for each start, although a broker may have to register several times.
+   */
   private static void tellOfOldFiles(
       BrokerRegistrationRequestData request,
       RegisterBroker command,
@@ -245,7 +262,10 @@ public final class MembershipRequests {
             .orElse("the broker was unregistered, so that they cannot be told from old ones"));
   }
 
-  /** Compares a broker's files with its last registration, as far as their notes allow. */
+  /**
+   * Classifies a registering broker's data directories by comparing the epochs that they record
+   * with its last registration: cleanly shut down, crashed, or old.
+   */
   static RegisterBroker.Files files(
       BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
     if (request.previousBrokerEpoch() == before.epoch()) {
@@ -266,8 +286,9 @@ public final class MembershipRequests {
   }
 
   /**
-   * Judges the files of a broker that is not registered. If it was registered before, partitions
-   * may rely on its records, and these files may be older than those.
+   * Classifies the data directories of a broker that has no registration. Directories that were
+   * used before count as old, because partitions may rely on records from an earlier registration
+   * that they lack.
    */
   private static RegisterBroker.Files unknownFiles(BrokerRegistrationRequestData request) {
     return MembershipFields.usedEpoch(request).orElse(UNUSED) == UNUSED
@@ -298,9 +319,9 @@ public final class MembershipRequests {
   }
 
   /**
-   * A broker reports its state.
-   *
-   * @param connection the connection that the heartbeat came over; empty if the broker is this node
+   * Handles BrokerHeartbeat: renews the broker's session, and fences, unfences or shuts down the
+   * broker as its reported state requires.
+   * @param connection the ID of the heartbeat's connection; empty if the broker is this node
    */
   public CompletableFuture<BrokerHeartbeatResponseData> heartbeat(
       BrokerHeartbeatRequestData request, OptionalLong connection) {
@@ -354,8 +375,8 @@ public final class MembershipRequests {
   }
 
   /**
-   * The brokers whose last heartbeat said that their files were restored from a backup. A broker
-   * that has registered since may have other files, so its old statement does not count.
+   * Returns the brokers whose last heartbeat said that their files were restored from a backup. A
+   * broker that has registered again since is left out, because it may have other files now.
    */
   Set<Integer> restored(ClusterImage image) {
     return restored.entrySet().stream()
@@ -368,7 +389,10 @@ public final class MembershipRequests {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Sets the callback for new restored brokers and for new registrations. It must not block. */
+  /**
+   * Sets the callback that runs when a broker registers or first reports restored files. It must
+   * not block.
+   */
   void onNews(Runnable listener) {
     onNews = listener;
   }

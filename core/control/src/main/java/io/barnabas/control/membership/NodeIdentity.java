@@ -11,13 +11,12 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A node's description of itself in its registrations.
- *
- * @param incarnation drawn anew at each start
+ * A node's description of itself, which it sends when it registers as a broker or controller.
+ * @param incarnation a random ID that is new at each start of the process
  * @param endpoints the addresses for clients and other nodes
- * @param peerListener the name of the listener that nodes use among each other
- * @param directories the ids of its log directories
- * @param features the feature levels that it supports
+ * @param peerListener the name of the inter-broker listener
+ * @param directories the IDs of the node's data directories
+ * @param features the feature levels that the node supports
  */
 public record NodeIdentity(
     int id,
@@ -34,7 +33,10 @@ public record NodeIdentity(
     features = List.copyOf(features);
   }
 
-  /** This node's registration as a controller, with only the addresses for other nodes. */
+  /**
+   * Returns this node's registration as a controller, which has only the endpoints that other nodes
+   * use.
+   */
   public MetadataRecord.ControllerImage asController() {
     return new MetadataRecord.ControllerImage(
         id,
@@ -57,7 +59,10 @@ public record NodeIdentity(
     return ControllerEndpoints.ofBroker(image, node, peerListener);
   }
 
-  /** The address among these endpoints that other nodes use. */
+  /**
+   * Returns the address of the inter-broker listener among another node's endpoints; empty if they
+   * have no such listener.
+   */
   Optional<InetSocketAddress> peerAddress(List<Endpoint> others) {
     return ControllerEndpoints.address(others, peerListener);
   }

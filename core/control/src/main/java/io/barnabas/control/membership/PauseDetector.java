@@ -1,28 +1,39 @@
 package io.barnabas.control.membership;
 
 /**
- * Detects that the whole process was paused, from a thread that checks the clock at intervals:
- * after a pause it runs much later than planned. Then heartbeats of others were not read either.
- * For one thread.
+ * Detects that the whole process was paused, and so could not read heartbeats. A thread checks the
+ * clock at intervals; if it runs much later than planned, there was a pause. Not thread-safe.
  */
 final class PauseDetector {
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** The longest interval between two checks. A shorter pause does no harm. */
+  /**
+   * The longest interval between two checks of the clock. A shorter pause of the process may go
+   * unnoticed, but does no harm.
+   */
   private static final long LOOK_NANOS = 500 * MILLISECOND_NANOS;
 
-  /** A thread that runs this much later than planned was paused, with the whole process. */
+  /**
+   * If the checking thread runs more than this much later than planned, the whole process counts as
+   * having been paused.
+   */
   private static final long OVERSLEPT_NANOS = 100 * MILLISECOND_NANOS;
 
   private long wantedNanos;
 
-  /** Returns the time for the next check: the due time, or earlier to detect a pause. */
+  /**
+   * Plans and returns the time of the next check: the given due time, or an earlier time so that a
+   * pause is detected.
+   */
   long lookBy(long nowNanos, long dueNanos) {
     wantedNanos = dueNanos - nowNanos < LOOK_NANOS ? dueNanos : nowNanos + LOOK_NANOS;
     return wantedNanos;
   }
 
-  /** The length of the pause that ends now; 0 if there was none. */
+  /**
+   * Returns how much later than planned this check runs, in nanoseconds, if that indicates a pause
+   * of the process; otherwise 0.
+   */
   long atLook(long nowNanos) {
     long lateNanos = nowNanos - wantedNanos;
     return lateNanos > OVERSLEPT_NANOS ? lateNanos : 0;

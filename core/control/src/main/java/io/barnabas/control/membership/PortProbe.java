@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for proof that a broker's process has ended: its address refuses a connection. The kernel
- * accepts connections for a process however slow that is. Callbacks run on the probe's own thread.
- * Thread-safe; never waits.
+ * Connects to a broker's port to find out whether its process has ended. Only a refused connection
+ * proves that, because the kernel accepts connections for a process however slow the process is.
+ * Callbacks run on the probe's own thread. Thread-safe; never blocks.
  */
 record PortProbe(World world) {
   private static final Logger LOG = LoggerFactory.getLogger(PortProbe.class);
@@ -29,9 +29,9 @@ record PortProbe(World world) {
   }
 
   /**
-   * Connects after each of some pauses, until the address refuses.
-   *
-   * @param isNeeded asked after each pause
+   * In the background, connects to the address after each of the pauses, and runs the callback at
+   * the first refused connection.
+   * @param isNeeded checked after each pause; the connection attempt is skipped if it returns false
    */
   void findRefusal(
       InetSocketAddress address,
@@ -50,7 +50,8 @@ record PortProbe(World world) {
   }
 
   /**
-   * Finds the first endpoint that accepts a connection. A refusal at another one proves nothing.
+   * In the background, finds the first endpoint that accepts a connection, and passes its address
+   * to the callback. Only a later refusal at that address proves that the broker has ended.
    */
   void findAccepting(List<Endpoint> endpoints, Consumer<InetSocketAddress> onFound) {
     start(() -> {

@@ -26,7 +26,10 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Asks brokers for the ends of their replicas' logs. Thread-safe; never waits. */
+/**
+ * Asks brokers for the end offsets and conditions of their replicas' logs, so that the controller
+ * can compare them. Thread-safe; never blocks.
+ */
 public final class ReplicaEndOffsets {
   private static final short VERSION = 11;
   private static final int REACHABLE_MS = 2_000;
@@ -45,8 +48,9 @@ public final class ReplicaEndOffsets {
     }
 
     /**
-     * Whether a broker has reported the age of its records. The first release responds with the
-     * partition's present epoch instead, in which a log without a leader has no records.
+     * Returns whether a broker has reported its log with the true leader epoch of the last record.
+     * The first Barnabas release reports the partition's current epoch instead, in which a
+     * leaderless log cannot have records.
      */
     boolean isKnown(Map<Integer, ReplicaLog> logs, int broker) {
       ReplicaLog log = logs.get(broker);
@@ -54,8 +58,8 @@ public final class ReplicaEndOffsets {
     }
 
     /**
-     * Of the replicas that are not damaged, the one whose last record has the newest epoch; of
-     * several, the longest.
+     * Returns the undamaged replica whose last record has the newest leader epoch, and of several
+     * such replicas the longest; empty if no usable log was reported.
      */
     Optional<Newest> newest(Map<Integer, ReplicaLog> logs) {
       List<Integer> usable =
@@ -79,8 +83,8 @@ public final class ReplicaEndOffsets {
   }
 
   /**
-   * The ends of all replicas' logs, by partition and broker. Lacks brokers that do not respond in
-   * time.
+   * Asks the brokers of all replicas of these partitions for their logs' ends. The result is by
+   * partition and broker ID, and lacks brokers that do not respond in time.
    */
   CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> ask(
       ClusterImage image, List<Partition> partitions, int timeoutMs) {
@@ -106,8 +110,9 @@ public final class ReplicaEndOffsets {
   }
 
   /**
-   * The logs on one broker. It reports an intact log only once it knows that the partition has no
-   * leader, so that the log cannot grow any more. Empty if the broker does not respond in time.
+   * Asks one broker for the ends of its logs in the partitions' current leader epochs. It reports
+   * an intact log only once it knows that the partition has no leader, so that the log cannot grow
+   * any more. The result is empty if the broker does not respond in time.
    */
   CompletableFuture<Map<TopicPartition, ReplicaLog>> askInEpoch(
       ClusterImage image, int broker, List<Partition> partitions, int timeoutMs) {
@@ -128,17 +133,15 @@ public final class ReplicaEndOffsets {
   }
 
   /**
-   * The logs of the reachable replicas of partitions that may be waiting for an operator, by
-   * partition and broker. For an unclean election, which does not wait for missing brokers. A
-   * partition lacks if a broker of the first release has a replica, because its log cannot be
-   * compared.
-   *
-   * @param wanted empty for all partitions
+   * Asks the reachable brokers for their logs of the partitions that may need an unclean election,
+   * without waiting for missing brokers. The result is by partition and broker ID. It omits a
+   * partition that has a replica on a broker of the first release, whose log cannot be compared.
+   * @param wanted the partitions to ask about; empty for all
    */
   public CompletableFuture<Map<TopicPartition, Map<Integer, ReplicaLog>>> reachable(
       ClusterImage image, Optional<List<TopicPartition>> wanted) {
     Optional<Set<TopicPartition>> some = wanted.map(Set::copyOf);
-    // A leader waits for the comparison of its tail only while an eligible replica is away.
+    // A leader waits to compare its ambiguous tail only while an eligible replica is unavailable.
     List<Partition> asked =
         those(image, state -> state.leader() == PartitionImage.NO_LEADER || !state.elr().isEmpty())
             .stream()

@@ -21,14 +21,20 @@ public final class ReplicaLogField {
 
   private ReplicaLogField() {}
 
-  /** For a log that is served. The response's own fields have its end. */
+  /**
+   * Adds the start offset and high watermark of a served log to a ListOffsets response. The log's
+   * end is in the response's standard fields.
+   */
   public static void putServed(
       ListOffsetsPartitionResponse response, long startOffset, long highWatermark) {
     TaggedField.LOG_START_OFFSET.putLong(response, startOffset);
     TaggedField.HIGH_WATERMARK.putLong(response, highWatermark);
   }
 
-  /** For a log that is not served. The response has an error. */
+  /**
+   * Adds the condition and offsets of a log that is not served, such as a damaged one, to a
+   * ListOffsets response that has an error code.
+   */
   @SuppressWarnings("EnumOrdinal") // A test pins the ordinals.
   public static void putUnserved(ListOffsetsPartitionResponse response, ReplicaLog log) {
     if (log.condition() == LogCondition.AMBIGUOUS_TAIL) {
@@ -45,7 +51,10 @@ public final class ReplicaLogField {
             .array());
   }
 
-  /** Empty if the broker has not opened the log yet, or has nothing of it. */
+  /**
+   * Reads the description of a replica's log from a ListOffsets response. Empty if the broker has
+   * not opened the log yet, or has no files of it.
+   */
   public static Optional<ReplicaLog> read(ListOffsetsPartitionResponse response) {
     EpochEnd end = new EpochEnd(response.leaderEpoch(), response.offset());
     Errors error = Errors.forCode(response.errorCode());

@@ -39,14 +39,20 @@ public final class RestoreElection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreElection.class);
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** Doubled after each search, until another broker registers or reports restored files. */
+  /**
+   * The initial pause between two election passes. The pause doubles after each pass, and is reset
+   * when a broker registers or reports restored files.
+   */
   private static final long LEAST_PAUSE_NANOS = 200 * MILLISECOND_NANOS;
 
   private static final long MOST_PAUSE_NANOS = 5_000 * MILLISECOND_NANOS;
   private static final int TIMEOUT_MS = 5_000;
   private static final int MOST_AT_ONCE = 1_000;
 
-  /** Missing brokers are not logged for this long: nodes that start together need a while. */
+  /**
+   * How long an election waits before it logs the brokers that are missing, because nodes that
+   * start together need some time.
+   */
   private static final long PATIENCE_NANOS = 5_000 * MILLISECOND_NANOS;
 
   private static final long REPEAT_LOG_NANOS = 60_000 * MILLISECOND_NANOS;
@@ -74,14 +80,13 @@ public final class RestoreElection implements AutoCloseable {
 
   private volatile boolean active;
 
-  // Only the thread uses these.
+  // Only the election thread uses the following fields.
   private Set<Integer> told = Set.of();
   private long tellNanos;
 
   /**
-   * Waits until a broker reports restored files.
-   *
-   * @param members report restored brokers
+   * Starts the thread that elects leaders after a restore.
+   * @param members tells which brokers have restored files
    * @param replicas asks brokers for the ends of their logs
    */
   public RestoreElection(
@@ -114,7 +119,10 @@ public final class RestoreElection implements AutoCloseable {
     }
   }
 
-  /** Searches once. Returns whether to search again soon. */
+  /**
+   * Makes one pass that compares the logs of restored partitions and elects leaders where possible.
+   * Returns whether work remains, so that another pass should follow soon.
+   */
   private boolean look() {
     ClusterImage image = controller.image();
     Set<Integer> restored = members.restored(image);
@@ -135,8 +143,9 @@ public final class RestoreElection implements AutoCloseable {
   }
 
   /**
-   * The leaderless partitions for which an older copy may lead: the operator has restored one of
-   * the replicas or the cluster metadata, or has given up a broker with the last copy.
+   * Returns the leaderless partitions for which an older copy may lead, because the operator has
+   * restored a replica or the cluster metadata, or has declared the broker with the last copy lost.
+   * Partitions that still wait for a broker are added to {@code waiting} instead.
    */
   private static List<Partition> lost(ClusterImage image, Set<Integer> restored, Waiting waiting) {
     List<Partition> lost = new ArrayList<>();
@@ -166,7 +175,10 @@ public final class RestoreElection implements AutoCloseable {
             .orElse(0);
   }
 
-  /** The newest replica of each partition whose replicas have all reported their ends. */
+  /**
+   * Asks for the partitions' logs, and returns the newest replica of each partition whose replicas
+   * have all reported. The other partitions are added to {@code waiting}.
+   */
   private List<Newest> newest(ClusterImage image, List<Partition> partitions, Waiting waiting) {
     Map<TopicPartition, Map<Integer, ReplicaLog>> ends =
         signal
@@ -189,9 +201,12 @@ public final class RestoreElection implements AutoCloseable {
     return found;
   }
 
-  // --- telling
+  // --- logging
 
-  /** Tells the operator which brokers are missing, and how to go on without them. */
+  /**
+   * Logs, at a limited rate, which brokers the elections wait for and how the operator can proceed
+   * without them.
+   */
   private void tell(Waiting waiting) {
     long now = world.clock().nanoTime();
     if (waiting.count == 0) {
@@ -212,7 +227,7 @@ public final class RestoreElection implements AutoCloseable {
     }
   }
 
-  /** Stops searching. Returns when the thread has ended. */
+  /** Stops the election thread, and waits for it to end. */
   @Override
   public void close() {
     signal.close();

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * A file by which an operator declares that a data directory is an older copy and that newer files
- * do not exist any more. Its content is the time of the declaration, for people to read.
+ * A marker file by which an operator declares that a data directory is an older copy, and that
+ * newer files no longer exist. The file contains the time of the declaration, only for people to
+ * read.
  */
 public enum RestoreMark {
   /** The partitions in the directory must be compared with their other replicas. */
@@ -30,10 +31,7 @@ public enum RestoreMark {
     return disk.exists(directory.resolve(file));
   }
 
-  /**
-   * Marks a data directory that no node uses. The mark survives a power loss when this method
-   * returns.
-   */
+  /** Durably creates this marker file in a data directory. No node may be using the directory. */
   public void put(World world, Path directory) throws IOException {
     Disk disk = world.disk();
     if (this == PARTITIONS) {
@@ -50,7 +48,7 @@ public enum RestoreMark {
     disk.fsyncDirectory(directory);
   }
 
-  /** Removes the mark durably, if there is one. */
+  /** Durably deletes this marker file from a data directory, if it exists. */
   public void remove(Disk disk, Path directory) throws IOException {
     if (isIn(disk, directory)) {
       disk.delete(directory.resolve(file));

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directories of this broker that an operator has marked as restored from a backup. The
- * marks stay until all of this broker's replicas are in sync again. For one thread, except {@link
- * #isAny}.
+ * Tracks the data directories of this broker that an operator has marked as restored from a backup.
+ * The marker files stay until all of this broker's replicas are in sync again. Not thread-safe,
+ * except for {@link #isAny}.
  */
 public final class RestoredFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredFiles.class);
@@ -33,15 +33,14 @@ public final class RestoredFiles {
     marked = List.copyOf(found);
   }
 
-  /** Whether a directory still has a mark. */
+  /** Returns whether any data directory is still marked as restored from a backup. */
   boolean isAny() {
     return !marked.isEmpty();
   }
 
   /**
-   * Removes the marks once all replicas are in sync.
-   *
-   * @param image contains the registration of this incarnation
+   * Deletes the restore marker files if all of the broker's replicas are in sync in the image.
+   * @param image must contain the registration of this broker process
    */
   void see(ClusterImage image, int broker) {
     if (marked.isEmpty() || !isInSync(image, broker)) {
@@ -59,7 +58,8 @@ public final class RestoredFiles {
   }
 
   /**
-   * Registering restored files took all replicas out of sync, so being in sync means that they have
+   * Returns whether every replica on the broker is in the ISR of a partition with a leader.
+   * Registering restored files removes all replicas from the ISRs, so this proves that they have
    * caught up since.
    */
   private static boolean isInSync(ClusterImage image, int broker) {

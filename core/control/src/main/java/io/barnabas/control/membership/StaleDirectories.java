@@ -13,8 +13,9 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 
 /**
- * Lists, in a broker's registration, the data directories that it used less recently than its
- * others. Such a directory was missing for a while or is an old copy.
+ * Writes and reads the tagged field of a broker's registration that lists the data directories
+ * which the broker last used earlier than its other ones. Such a directory was missing for a while,
+ * or is an old copy.
  */
 final class StaleDirectories {
 
@@ -23,7 +24,10 @@ final class StaleDirectories {
 
   private StaleDirectories() {}
 
-  /** Adds the directories, if there are any. */
+  /**
+   * Adds the stale data directories to a registration request, if there are any, and returns the
+   * request.
+   */
   static BrokerRegistrationRequestData in(
       BrokerRegistrationRequestData request, Map<Uuid, DirectoryUse> uses) {
     if (!uses.isEmpty()) {
@@ -44,9 +48,8 @@ final class StaleDirectories {
   }
 
   /**
-   * The directories that are not as the last registered incarnation had them, with the epochs of
-   * their last uses.
-   *
+   * Returns the data directories in a registration that the broker's last registered incarnation
+   * did not use last, each with the broker epoch of its last use.
    * @throws InvalidRequestException if the field is malformed
    */
   static Map<Uuid, Long> before(BrokerRegistrationRequestData request, BrokerImage broker) {

@@ -10,20 +10,27 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the heap for long commands that wait to be decided, over all partitions of a coordinator.
- * The last command may exceed the bound, so that one of any length can pass. Thread-safe.
+ * Limits the heap taken by large commands that wait to be decided, across all partitions of a
+ * coordinator. The last command that is admitted may exceed the limit, so that a command of any
+ * size can pass. Thread-safe.
  */
 final class CommandBacklog {
-  /** Less is not counted. The length of a partition's queue bounds it. */
+  /**
+   * Commands up to this size are not counted, because the length limit of a partition's queue
+   * already bounds their memory.
+   */
   private static final int LIGHT_BYTES = 8 * 1024;
 
   private final HeapAllowance heap;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The lock guards the following field.
   private final IdentityHashMap<Object, Entry> entries = new IdentityHashMap<>();
 
-  /** The response may come minutes after the decision, and must not keep the command until then. */
+  /**
+   * The heap charge of one waiting command. The reference to the command is cleared once it is
+   * decided, because the response may come minutes later and must not keep it in memory.
+   */
   private static final class Entry {
     final long bytes;
     @Nullable Object command;
@@ -38,7 +45,10 @@ final class CommandBacklog {
     this.heap = heap;
   }
 
-  /** Submits a command to its partition, or fails if there is no room for it. */
+  /**
+   * Submits a command to its partition, or returns a future that fails with
+   * COORDINATOR_NOT_AVAILABLE if too many large commands wait.
+   */
   <C> CompletableFuture<Object> submit(
       C command, long bytes, Function<C, CompletableFuture<Object>> partition) {
     if (bytes <= LIGHT_BYTES) {
@@ -79,7 +89,10 @@ final class CommandBacklog {
     }
   }
 
-  /** These requests count no longer, although some have no response yet. */
+  /**
+   * Releases the heap charges of requests that have been decided, even if they have no response
+   * yet.
+   */
   <C> void decided(List<QueuedRequest<C>> requests) {
     lock.lock();
     try {

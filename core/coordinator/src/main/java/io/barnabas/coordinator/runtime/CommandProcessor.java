@@ -34,34 +34,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides the commands of one partition and carries out the decisions. The records of several
- * decisions are appended as one batch, and the responses leave when it is replicated. If the batch
- * cannot be appended, none of its decisions counts. A defect in the decision of a command fails
- * only this command. For one thread, but for the methods that say otherwise.
- *
- * @param <T> names the timers
+ * Decides the commands of one coordinator partition and executes the decisions. The records of
+ * several decisions are appended as one batch, and the responses are sent when it is replicated. If
+ * the batch cannot be appended, none of its decisions takes effect. A bug in deciding a command
+ * fails only that command. Only the partition's thread may call the methods, unless they say
+ * otherwise.
+ * @param <T> the type that identifies timers
  */
 final class CommandProcessor<S, C, T> {
   private static final Logger LOG = LoggerFactory.getLogger(CommandProcessor.class);
 
-  /** The pause before a timer runs out again, if its decision could not be appended. */
+  /** The delay before a timer fires again if the records of its decision could not be appended. */
   private static final long TIMER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The pause before a timer runs out again, if a defect prevented its decision. */
+  /** The delay before a timer fires again if its decision threw an unexpected exception. */
   private static final long DEFECT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The pause between two log lines about the same defect in commands. */
+  /** The minimum interval between two log lines about the same unexpected exception in commands. */
   private static final long DEFECT_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int MAX_LOGGED_DEFECTS = 16;
 
-  /** A command with its number, and the image that it is decided with. */
+  /**
+   * A command to decide, with its user, the number that identifies it, and the metadata image to
+   * decide it with.
+   */
   private record Asked<C>(C command, Optional<String> user, long waiter, ClusterImage image) {}
 
   /**
-   * The parts that a processor works with.
-   *
-   * @param tasks takes each replicated state
+   * The collaborators and settings of a command processor.
+   * @param tasks is given each replicated state, and runs the tasks that the state requires
    */
   record Parts<S, C, T>(
       World world,
@@ -78,27 +80,39 @@ final class CommandProcessor<S, C, T> {
   private final RareLog defects;
   private final CountedState stateBytes;
 
-  /** The clients that have no response yet, by the numbers of their commands. */
+  /** The response futures of the commands that have no response yet, by the commands' numbers. */
   private final Map<Long, CompletableFuture<Object>> waiting = new HashMap<>();
 
   private final UnreplicatedStates<S> unreplicated;
   private long nextWaiter;
 
-  /** The loaded state may be read when all below this offset is replicated. */
+  /**
+   * The log end offset when the state was loaded. The state may be served only once the high
+   * watermark has reached this offset.
+   */
   private final long loadedEnd;
 
   private boolean ready;
 
-  /** The offset after the last record of a decision. */
+  /** The offset after the last record that a decision has appended. */
   private long decidedEnd;
 
-  /** No record of the newest checkpoint is below this offset. */
+  /**
+   * The offset at which the newest checkpoint begins. The records below it are deleted when that
+   * checkpoint is complete.
+   */
   private long checkpointOffset;
 
-  /** Since when the node stands aside. */
+  /**
+   * When this node suspended its leadership of the partition, for example for a hung disk; empty
+   * while it is not suspended.
+   */
   private OptionalLong asideNanos = OptionalLong.empty();
 
-  /** The state after all records that were appended. Written by the partition's thread. */
+  /**
+   * The state after all appended records, whether replicated or not. Only the partition's thread
+   * writes this field.
+   */
   private volatile S state;
 
   CommandProcessor(Parts<S, C, T> parts, PartitionWriter partition, LoadedState<S> loaded) {
@@ -116,17 +130,26 @@ final class CommandProcessor<S, C, T> {
     options.memory().add(stateBytes);
   }
 
-  /** The state that no other leader can take back. For any thread. */
+  /**
+   * Returns the newest state whose records are replicated, so that a leader change cannot undo it.
+   * Any thread may call this.
+   */
   S replicated() {
     return unreplicated.replicated();
   }
 
-  /** The state after all decisions. Another leader may take it back. For any thread. */
+  /**
+   * Returns the state after all decisions, including unreplicated ones that a leader change may
+   * undo. Any thread may call this.
+   */
   S newest() {
     return state;
   }
 
-  /** How long ago a running timer was last set. For any thread. */
+  /**
+   * Returns how long ago a timer was last set, or empty if it is not running. Any thread may call
+   * this.
+   */
   OptionalLong timerAgeMs(Object timer) {
     return timers.setNanos(timer).stream()
         .map(set -> TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - set))
@@ -137,7 +160,10 @@ final class CommandProcessor<S, C, T> {
     return ready;
   }
 
-  /** The next time at which the processor has work without a command. */
+  /**
+   * Returns the earliest time at which a timer expires or a response times out; empty if there is
+   * neither.
+   */
   OptionalLong nextDeadlineNanos() {
     return LongStream.concat(
             timers.nextDeadlineNanos().stream(), unreplicated.nextDeadlineNanos().stream())
@@ -145,9 +171,10 @@ final class CommandProcessor<S, C, T> {
   }
 
   /**
-   * Sends the responses whose records are replicated now, and gives up those that waited too long.
-   *
-   * @param image the newest
+   * Sends the responses whose records are now replicated, and fails those that have waited too
+   * long. The first time that the loaded records are all replicated, it also makes the processor
+   * ready.
+   * @param image the newest metadata image
    */
   void takeNoticeOfReplication(ClusterImage image) {
     long highWatermark = partition.highWatermark();
@@ -162,9 +189,9 @@ final class CommandProcessor<S, C, T> {
   }
 
   /**
-   * The node stands aside: clients cannot reach the coordinator, so no timer goes on.
-   *
-   * @param reason for the clients that wait
+   * Suspends the processor because this node has suspended its leadership. Waiting clients are
+   * failed, and timers are paused, because clients cannot reach the coordinator.
+   * @param reason the error for the waiting clients
    */
   void standAside(ApiException reason) {
     if (asideNanos.isEmpty()) {
@@ -173,12 +200,18 @@ final class CommandProcessor<S, C, T> {
     }
   }
 
-  /** Whether {@link #goOn} is still to come. Nothing wakes the partition's thread for that. */
+  /**
+   * Returns whether the processor is suspended. Nothing wakes the partition's thread when the
+   * leadership resumes, so that thread must poll.
+   */
   boolean isAside() {
     return asideNanos.isPresent();
   }
 
-  /** Goes on after the node has stood aside. */
+  /**
+   * Resumes a suspended processor, and postpones all timers by the length of the suspension. Does
+   * nothing if it is not suspended.
+   */
   void goOn() {
     asideNanos.ifPresent(since -> timers.delay(world.clock().nanoTime() - since));
     asideNanos = OptionalLong.empty();
@@ -186,7 +219,7 @@ final class CommandProcessor<S, C, T> {
 
   // --- deciding
 
-  /** Decides the timers that had run out by a moment. */
+  /** Decides and executes all timers that had expired by the given time. */
   void expire(long byNanos) {
     for (Optional<T> next = timers.takeExpired(byNanos);
         next.isPresent();
@@ -229,9 +262,8 @@ final class CommandProcessor<S, C, T> {
   }
 
   /**
-   * Serves requests in order. Commands that follow each other are decided in batches.
-   *
-   * @param image the newest
+   * Decides and executes requests in order. Consecutive commands are appended together in batches.
+   * @param image the newest metadata image
    */
   void serve(List<QueuedRequest<C>> requests, ClusterImage image) {
     Attempt attempt = new Attempt();
@@ -253,7 +285,10 @@ final class CommandProcessor<S, C, T> {
     options.memory().backlog().decided(requests);
   }
 
-  /** Returns the attempt that has the command's decision: a new one if the last one was full. */
+  /**
+   * Decides a command and adds the decision to a batch. Returns that batch: the given one, or a new
+   * one if the given one was full and has been appended.
+   */
   private Attempt decideAfter(Attempt before, Asked<C> asked) {
     Attempt attempt = before;
     Optional<CoordinatorDecision<S, T>> decision = decide(asked, attempt);
@@ -270,7 +305,10 @@ final class CommandProcessor<S, C, T> {
     return attempt;
   }
 
-  /** Empty after a defect, or if the heap has no space for the result. The client is told then. */
+  /**
+   * Decides a command on the state that the batch leads to. If the decision throws, or its result
+   * does not fit on the heap, fails the client's request and returns empty.
+   */
   private Optional<CoordinatorDecision<S, T>> decide(Asked<C> asked, Attempt after) {
     try {
       CoordinatorDecision<S, T> decision =
@@ -284,7 +322,7 @@ final class CommandProcessor<S, C, T> {
       return Optional.of(decision);
     } catch (RuntimeException | Error e) {
       Defects.rethrowIfFatal(e);
-      // A client may repeat the command without end.
+      // The log is rate-limited, because a client may repeat the command endlessly.
       if (defects.isDue(asked.command().getClass() + ": " + e)) {
         LOG.error("A defect: {} could not be decided", asked.command().getClass(), e);
       }
@@ -293,7 +331,10 @@ final class CommandProcessor<S, C, T> {
     }
   }
 
-  /** Decisions whose records are appended together, or not at all. All are in one transaction. */
+  /**
+   * A batch of decisions whose records are appended atomically. All its records belong to the same
+   * transaction, or to none.
+   */
   private final class Attempt {
     private final List<Asked<C>> asked = new ArrayList<>();
     private final List<CoordinatorRecord> records = new ArrayList<>();
@@ -315,7 +356,10 @@ final class CommandProcessor<S, C, T> {
       return decision.records().stream().mapToLong(CoordinatorRecord::maxBytes).sum();
     }
 
-    /** Refuses a decision that responds to a client twice, before anything of it is appended. */
+    /**
+     * Returns the numbers of the commands that a decision responds to. Throws if one of them would
+     * get a second response, before anything of the decision is appended.
+     */
     Set<Long> check(CoordinatorDecision<S, T> decision) {
       Set<Long> responses = new HashSet<>();
       for (Effect<T> effect : decision.effects()) {
@@ -339,11 +383,11 @@ final class CommandProcessor<S, C, T> {
     }
   }
 
-  // --- carrying out
+  // --- executing decisions
 
   /**
-   * Carries out the decisions on commands. If the log refuses their records, each command is
-   * decided alone, so that only the command with the wrong records is refused.
+   * Appends and executes a batch of decisions. If the log refuses its records, each command is
+   * decided again alone, so that only the command with the offending records fails.
    */
   private void carryOutOrSplit(Attempt attempt) {
     Optional<ApiException> refusal = carryOut(attempt);
@@ -364,7 +408,10 @@ final class CommandProcessor<S, C, T> {
     }
   }
 
-  /** Returns why nothing of it was appended, and so nothing was decided; empty if all was. */
+  /**
+   * Appends a batch's records, adopts its state and performs its effects. Returns empty on success,
+   * or the log's refusal, in which case no decision of the batch has taken effect.
+   */
   private Optional<ApiException> carryOut(Attempt attempt) {
     OptionalLong end = OptionalLong.empty();
     if (!attempt.records.isEmpty()) {
@@ -377,7 +424,8 @@ final class CommandProcessor<S, C, T> {
     state = attempt.state;
     List<UnreplicatedStates.Response> responses = new ArrayList<>();
     attempt.effects.forEach(effect -> carryOut(effect, responses));
-    // A response without records of its own may rest on some that are not replicated.
+    // Even a response without records of its own must wait, because it may depend on unreplicated
+    // records.
     unreplicated.add(end, state, responses, responseDeadline());
     for (Effect<T> effect : attempt.effects) {
       if (effect instanceof Effect.Log<T> log) {
@@ -396,7 +444,10 @@ final class CommandProcessor<S, C, T> {
     return world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.appendTimeoutMs());
   }
 
-  /** Writes a transaction's marker. The state changes as it would by replaying that. */
+  /**
+   * Appends a transaction's marker, and changes the state as replaying the marker would. The client
+   * gets its response once the marker is replicated.
+   */
   private void endTransaction(TransactionEnd end, CompletableFuture<Object> client) {
     S ended;
     try {
@@ -447,13 +498,19 @@ final class CommandProcessor<S, C, T> {
         .ifPresent(client -> client.completeExceptionally(reason));
   }
 
-  /** Whether the refusal concerns the whole partition, and not these records. */
-  @SuppressWarnings("ReferenceEquality") // Other reasons are passed on as they are.
+  /**
+   * Returns whether the log refused an append because of the partition's state, such as a lost
+   * leadership, and not because of the particular records.
+   */
+  @SuppressWarnings("ReferenceEquality") // The translation returns the same object for all other errors.
   private static boolean isOfPartition(ApiException reason) {
     return forClients(reason) != reason;
   }
 
-  /** Clients ask for a coordinator, and know nothing of its partition. */
+  /**
+   * Translates a partition's error, such as NOT_LEADER_OR_FOLLOWER, to the coordinator error that
+   * clients expect. Other errors are returned unchanged.
+   */
   private static ApiException forClients(ApiException reason) {
     return switch (Errors.forException(reason)) {
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, KAFKA_STORAGE_ERROR ->
@@ -463,7 +520,10 @@ final class CommandProcessor<S, C, T> {
     };
   }
 
-  /** Tells all clients that wait that there will be no response from here. */
+  /**
+   * Shuts the processor down: stops its tasks, releases its heap, and fails all waiting clients
+   * with the given error.
+   */
   void end(ApiException reason) {
     options.memory().remove(stateBytes);
     tasks.end();

@@ -35,8 +35,7 @@ import org.pcollections.PMap;
 
 /**
  * Runs a state machine for each partition of an internal topic that this node leads. The state is
- * loaded when the leadership comes, and forgotten when it goes. Thread-safe.
- *
+ * loaded when the node becomes the leader, and discarded when it stops leading. Thread-safe.
  * @param <S> the state of one partition
  */
 public final class Coordinator<S, C> implements AutoCloseable {
@@ -48,15 +47,21 @@ public final class Coordinator<S, C> implements AutoCloseable {
   private final LoadThreads loads;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The lock guards the following fields.
   private final Map<TopicIdPartition, PartitionCoordinator<S, C>> coordinators = new HashMap<>();
   private @Nullable TopicImage topic;
   private boolean closed;
 
-  /** Written under the lock, after the coordinators have the image. */
+  /**
+   * The newest metadata image. It is written under the lock, after the partitions' coordinators
+   * have received it.
+   */
   private volatile ClusterImage newest = ClusterImage.empty("");
 
-  /** Runs a state machine without tasks on other nodes. Has nothing until {@link #accept}. */
+  /**
+   * Creates a coordinator for a state machine that needs no tasks on other nodes. It coordinates no
+   * partition until {@link #accept} gives it a metadata image.
+   */
   public Coordinator(
       World world,
       Replicas replicas,
@@ -66,7 +71,10 @@ public final class Coordinator<S, C> implements AutoCloseable {
     this(world, replicas, nodeId, new CoordinatorLogic<>(machine, RemoteTasks.none()), options);
   }
 
-  /** Coordinates no partition until {@link #accept}. */
+  /**
+   * Creates a coordinator. It coordinates no partition until {@link #accept} gives it a metadata
+   * image.
+   */
   public Coordinator(
       World world,
       Replicas replicas,
@@ -81,7 +89,10 @@ public final class Coordinator<S, C> implements AutoCloseable {
     loads = new LoadThreads(world, "barnabas-load-" + options.topic());
   }
 
-  /** Takes the next image. Waits for nothing. */
+  /**
+   * Applies a new metadata image: starts coordinating the partitions that this node now leads,
+   * stops coordinating the others, and passes on deleted topics. Never blocks.
+   */
   public void accept(ClusterImage image) {
     List<PartitionCoordinator<S, C>> gone = new ArrayList<>();
     List<PartitionCoordinator<S, C>> come = new ArrayList<>();
@@ -107,7 +118,10 @@ public final class Coordinator<S, C> implements AutoCloseable {
     come.forEach(each -> each.start(loads));
   }
 
-  /** Forgets the coordinators that this node does not lead any more, or leads in another epoch. */
+  /**
+   * Removes the coordinators of the partitions that this node no longer leads in the same leader
+   * epoch, and adds them to {@code gone}.
+   */
   private void end(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
     coordinators
         .entrySet()
@@ -135,8 +149,11 @@ public final class Coordinator<S, C> implements AutoCloseable {
             }));
   }
 
-  /** The deleted topics, including those whose name belongs to a new topic now. */
-  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  /**
+   * Returns the topics that were deleted between two images, including those whose name now belongs
+   * to a new topic.
+   */
+  @SuppressWarnings("ReferenceEquality") // An unchanged map is the same object in successive images.
   private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
     Set<NamedTopic> deleted = new HashSet<>();
     if (before != now) {
@@ -150,8 +167,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
   }
 
   /**
-   * The newest image that the state machines know. A command that was made from it is decided with
-   * this image or a newer one.
+   * Returns the newest metadata image that the state machines have. A command that was built from
+   * it is decided with this image or a newer one.
    */
   public ClusterImage image() {
     return newest;
@@ -182,7 +199,10 @@ public final class Coordinator<S, C> implements AutoCloseable {
         image);
   }
 
-  /** The partition that coordinates a name; empty if there is no topic yet. */
+  /**
+   * Returns the partition of the internal topic that coordinates a name, such as a group ID; empty
+   * if the topic does not exist yet.
+   */
   public OptionalInt partitionOf(String name) {
     lock.lock();
     try {
@@ -194,29 +214,34 @@ public final class Coordinator<S, C> implements AutoCloseable {
     }
   }
 
-  /** The partition that coordinates a name, by Kafka's rule. */
+  /**
+   * Returns the partition that coordinates a name, such as a group ID, by Kafka's rule: the name's
+   * hash modulo the number of partitions.
+   */
   public static int partitionOf(String name, int partitions) {
     return Utils.abs(name.hashCode()) % partitions;
   }
 
   /**
-   * Has a command decided by the partition that coordinates a name.
-   *
-   * @param <A> the state machine's response to such a command
-   * @return fails with an {@link ApiException}: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
-   *     COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or the outcome is unknown, or
-   *     the reason why the log refused the records
+   * Submits a command to the partition that coordinates a name, such as a group ID.
+   * @param <A> the type of the state machine's response to this command
+   * @return the response, or a failure with an {@link ApiException}: NOT_COORDINATOR,
+   * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or the
+   * outcome is unknown, or the reason why the log refused the records
    */
   public <A> CompletableFuture<A> submit(String name, C command) {
     return submit(name, command, Optional.empty());
   }
 
-  /** The same for a user, whose growth is rationed while the heap is scarce. */
+  /**
+   * Submits a command on behalf of a user to the partition that coordinates a name. While the heap
+   * is nearly full, the state's growth is charged to that user's ration.
+   */
   public <A> CompletableFuture<A> submit(String name, C command, String user) {
     return submit(name, command, Optional.of(user));
   }
 
-  @SuppressWarnings("unchecked") // A command's response is the state machine's promise.
+  @SuppressWarnings("unchecked") // The state machine guarantees the type of each command's response.
   private <A> CompletableFuture<A> submit(String name, C command, Optional<String> user) {
     return (CompletableFuture<A>)
         find(name)
@@ -232,9 +257,9 @@ public final class Coordinator<S, C> implements AutoCloseable {
   }
 
   /**
-   * Writes the marker that ends a transaction in a partition.
-   *
-   * @return fails as {@link #submit}, or with the reason why the log refuses the marker
+   * Writes the marker that commits or aborts a transaction in a partition of the internal topic.
+   * @return completes when the marker is replicated; fails with the errors of {@link #submit}, or
+   * with the reason why the log refuses the marker
    */
   public CompletableFuture<Object> endTransaction(int partition, TransactionEnd end) {
     return find(partition)
@@ -243,8 +268,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
   }
 
   /**
-   * Looks at the replicated state of the partition that coordinates a name.
-   *
+   * Applies a function to the replicated state of the partition that coordinates a name, and
+   * returns the result.
    * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
    */
   public <R> R read(String name, Function<S, R> reader) {
@@ -252,30 +277,28 @@ public final class Coordinator<S, C> implements AutoCloseable {
   }
 
   /**
-   * Looks at the newest state of the partition that coordinates a name. Another leader may take it
-   * back.
-   *
-   * @throws ApiException as {@link #read}
+   * Applies a function to the newest state of the partition that coordinates a name. That state
+   * includes unreplicated decisions, which a leader change may undo.
+   * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
    */
   public <R> R readNewest(String name, Function<S, R> reader) {
     return find(name).orElseThrow(() -> notCoordinator(name)).readNewest(reader);
   }
 
   /**
-   * How long ago the partition that coordinates a name last set a timer; empty if it does not run.
-   *
-   * @throws ApiException as {@link #read}
+   * Returns how long ago a timer was last set in the partition that coordinates a name; empty if
+   * the timer is not running.
+   * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
    */
   public OptionalLong timerAgeMs(String name, Object timer) {
     return find(name).orElseThrow(() -> notCoordinator(name)).timerAgeMs(timer);
   }
 
   /**
-   * Looks at the replicated state of each partition that this node coordinates.
-   *
-   * @throws ApiException if one of them does not respond. COORDINATOR_LOAD_IN_PROGRESS or
-   *     COORDINATOR_NOT_AVAILABLE while a client should ask again, UNKNOWN_SERVER_ERROR after a
-   *     defect
+   * Applies a function to the replicated state of each partition that this node coordinates, and
+   * returns the results.
+   * @throws ApiException if any partition cannot be read: COORDINATOR_LOAD_IN_PROGRESS or
+   * COORDINATOR_NOT_AVAILABLE if the client should retry, or UNKNOWN_SERVER_ERROR after a bug
    */
   public <R> List<R> readAll(Function<S, R> reader) {
     List<R> results = new ArrayList<>();
@@ -291,14 +314,19 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return results;
   }
 
-  /** The replicated states that this node has loaded, by partition. */
+  /**
+   * Returns the replicated states of the partitions that this node has loaded, by partition number.
+   */
   public SortedMap<Integer, S> loadedStates() {
     SortedMap<Integer, S> states = new TreeMap<>();
     all().forEach(each -> each.loadedState().ifPresent(state -> states.put(each.number(), state)));
     return states;
   }
 
-  /** The node that coordinates a name in a topic, or {@link PartitionImage#NO_LEADER}. */
+  /**
+   * Returns the ID of the node that coordinates a name, which is the leader of its partition of the
+   * internal topic, or {@link PartitionImage#NO_LEADER} if there is none.
+   */
   public static int nodeOf(ClusterImage image, String topic, String name) {
     return image
         .topicByName(topic)
@@ -339,7 +367,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return new NotCoordinatorException("This node does not coordinate " + name);
   }
 
-  /** Coordinates nothing any more. Commands that wait fail. */
+  /** Stops coordinating all partitions, and fails the commands that are waiting. */
   @Override
   public void close() {
     List<PartitionCoordinator<S, C>> left;

@@ -4,8 +4,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * The present size of one partition's state. For any thread.
- *
- * @param bytesOfName that of one name in it
+ * Supplies the current heap size of one coordinator partition's state. Any thread may use it.
+ * @param bytesOfName returns the heap size of one name in the state, such as a group
  */
 record CountedState(LongSupplier bytes, ToLongFunction<String> bytesOfName) {}

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Rations the last bytes of a coordinator's heap among names and users. Only what they take while
- * the heap is scarce counts, so no stored state needs an owner. Guarded by the lock of {@link
- * StateMemory}.
+ * Rations the last free bytes of a coordinator's heap share among names (groups or transactional
+ * IDs) and users. Only growth while the heap is nearly full is counted, so stored state needs no
+ * recorded owner. Guarded by the lock of {@link StateMemory}.
  */
 final class HeapRationing {
-  // The rations, of the share's limit.
+  // The rations, in percent of the heap share's limit.
   private static final int NAME_PERCENT = 2;
   private static final int NEW_NAMES_PERCENT = 4;
   private static final int USER_PERCENT = 6;
@@ -23,12 +23,11 @@ final class HeapRationing {
   private final Map<String, Long> byUser = new HashMap<>();
 
   /**
-   * What one name has taken.
-   *
-   * @param user the last user that made it grow
-   * @param bytesBefore its size before it took any
-   * @param grownBytes all its growth since, also what it has freed again
-   * @param bytes the part that it still has, as far as the last count knows
+   * The rationed heap that one name, such as a group, has used.
+   * @param user the last user whose command made the name's state grow
+   * @param bytesBefore the size of that state before its first rationed growth
+   * @param grownBytes all growth since, including what has been freed again
+   * @param bytes the part of the growth that is still in use, as of the last count
    */
   private record Taken(
       CountedState state, Optional<String> user, long bytesBefore, long grownBytes, long bytes) {
@@ -53,7 +52,9 @@ final class HeapRationing {
         && ofUser + growth.bytes() <= (growth.isNew() ? NEW_NAMES_PERCENT : USER_PERCENT) * percent;
   }
 
-  /** Counts a growth that {@link #allows} has allowed. */
+  /**
+   * Charges a growth that {@link #allows} has permitted to the rations of its name and its user.
+   */
   void take(HeapGrowth growth, Optional<String> user, CountedState state) {
     String name = growth.name().orElseThrow();
     Taken before = byName.get(name);
@@ -68,8 +69,8 @@ final class HeapRationing {
   }
 
   /**
-   * Gives back what the names have freed. A name is forgotten only by the second count that finds
-   * nothing, because the first may come before its decision is appended.
+   * Measures each name's state again, and credits what it has freed. A name is removed only by the
+   * second count that finds no growth, because the first may run before its decision is appended.
    */
   void count() {
     byName
@@ -98,7 +99,10 @@ final class HeapRationing {
     byName.forEach((name, taken) -> charge(name, taken, 1));
   }
 
-  /** The user also pays for the entry, which may have a copy of a long name. */
+  /**
+   * Adds a name's rationed bytes to its user's total, or subtracts them if the sign is -1. This
+   * includes the map entry, which may hold a copy of a long name.
+   */
   private void charge(String name, Taken taken, int sign) {
     long bytes = sign * (ENTRY_BYTES + HeapShare.bytesOf(name) + taken.bytes());
     taken.user().ifPresent(user -> byUser.merge(user, bytes, Long::sum));

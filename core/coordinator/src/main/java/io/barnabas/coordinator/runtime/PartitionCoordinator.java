@@ -36,29 +36,41 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The state machine of one partition, as long as this node leads it in one epoch. Commands wait in
- * a bounded queue. One thread decides them, without a lock. It loads its state again if the log was
- * opened anew, or after a defect. Thread-safe.
+ * Runs the state machine of one partition for as long as this node leads it in one leader epoch.
+ * Commands wait in a bounded queue, and one thread decides them without a lock. The state is
+ * reloaded if the log is reopened, or after a bug. Thread-safe.
  */
 final class PartitionCoordinator<S, C> {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCoordinator.class);
 
-  /** The pause before the next look whether the replica knows of its leadership. */
+  /**
+   * The delay before a load is retried if the replica has not become the leader yet, or has refused
+   * the read.
+   */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The pause after a disk that could not be read. */
+  /** The delay before a load is retried after an I/O error. */
   private static final long FAILED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The pause before the next look whether the node still stands aside. */
+  /**
+   * The interval at which the partition's thread checks whether this node's suspended leadership
+   * has resumed.
+   */
   private static final long ASIDE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The pause after the first defect in a state that was served. */
+  /**
+   * The delay before the state is reloaded after the first unexpected exception while it was
+   * served.
+   */
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The pause after a defect that recurs. A partition that is served for as long is sound. */
+  /**
+   * The longest delay before a reload after repeated unexpected exceptions. The back-off is reset
+   * once the partition has been served for this long.
+   */
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The pause between two log lines about the same failure. */
+  /** The minimum interval between two log lines about the same failure. */
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int MAX_LOGGED = 16;
@@ -70,52 +82,64 @@ final class PartitionCoordinator<S, C> {
   private final Place place;
   private final Monitor monitor;
 
-  // Under the monitor.
+  // The monitor guards the following fields.
   private final Queue<QueuedRequest<C>> queue = new ArrayDeque<>();
 
-  /** True from the beginning, so that the thread takes a first look at the loaded state. */
+  /**
+   * Whether the partition's thread must run a turn even without requests. Initially true, so that
+   * it checks the loaded state at once.
+   */
   private boolean woken = true;
 
   private boolean ended;
 
-  /** The newest image in which this node leads in this epoch. */
+  /** The newest metadata image in which this node leads the partition in this epoch. */
   private ClusterImage image;
 
-  /** Topics that were deleted since {@link #image} was taken first. */
+  /** The topics that were deleted since the partition's thread last collected its work. */
   private Set<NamedTopic> deleted = new HashSet<>();
 
-  /** Whether the deciding thread has taken an image, and so must hear of later deletions. */
+  /**
+   * Whether the partition's thread has collected a metadata image since the state was loaded. From
+   * then on it must be notified of deleted topics.
+   */
   private boolean looks;
 
   /**
-   * The state that readers may use.
-   *
-   * @param replica whether this node leads, as far as it knows
-   * @param sinceNanos the beginning, by the clock of {@code nanoTime}
+   * The loaded partition as readers use it.
+   * @param replica the local replica, which tells whether this node still leads
+   * @param sinceNanos when serving began, by the clock of {@code nanoTime}
    */
   private record Serving<S, C>(
       Replica replica, CommandProcessor<S, C, ?> processor, long sinceNanos) {}
 
-  /** Whether a defect keeps the records from being loaded. */
+  /**
+   * Whether the last attempt to load the partition's records failed with an unexpected exception.
+   */
   private volatile boolean broken;
 
   private final RareLog failures;
 
-  /** The pause before the load after the next defect. */
+  /** The delay before the reload that follows the next unexpected exception. */
   private volatile long backoffNanos = MIN_PAUSE_NANOS;
 
-  /** Null until all is loaded, and again from the end on. */
+  /**
+   * The partition as it is served; null until it is loaded and ready, during a reload, and after
+   * the coordinator has stopped.
+   */
   private volatile @Nullable Serving<S, C> serving;
 
   /**
-   * The partition and its replica.
-   *
-   * @param replica as it is open now
-   * @param leaderEpoch in which this node leads the partition
+   * The partition that is coordinated, with its local replica.
+   * @param replica supplies the replica that is currently open, if any
+   * @param leaderEpoch the epoch in which this node leads the partition
    */
   record Place(TopicPartition partition, Supplier<Optional<Replica>> replica, int leaderEpoch) {}
 
-  /** The requests and deleted topics of one turn, and the newest image. */
+  /**
+   * The input for one turn of the partition's thread: the queued requests, the deleted topics, and
+   * the newest metadata image.
+   */
   private record Work<C>(
       List<QueuedRequest<C>> requests, Set<NamedTopic> deleted, ClusterImage image) {}
 
@@ -139,7 +163,10 @@ final class PartitionCoordinator<S, C> {
     return place.leaderEpoch();
   }
 
-  /** Takes a newer image, in which this node still leads in this epoch. Waits for nothing. */
+  /**
+   * Passes a newer metadata image, in which this node still leads in this epoch, and the topics
+   * deleted since the previous image. Never blocks.
+   */
   void accept(ClusterImage newer, Set<NamedTopic> deletedSince) {
     monitor.lock();
     try {
@@ -155,7 +182,10 @@ final class PartitionCoordinator<S, C> {
 
   // --- loading
 
-  /** Loads the partition on one of these threads, and serves it from then on. */
+  /**
+   * Schedules the loading of the partition on one of the load threads. The partition is served once
+   * it is loaded.
+   */
   void start(LoadThreads threads) {
     threads.submit(() -> load(threads));
   }
@@ -172,8 +202,8 @@ final class PartitionCoordinator<S, C> {
     try {
       load(threads, replica.get());
     } catch (ApiException e) {
-      // This node no longer leads, or its disk has failed: the next image says so. Or the log is
-      // being opened anew, or no file can be opened.
+      // Either this node no longer leads or its disk has failed, which the next image will show; or
+      // the log is being reopened, or no file can be opened for now.
       if (e instanceof KafkaStorageException) {
         loads().failed(partition.toString(), String.valueOf(e.getMessage()));
       }
@@ -182,7 +212,8 @@ final class PartitionCoordinator<S, C> {
       }
       world.clock().schedule(RETRY_NANOS, () -> start(threads));
     } catch (IOException e) {
-      // A disk may respond the next time. A corrupt log gets another leader, or is mended here.
+      // The read may succeed next time. If the log is corrupt, another replica becomes the leader
+      // or this one is repaired.
       loads().failed(partition.toString(), String.valueOf(e.getMessage()));
       if (failures.isDue(e.toString())) {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
@@ -194,7 +225,11 @@ final class PartitionCoordinator<S, C> {
     }
   }
 
-  /** Costs this partition alone. Another node would fail at the same record. */
+  /**
+   * Marks the partition as broken after an unexpected exception in its load, and schedules a retry.
+   * Only this partition is affected; a failover would not help, because another node would fail at
+   * the same record.
+   */
   private void notLoaded(LoadThreads threads, Throwable defect) {
     broken = true;
     loads().failed(partition.toString(), defect.toString());
@@ -212,7 +247,10 @@ final class PartitionCoordinator<S, C> {
     return world.tasks().of(CoordinatorDeclarations.COORDINATOR_LOADS);
   }
 
-  /** A newer epoch counts, too: the next image reports it. */
+  /**
+   * Returns whether the replica leads in this coordinator's epoch or a newer one. A newer epoch is
+   * accepted, because the next image will report it.
+   */
   private boolean isLed(Replica replica) {
     return replica.isLeader() && replica.leaderEpoch() >= leaderEpoch();
   }
@@ -223,7 +261,7 @@ final class PartitionCoordinator<S, C> {
         LoadedState.load(logic.machine(), replica, leaderEpoch(), options.loadBufferBytes());
     long nanos = world.clock().nanoTime() - began;
     world.counters().durations("coordinator-load", partition.topic()).add(nanos);
-    // Most partitions are empty, and there are many.
+    // Empty partitions are logged only at DEBUG, because there are many.
     LOG.atLevel(loaded.records() > 0 ? Level.INFO : Level.DEBUG)
         .log(
             "{} is loaded in epoch {}: {} records in {} ms",
@@ -271,7 +309,11 @@ final class PartitionCoordinator<S, C> {
     }
   }
 
-  /** The records were good if the state was served: loaded again, it is served again. */
+  /**
+   * Schedules a reload after an unexpected exception on the partition's thread. If the state was
+   * being served, its records are sound, so the reload comes after a short, growing back-off.
+   * Otherwise the load counts as failed.
+   */
   private void afterDefect(LoadThreads threads, Throwable defect, @Nullable Serving<S, C> served) {
     if (served == null) {
       notLoaded(threads, defect);
@@ -290,7 +332,10 @@ final class PartitionCoordinator<S, C> {
     world.clock().schedule(pauseNanos, () -> start(threads));
   }
 
-  /** Takes a turn. Returns false once this has ended, or its log was opened anew. */
+  /**
+   * Waits for work and processes it. Returns false if this coordinator has stopped, or the log was
+   * reopened and must be reloaded.
+   */
   private boolean runOnce(Replica replica, CommandProcessor<S, C, ?> processor) {
     boolean wasAside = processor.isAside() || !replica.isLeader();
     Work<C> work =
@@ -324,7 +369,7 @@ final class PartitionCoordinator<S, C> {
     }
     processor.takeNoticeOfReplication(work.image());
     if (!replica.isLeader()) {
-      // Another node may lead already: clients have to look for it.
+      // Another node may lead already, so clients must find the coordinator again.
       fail(taken, this::notCoordinator);
       processor.standAside(notCoordinator());
     } else if (processor.isReady()) {
@@ -343,12 +388,18 @@ final class PartitionCoordinator<S, C> {
     return true;
   }
 
-  /** Whether the log was closed and opened again. It may have other records then. */
+  /**
+   * Returns whether the log was closed and opened again as another replica object. It may then have
+   * different records.
+   */
   private boolean isOpenedAnew(Replica replica) {
     return !replica.isLeader() && place.replica().get().filter(now -> now != replica).isPresent();
   }
 
-  /** Waits until there is something to do. */
+  /**
+   * Blocks until there are requests, the thread is woken, the deadline passes or the coordinator
+   * stops. Then removes and returns all pending work.
+   */
   private Work<C> take(OptionalLong deadlineNanos) {
     monitor.lock();
     try {
@@ -374,13 +425,18 @@ final class PartitionCoordinator<S, C> {
     return deadlineNanos.isPresent() && world.clock().nanoTime() >= deadlineNanos.getAsLong();
   }
 
-  /** Whether this node no longer leads the partition, or stands aside. */
+  /**
+   * Returns whether the partition is loaded, but this node has lost or suspended its leadership.
+   */
   private boolean isAside() {
     Serving<S, C> served = serving;
     return served != null && !served.replica().isLeader();
   }
 
-  /** Wakes the deciding thread. Does not wait for it, because it may be waiting for a disk. */
+  /**
+   * Wakes the partition's thread. If the leadership is lost or suspended, this method fails the
+   * queued requests itself, because that thread may be blocked on a disk.
+   */
   private void wake() {
     List<QueuedRequest<C>> refused = List.of();
     monitor.lock();
@@ -397,18 +453,27 @@ final class PartitionCoordinator<S, C> {
     fail(refused, this::notCoordinator);
   }
 
-  /** Has a command decided; the response fails with an {@link ApiException} if it cannot be. */
+  /**
+   * Queues a command to be decided. The returned future fails with an {@link ApiException} if the
+   * command cannot be decided.
+   */
   CompletableFuture<Object> submit(C asked, Optional<String> user) {
     return submit(
         response -> new QueuedRequest.Command<>(asked, user, response), options.maxQueued());
   }
 
-  /** Writes the marker that ends a transaction here. Fails as {@link #submit}. */
+  /**
+   * Queues the writing of a marker that commits or aborts a transaction in this partition. The
+   * returned future fails with an {@link ApiException} if the marker cannot be written.
+   */
   CompletableFuture<Object> endTransaction(TransactionEnd end) {
     return submit(response -> new QueuedRequest.Marker<>(end, response), options.maxQueued());
   }
 
-  /** Has the outcome of a task decided. The number of tasks bounds how many wait. */
+  /**
+   * Queues the command that carries a remote task's outcome. The queue's limit does not apply,
+   * because the number of running tasks already bounds these commands.
+   */
   private CompletableFuture<Object> submitOutcome(C outcome) {
     return submit(
         response -> new QueuedRequest.Command<>(outcome, Optional.empty(), response),
@@ -426,7 +491,7 @@ final class PartitionCoordinator<S, C> {
       } else if (serving == null) {
         refusal = Optional.of(loading());
       } else if (queue.size() >= maxQueued) {
-        // Kafka says the same when a command waits for too long.
+        // Kafka returns the same error when a command waits too long.
         refusal = Optional.of(new CoordinatorNotAvailableException(partition + " is overloaded"));
       } else {
         queue.add(request.apply(response));
@@ -440,19 +505,19 @@ final class PartitionCoordinator<S, C> {
   }
 
   /**
-   * Looks at the state that is replicated.
-   *
-   * @throws ApiException if this node does not coordinate it, or not yet
+   * Applies a function to the replicated state, and returns the result.
+   * @throws ApiException if this node does not coordinate the partition, or has not loaded it yet
    */
   <R> R read(Function<S, R> reader) {
     return reader.apply(served().processor().replicated());
   }
 
   /**
-   * Looks at the replicated state for a response about all partitions, which must not lack one.
-   *
-   * @return empty if this node coordinates the partition no more: its new leader serves it
-   * @throws ApiException as {@link Coordinator#readAll}
+   * Applies a function to the replicated state, for a response about all partitions that must not
+   * silently omit one.
+   * @return empty if this node has stopped coordinating the partition, so that its new leader
+   * reports it
+   * @throws ApiException if the partition is loading, broken or suspended
    */
   <R> Optional<R> readUnlessEnded(Function<S, R> reader) {
     try {
@@ -468,9 +533,9 @@ final class PartitionCoordinator<S, C> {
   }
 
   /**
-   * Looks at the state that was decided last, which may be taken back.
-   *
-   * @throws ApiException as {@link #read}
+   * Applies a function to the newest state, which includes unreplicated decisions that a leader
+   * change may undo.
+   * @throws ApiException if this node does not coordinate the partition, or has not loaded it yet
    */
   <R> R readNewest(Function<S, R> reader) {
     return reader.apply(served().processor().newest());
@@ -480,7 +545,7 @@ final class PartitionCoordinator<S, C> {
     return partition.partition();
   }
 
-  /** The replicated state; empty while it is not served. */
+  /** Returns the replicated state, or empty while the partition is not served. */
   Optional<S> loadedState() {
     return Optional.ofNullable(serving).map(served -> served.processor().replicated());
   }
@@ -507,7 +572,10 @@ final class PartitionCoordinator<S, C> {
     return monitor.locked(() -> ended);
   }
 
-  /** Serves nothing until it is loaded again. Requests that wait fail. */
+  /**
+   * Stops serving the partition until it is loaded again, and fails the queued requests with
+   * COORDINATOR_LOAD_IN_PROGRESS.
+   */
   private void unload() {
     List<QueuedRequest<C>> left;
     monitor.lock();
@@ -524,7 +592,9 @@ final class PartitionCoordinator<S, C> {
     fail(left, this::loading);
   }
 
-  /** Serves no more. Requests that wait fail. */
+  /**
+   * Stops serving the partition permanently, and fails the queued requests with NOT_COORDINATOR.
+   */
   void end() {
     List<QueuedRequest<C>> left;
     monitor.lock();

@@ -19,7 +19,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
-/** Reads all records of a partition that this node leads. Its memory is bounded. */
+/** Reads all records of a partition that this node leads, with bounded memory. */
 final class PartitionReader {
   private static final long NO_LOG_OF_ITS_OWN = -1;
 
@@ -37,12 +37,13 @@ final class PartitionReader {
   }
 
   /**
-   * Reads from the log's start to its end. On a platform thread.
-   *
-   * @param reader takes each record with its batch, those of control batches too; throws to end it
+   * Reads the log from its start to its end. Must run on a platform thread.
+   * @param reader is given each record with its batch, including control records; it may throw to
+   * end the read
    * @return the offset after the last record
    * @throws IOException if the log cannot be read. If it is corrupt, its repair has begun
-   * @throws org.apache.kafka.common.errors.ApiException if this node does not lead in that epoch
+   * @throws org.apache.kafka.common.errors.ApiException if this node does not lead in the reader's
+   * epoch
    */
   long readAll(BiConsumer<RecordBatch, Record> reader) throws IOException {
     long offset = replica.view().logStartOffset();
@@ -75,8 +76,8 @@ final class PartitionReader {
   }
 
   /**
-   * Reads one record at a time: the records of a small compressed batch may not fit into memory at
-   * once.
+   * Passes a batch's records from the given offset on to the reader. They are decompressed one at a
+   * time, because even a small compressed batch may not fit into memory.
    */
   private void readRecords(RecordBatch batch, long from, BiConsumer<RecordBatch, Record> reader) {
     try (CloseableIterator<Record> records = batch.streamingIterator(unpacking)) {

@@ -20,16 +20,15 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A partition that this node leads in one epoch, to append to. */
+/** Appends a coordinator's records to a partition that this node leads in one leader epoch. */
 record PartitionWriter(Replica replica, int leaderEpoch) {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
 
   /**
    * Appends records as one batch.
-   *
-   * @param transaction in which they are written, if they are in one
-   * @return the offset after the last one
-   * @throws ApiException if it cannot, and nothing was appended
+   * @param transaction the transaction in which they are written, if any
+   * @return the offset after the last record
+   * @throws ApiException if the log refuses them, in which case nothing was appended
    */
   long append(List<CoordinatorRecord> records, Optional<OpenTransaction> transaction, long nowMs) {
     return endAfter(() -> appendBatch(records, transaction, nowMs));
@@ -59,16 +58,18 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
   }
 
   /**
-   * Writes the marker that ends a transaction.
-   *
-   * @return the offset after it
-   * @throws ApiException if it cannot, and nothing was appended
+   * Appends the marker that commits or aborts a transaction.
+   * @return the offset after the marker
+   * @throws ApiException if the log refuses it, in which case nothing was appended
    */
   long endTransaction(TransactionEnd end) {
     return endAfter(() -> replica.endTransaction(end, OptionalInt.of(leaderEpoch)));
   }
 
-  /** A defect that comes to light before the append is a refusal of these records alone. */
+  /**
+   * Runs an append, and returns the offset after its last record. An unexpected exception that has
+   * left the log unchanged becomes an UnknownServerException, so that only these records fail.
+   */
   private long endAfter(Supplier<AppendTicket> append) {
     long before = logEndOffset();
     try {
@@ -84,7 +85,10 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
     }
   }
 
-  /** Begins to delete obsolete records. After a failure, the next checkpoint deletes them. */
+  /**
+   * Starts deleting the obsolete records below an offset. If that fails, the next checkpoint
+   * deletes them.
+   */
   void deleteBefore(long offset) {
     var _ =
         replica
@@ -103,7 +107,10 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
     return replica.log().view().logEndOffset();
   }
 
-  /** All records below this offset are replicated; -1 if this node no longer leads. */
+  /**
+   * Returns the offset below which all records are replicated, or -1 if this node no longer leads
+   * in this epoch.
+   */
   long highWatermark() {
     long highWatermark = replica.highWatermark();
     // Checked after the read: under another leader the high watermark may be higher, with other
@@ -111,7 +118,10 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
     return isLed() ? highWatermark : -1;
   }
 
-  /** Whether this node still leads the partition, even if it stands aside. */
+  /**
+   * Returns whether this node is still the partition's leader in this epoch, even if it has
+   * suspended its leadership.
+   */
   boolean isLed() {
     return replica.leadsIn(leaderEpoch);
   }

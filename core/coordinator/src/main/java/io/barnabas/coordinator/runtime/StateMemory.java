@@ -16,17 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the heap for the states of all partitions of a coordinator. New names are refused first.
- * The last fifth is a reserve, so that the known ones go on working. New ones in the reserve, and
- * all growth in its second half, get only the rations of {@link HeapRationing}.
- *
- * <p>Stored state is always loaded. If it exceeds the bound, as it may after a failover, the
- * reserve lies on top of it. Thread-safe.
+ * Limits the heap taken by the states of all partitions of a coordinator. New names (groups or
+ * transactional IDs) are refused first: the last fifth of the limit is a reserve that keeps the
+ * existing ones working. New names within the reserve, and all growth in its second half, get only
+ * the rations of {@link HeapRationing}.
+ * <p>Stored state is always loaded. If it exceeds the limit, as it may after a failover, the
+ * reserve is added on top of it. Thread-safe.
  */
 public final class StateMemory {
   private static final Logger LOG = LoggerFactory.getLogger(StateMemory.class);
 
-  /** Refused clients retry at once, and a count visits every member or transactional id. */
+  /**
+   * The usual minimum interval between two recounts of the states. Refused clients retry at once,
+   * and a count visits every member or transactional ID.
+   */
   private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
@@ -35,19 +38,23 @@ public final class StateMemory {
   private final CommandBacklog backlog;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The lock guards the following fields.
   private final List<CountedState> states = new ArrayList<>();
   private final HeapRationing scarce = new HeapRationing();
   private long countedBytes;
   private long countedNanos;
 
-  /** The size of a loaded state that exceeds the bound, with the reserve on top; else zero. */
+  /**
+   * The raised limit that applies after loaded state has exceeded the normal one: that state's size
+   * plus the reserve. Otherwise zero.
+   */
   private long loadedCeilingBytes;
 
-  /** The growth since the last count. Only a count notices what was freed. */
+  /**
+   * The growth of the states since they were last counted. Only a new count notices what was freed.
+   */
   private long grownBytes;
 
-  /** Knows no state yet. */
   public StateMemory(Clock clock, HeapAccount account, HeapShare share) {
     this.clock = clock;
     heap = account.of(share);
@@ -56,12 +63,15 @@ public final class StateMemory {
     countedNanos = clock.nanoTime() - COUNT_NANOS;
   }
 
-  /** The long commands that are not decided yet. */
+  /** Returns the limiter for the heap of large commands that are not decided yet. */
   CommandBacklog backlog() {
     return backlog;
   }
 
-  /** Counts a loaded state from now on. */
+  /**
+   * Starts counting a loaded partition's state against the limit. The state is accepted even if it
+   * exceeds the limit.
+   */
   void add(CountedState state) {
     long loadedBytes = state.bytes().getAsLong();
     lock.lock();
@@ -90,9 +100,8 @@ public final class StateMemory {
   }
 
   /**
-   * Whether the state may grow by so much. Counts the growth if so.
-   *
-   * @param user as in {@link Coordinator#submit(String, Object, String)}
+   * Returns whether a partition's state may grow by this much, and counts the growth if so.
+   * @param user the user whose ration is charged while the heap is nearly full, if any
    */
   boolean take(CountedState state, HeapGrowth growth, Optional<String> user) {
     if (growth.bytes() <= 0) {
@@ -135,7 +144,10 @@ public final class StateMemory {
         <= (growth.isNew() ? heap.limitBytes() - reserveBytes() : ceiling() - rationedBytes);
   }
 
-  /** New names leave a tenth of the reserve to the known ones, however many users there are. */
+  /**
+   * Returns whether a growth fits into the reserve and into the rations of its name and user. New
+   * names must leave a tenth of the reserve to existing ones, however many users there are.
+   */
   private boolean fitsRation(HeapGrowth growth, Optional<String> user) {
     long limitBytes = heap.limitBytes();
     return bytesAfter(growth) <= (growth.isNew() ? limitBytes - reserveBytes() / 10 : ceiling())
@@ -146,7 +158,11 @@ public final class StateMemory {
     return countedBytes + grownBytes + growth.bytes();
   }
 
-  /** Short transactions can add up to the reserve within a second, and are long gone by then. */
+  /**
+   * Returns whether the states should be recounted: after the usual interval, or after much growth.
+   * Short transactions can add up to the whole reserve within a second, although they have long
+   * been freed.
+   */
   private boolean isCountDue() {
     return grownBytes >= reserveBytes() / 4 || clock.nanoTime() - countedNanos >= COUNT_NANOS;
   }
@@ -173,7 +189,10 @@ public final class StateMemory {
     }
   }
 
-  /** Borrows the reserve together with the state, so that other shares cannot take it away. */
+  /**
+   * Reports the states' size plus a reserve to the heap account, so that other heap shares cannot
+   * borrow that reserve.
+   */
   private void claim() {
     long bytes = countedBytes + grownBytes;
     heap.set(Math.max(bytes, Math.min(bytes + bytes / 4, ceiling())));

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the tasks that the replicated state of a partition asks for, a bounded number at
- * once. The task that has waited longest starts first. Thread-safe.
+ * Executes the remote tasks that a partition's replicated state requires, a limited number at once.
+ * The task that has waited longest starts first. Thread-safe.
  */
 final class TaskRunner<S, C, T> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
@@ -25,7 +25,7 @@ final class TaskRunner<S, C, T> {
   /** The pause before a task that is still due runs again. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The pause before a task runs again after a defect. */
+  /** The delay before a task runs again after it threw an unexpected exception. */
   private static final long DEFECT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final World world;
@@ -34,20 +34,19 @@ final class TaskRunner<S, C, T> {
   private final Function<C, CompletableFuture<Object>> submit;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Under the lock.
+  // The lock guards the following fields.
   private Set<T> due = Set.of();
   private final Set<T> waiting = new LinkedHashSet<>();
 
-  /** The tasks that run, or pause before they may run again. */
+  /** The tasks that are running, or are in the pause before their retry. */
   private final Set<T> busy = new HashSet<>();
 
   private int running;
   private boolean ended;
 
   /**
-   * For one partition.
-   *
-   * @param submit has the outcome of a task decided
+   * Creates the task runner of one partition.
+   * @param submit submits the command that carries a task's outcome
    */
   TaskRunner(
       World world,
@@ -60,8 +59,8 @@ final class TaskRunner<S, C, T> {
     this.submit = submit;
   }
 
-  /** Takes the newest replicated state, and starts its tasks. Waits for nothing. */
-  @SuppressWarnings("ReferenceEquality") // Tasks that have not changed are the same object.
+  /** Updates the due tasks from the newest replicated state, and starts them. Never blocks. */
+  @SuppressWarnings("ReferenceEquality") // An unchanged set of tasks is the same object.
   void accept(S replicated) {
     Set<T> now;
     try {

@@ -9,12 +9,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Timers on the clock of {@code nanoTime}. For one thread, but for {@link #setNanos}.
- *
- * @param <T> names a timer: equal names are the same timer
+ * A set of timers on the clock of {@code nanoTime}. Not thread-safe, except for {@link #setNanos}.
+ * @param <T> identifies a timer: equal keys are the same timer
  */
 final class Timers<T> {
-  /** The number orders timers of the same moment. */
+  /** A running timer. The sequence number orders timers with the same deadline. */
   private record Timer<T>(long setNanos, long deadlineNanos, long number, T key) {}
 
   private final Map<T, Timer<T>> byKey = new ConcurrentHashMap<>();
@@ -33,7 +32,7 @@ final class Timers<T> {
     byDeadline.add(timer);
   }
 
-  /** When a running timer was last set. For any thread. */
+  /** Returns when a timer was last set, or empty if it is not running. Any thread may call this. */
   OptionalLong setNanos(Object key) {
     Timer<T> timer = byKey.get(key);
     return timer == null ? OptionalLong.empty() : OptionalLong.of(timer.setNanos());
@@ -50,14 +49,14 @@ final class Timers<T> {
     }
   }
 
-  /** Puts off all timers. */
+  /** Postpones the deadlines of all timers by the given time. */
   void delay(long nanos) {
     List<Timer<T>> all = List.copyOf(byDeadline);
     all.forEach(timer ->
         set(timer.key(), timer.setNanos(), timer.deadlineNanos() - timer.setNanos() + nanos));
   }
 
-  /** Removes and returns a timer that has run out. */
+  /** Removes the earliest timer and returns its key if it has expired; otherwise returns empty. */
   Optional<T> takeExpired(long nowNanos) {
     if (byDeadline.isEmpty() || byDeadline.first().deadlineNanos() > nowNanos) {
       return Optional.empty();

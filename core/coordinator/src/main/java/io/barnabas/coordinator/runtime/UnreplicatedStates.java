@@ -10,8 +10,8 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 
 /**
- * States that were decided and are not replicated yet, with the responses that wait for that. For
- * one thread, but for {@link #replicated}.
+ * The queue of coordinator states whose records are not replicated yet, with the responses that
+ * wait for their replication. Not thread-safe, except for {@link #replicated}.
  */
 final class UnreplicatedStates<S> {
   /** A response, and the future in which its client waits. */
@@ -22,16 +22,15 @@ final class UnreplicatedStates<S> {
   }
 
   /**
-   * A state that waits.
-   *
-   * @param endOffset replicated up to here, it counts
-   * @param responses cleared when they were given up
-   * @param deadlineNanos when the responses are given up
+   * A state that waits for its records to be replicated.
+   * @param endOffset the state is replicated once the high watermark reaches this offset
+   * @param responses the responses to send then; cleared when they have timed out
+   * @param deadlineNanos when the responses time out
    */
   private record Waiting<S>(
       long endOffset, S state, List<Response> responses, long deadlineNanos) {}
 
-  /** An action that runs when all below an offset is replicated, however late that is. */
+  /** An action that runs when the high watermark reaches an offset, without a time limit. */
   private record Later(long endOffset, Runnable action) {}
 
   private final Deque<Waiting<S>> waiting = new ArrayDeque<>();
@@ -40,25 +39,27 @@ final class UnreplicatedStates<S> {
   private volatile S replicated;
 
   /**
-   * Begins with a state that was loaded.
-   *
-   * @param listener takes each replicated state after it, before the responses are sent
+   * Creates an empty queue, with the loaded state as the replicated one.
+   * @param listener is given each later state once it is replicated, before its responses are sent
    */
   UnreplicatedStates(S loaded, Consumer<S> listener) {
     this.listener = listener;
     replicated = loaded;
   }
 
-  /** The newest state that no other leader can take back. For any thread. */
+  /**
+   * Returns the newest state whose records are replicated, so that a leader change cannot undo it.
+   * Any thread may call this.
+   */
   S replicated() {
     return replicated;
   }
 
   /**
-   * Adds the newest state.
-   *
-   * @param endOffset after its records; empty if it has none, and waits for those before it
-   * @param responses a list that may be changed
+   * Adds the newest state, whose responses are sent once it is replicated.
+   * @param endOffset the offset after its records; empty if it has none, and waits only for earlier
+   * states
+   * @param responses must be a mutable list
    */
   void add(OptionalLong endOffset, S state, List<Response> responses, long deadlineNanos) {
     if (endOffset.isPresent()) {
@@ -76,7 +77,10 @@ final class UnreplicatedStates<S> {
     }
   }
 
-  /** Runs an action when the newest state is replicated; never, if the leadership ends before. */
+  /**
+   * Runs an action once the newest state is replicated. The action never runs if the leadership
+   * ends first.
+   */
   void whenReplicated(Runnable action) {
     if (waiting.isEmpty()) {
       action.run();
@@ -85,7 +89,10 @@ final class UnreplicatedStates<S> {
     }
   }
 
-  /** Sends the responses to all that is replicated now. */
+  /**
+   * Publishes the states, runs the actions and sends the responses that the high watermark has
+   * reached.
+   */
   void advance(long highWatermark) {
     while (!actions.isEmpty() && actions.peekFirst().endOffset() <= highWatermark) {
       actions.removeFirst().action().run();
@@ -102,7 +109,10 @@ final class UnreplicatedStates<S> {
     listener.accept(state);
   }
 
-  /** Gives up the responses whose deadline has passed. Their records may still be replicated. */
+  /**
+   * Fails the responses whose deadline has passed with COORDINATOR_NOT_AVAILABLE. Their records may
+   * still be replicated.
+   */
   void giveUpLate(long nowNanos) {
     for (Waiting<S> each : waiting) {
       if (each.deadlineNanos() <= nowNanos) {
@@ -113,7 +123,7 @@ final class UnreplicatedStates<S> {
     }
   }
 
-  /** When {@link #giveUpLate} has something to do. */
+  /** Returns the earliest time at which a waiting response times out; empty if none waits. */
   OptionalLong nextDeadlineNanos() {
     return waiting.stream()
         .filter(each -> !each.responses().isEmpty())
@@ -121,7 +131,10 @@ final class UnreplicatedStates<S> {
         .min();
   }
 
-  /** Gives up all responses. */
+  /**
+   * Fails all waiting responses with the given error, and discards the unreplicated states and
+   * their actions.
+   */
   void end(ApiException reason) {
     waiting.forEach(each -> fail(each.responses(), reason));
     waiting.clear();
